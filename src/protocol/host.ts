@@ -24,7 +24,7 @@ import { Outbox } from './outbox.ts';
 import type { Dialect, Effects, Input, Machine, NodeContext, Protocol, RequestId } from './protocol.ts';
 import { Scopes } from './scopes.ts';
 import type { ClientId, Frame, RequestBody, ResponseBody } from './wire.ts';
-import { decodeFrame, encodeFrame } from './wire.ts';
+import { decodeFrame, encodeFrame, withField } from './wire.ts';
 
 export interface HostOptions<D extends Dialect> {
   readonly protocol: Protocol<D>;
@@ -217,7 +217,7 @@ export class Host<D extends Dialect> {
   }
 
   #answer(client: ClientId, messageId: number, response: ResponseBody): void {
-    const body = { ...response, in_reply_to: messageId };
+    const body = withField(response, { in_reply_to: messageId });
     this.#runtime.network.answer(client, encodeFrame(this.#self, client, body));
   }
 
@@ -253,7 +253,7 @@ export class Host<D extends Dialect> {
         const asked = this.#asked.get(request);
         if (asked === undefined) return;
         this.#asked.delete(request);
-        const body = { ...response, in_reply_to: asked.messageId };
+        const body = withField(response, { in_reply_to: asked.messageId });
         const frame = encodeFrame(this.#self, asked.client, body);
         this.#outbox.answer(asked.client, frame);
       },

@@ -37,6 +37,10 @@ export interface Frame<B extends Body = Body> {
 export const encodeFrame = <B extends Body>(src: string, dest: string, body: B): string =>
   JSON.stringify({ src, dest, body });
 
+/** The body with one more field. In Node 20, a spread that is followed by a new field takes several times as long. */
+export const withField = (body: Body, field: { readonly msg_id: number } | { readonly in_reply_to: number }): Body =>
+  Object.assign({}, body, field);
+
 /** Throws a SyntaxError on text that is not a frame. */
 export function decodeFrame(text: string): Frame {
   const frame = JSON.parse(text) as Partial<Frame> | null;

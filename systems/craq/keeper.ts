@@ -207,7 +207,7 @@ export class Keeper {
     ];
     for (const wish of wishes)
       for (const excluded of exclusions(now.excluded, office.changes)) {
-        const next = succession(now, { ...wish, excluded }, least);
+        const next = succession(now, { excluded, ...wish }, least);
         if (next !== null) return next;
       }
     return this.#mayActivate(office, now) ? activated(now) : null;

@@ -8,7 +8,7 @@ import type { Random } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { microseconds, milliseconds } from '../../core/time.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts';
-import { decodeFrame, encodeFrame } from '../../protocol/wire.ts';
+import { decodeFrame, encodeFrame, withField } from '../../protocol/wire.ts';
 import type { SimulatedNode } from './node.ts';
 import type { Timeline } from './timeline.ts';
 
@@ -68,7 +68,7 @@ export class SimulatedClients {
     this.#clients.set(id, client);
     return {
       request: (attempt, to, body) => {
-        const frame = encodeFrame(id, to, { ...body, msg_id: attempt });
+        const frame = encodeFrame(id, to, withField(body, { msg_id: attempt }));
         this.#later(() => this.#arrive(client, attempt, to, frame), isPunctual ? 0 : this.#lateness());
       },
       close: () => {

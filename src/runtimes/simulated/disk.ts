@@ -26,7 +26,10 @@ interface Filling {
 export class SimulatedDisk implements NodeDisk {
   readonly #random: Random;
   readonly #after: (delay: Duration, fire: () => void) => void;
-  #lines: string[] = [];
+  /** Framed only on demand: checksums take time, and a complete record always passes. */
+  #records: string[] = [];
+  /** What a crash has left of the record after them. */
+  #torn = '';
   #underWay: DiskWrite | null = null;
   readonly #delays = new Set<{ readonly sync: Duration }>();
   readonly #traps: Trap[] = [];
@@ -120,21 +123,21 @@ export class SimulatedDisk implements NodeDisk {
     const next = write.records[kept];
     if (next === undefined || (!tearing && !this.#random.chance(0.5))) return;
     const line = frameRecord(next);
-    this.#lines.push(
-      line.slice(0, tearing ? 1 + this.#random.below(line.length - 1) : this.#random.below(line.length)),
-    );
+    this.#torn = line.slice(0, tearing ? 1 + this.#random.below(line.length - 1) : this.#random.below(line.length));
   }
 
   /** The contents of the disk, as a starting node finds them. */
   contents(): string {
-    return this.#lines.join('');
+    return this.#records.map(frameRecord).join('') + this.#torn;
   }
 
   /** Reads the log like a starting node, and removes a torn tail permanently. `cut`: the number of its bytes. */
   read(): { readonly records: readonly string[]; readonly cut: number } {
+    if (this.#torn === '') return { records: [...this.#records], cut: 0 };
     const contents = this.contents();
-    const { records, validLength, torn } = readRecords(contents);
-    if (torn) this.#lines = records.map(frameRecord);
+    const { records, validLength } = readRecords(contents);
+    this.#records = [...records];
+    this.#torn = '';
     return { records, cut: Buffer.byteLength(contents.slice(validLength)) };
   }
 
@@ -175,7 +178,7 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   #apply(write: DiskWrite): void {
-    if (write.kind === 'replace') this.#lines = [];
-    for (const record of write.records) this.#lines.push(frameRecord(record));
+    if (write.kind === 'replace') this.#records = [];
+    for (const record of write.records) this.#records.push(record);
   }
 }
