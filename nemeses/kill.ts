@@ -1,5 +1,11 @@
 import { choose, describeNodes, inRole, minimumFor, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
+
+const killing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
+  fault: { kind: 'kill', nodes },
+  targets: describeNodes(nodes, view),
+  nodes,
+});
 
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
@@ -7,7 +13,7 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
   minimumNodes: minimumFor(name),
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause'], view));
-    return nodes && { fault: { kind: 'kill', nodes }, targets: describeNodes(nodes, view), nodes };
+    return nodes && killing(nodes, view);
   },
 });
 
@@ -32,11 +38,12 @@ export const kill: Nemesis = {
     variant('all', 'All nodes at once, as in a power failure.'),
   ],
   ofRole,
+  shifts: { sideline: killing, restart: killing },
   /** Now and then several nodes at once, as when a rack loses power. */
   strike(node, view) {
     const able = untouchedBy(['kill', 'pause'], view);
     const size = view.random.chance(0.2) ? view.random.pick(['minority', 'majority', 'all'] as const) : 'one';
     const nodes = size === 'one' && able.includes(node) ? [node] : choose(size, view, able);
-    return nodes && { fault: { kind: 'kill', nodes }, targets: describeNodes(nodes, view), nodes };
+    return nodes && killing(nodes, view);
   },
 };

@@ -3,9 +3,10 @@
  * fault ends; or the leader is asked to hand over to another one, as before maintenance. Either needs a majority, so it
  * is planned only while one is well, and leaves one that is.
  */
+import { nanoseconds, seconds } from '../src/core/time.ts';
 import { inTouch } from '../src/nemesis/bounds.ts';
 import { describeNodes, inRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
 
 type Nodes = NemesisView['nodes'];
 
@@ -79,12 +80,38 @@ const transfer: NemesisVariant = {
   },
 };
 
+/** The longest that an operator waits before a second try. */
+const longestRest = seconds(3);
+
+/**
+ * Asks whoever leads, also without a majority, which a later shift brings. The operator takes its time with a second try, so
+ * that a change that only a former leader knows of meets the changes of the next one.
+ */
+const request: ShiftPart = (working, view, { pace, variants }) => {
+  const { nodes, random, active } = view;
+  const isHandingOver = active.some(({ fault }) => fault.kind === 'membership' && fault.leads === true);
+  if (isHandingOver || primary(view) === null) return null;
+  const gone = removed(view);
+  // The same for all requests of a run, because a leader does not hand over while the members change.
+  if (variants.includes(transfer) && random.fork('hands over').chance(0.35)) {
+    const planned = gone.size === 0 ? transfer.plan(view) : null;
+    return planned?.nodes.every((node) => working.includes(node)) === true ? planned : null;
+  }
+  const members = nodes.filter((node) => !gone.has(node));
+  if (members.length <= Math.max(2, nodes.length - 2)) return null;
+  const away = members.filter((node) => !working.includes(node));
+  const node = random.pick(away.length > 0 && random.chance(0.5) ? away : members);
+  const rest = nanoseconds(Math.ceil(Math.min(longestRest, 8 * pace) * random.unit()));
+  return { fault: { kind: 'membership', node, rest }, targets: describeNodes([node], view), nodes: [node] };
+};
+
 export const membership: Nemesis = {
   name: 'membership',
   summary: 'Takes nodes out of the configuration and in again, or moves the leadership, by asking the system.',
   needs: ['membership'],
   variants: [one, leader, transfer],
   ofRole,
+  shifts: { request },
   strike(node, view, { variants }) {
     const isTransfer = variants.includes(transfer) && view.random.chance(0.25);
     const able = mayGo(view);

@@ -2,7 +2,7 @@
 import { milliseconds, nanoseconds } from '../src/core/time.ts';
 import { oneWay, others } from '../src/nemesis/grudge.ts';
 import { choose, describeNodes } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
 
 type Interference = Extract<PlannedFault['fault'], { kind: 'packets' }>['weather'];
 type SomeKinds = NonNullable<Extract<Interference, { type: 'delay' }>['only']>;
@@ -98,13 +98,24 @@ const strike: Nemesis['strike'] = (node, view, { pace }) => {
   if (rest.length === 0) return null;
   const lag = random.chance(0.3) ? ({ type: 'hold' } as const) : lagOf(pace * 0.1 * 20 ** random.unit());
   const weather = random.chance(0.5) ? { ...lag, only: someKinds(random) } : lag;
-  const direction = random.pick(['from and to', 'from', 'to'] as const);
+  return around(view, [node], weather);
+};
+
+function around(view: NemesisView, side: NemesisView['nodes'], weather: Interference): PlannedFault {
+  const rest = others(view.nodes, side);
+  const direction = view.random.pick(['from and to', 'from', 'to'] as const);
   const links = [
-    ...(direction === 'to' ? [] : oneWay([node], rest)),
-    ...(direction === 'from' ? [] : oneWay(rest, [node])),
+    ...(direction === 'to' ? [] : oneWay(side, rest)),
+    ...(direction === 'from' ? [] : oneWay(rest, side)),
   ];
-  const targets = `${direction} ${describeNodes([node], view)}: ${wordsOf(weather)}`;
-  return { fault: { kind: 'packets', links, weather }, targets, nodes: [node] };
+  const targets = `${direction} ${describeNodes(side, view)}: ${wordsOf(weather)}`;
+  return { fault: { kind: 'packets', links, weather }, targets, nodes: side };
+}
+
+/** Holds what the others say to these nodes, what they say to the others, or both. */
+const sideline: ShiftPart = (side, view) => {
+  const rest = others(view.nodes, side);
+  return rest.length === 0 ? null : around(view, side, { type: 'hold' });
 };
 
 /**
@@ -115,9 +126,26 @@ const background: Nemesis['background'] = ({ nodes, random }, { pace }) => {
   const weather = random.chance(0.5)
     ? { ...lagOf(pace * 0.06 * 10 ** random.unit()), only: someKinds(random) }
     : lagOf(pace * (0.03 + 0.12 * random.unit()));
+  return everywhere(nodes, weather);
+};
+
+/** Many frames of some kinds, or of all, are late on all links, so that the others overtake them. */
+const overtaking: ShiftPart = (nodes, { random }, { pace }) => {
+  const only = {
+    share: random.pick([0.3, 0.3, 1]),
+    draw: random.below(1_000_000),
+    frames: random.pick([0.4, 0.6, 0.8]),
+  };
+  const weather = { ...lagOf(pace * 0.1 * (only.share === 1 ? 3 : 10) ** random.unit()), only };
+  return everywhere(nodes, weather);
+};
+
+const stall: ShiftPart = (_working, { nodes }) => everywhere(nodes, { type: 'hold' });
+
+function everywhere(nodes: NemesisView['nodes'], weather: Interference): PlannedFault {
   const links = nodes.flatMap((node) => toOthers(node, nodes));
   return { fault: { kind: 'packets', links, weather }, targets: `all links: ${wordsOf(weather)}`, nodes };
-};
+}
 
 function wordsOf(weather: Interference): string {
   if (weather.type === 'delay' || weather.type === 'hold') {
@@ -138,4 +166,5 @@ export const packets: Nemesis = {
   variants: [delay, loss, duplicate, reorder, hold, rate],
   strike,
   background,
+  shifts: { sideline, stall, lag: overtaking },
 };

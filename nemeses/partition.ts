@@ -5,7 +5,7 @@
  */
 import { between, bridge, bridgeNode, halves, majoritiesRing, oneWay, others } from '../src/nemesis/grudge.ts';
 import { anyNode, choose, describeNodes, inRole } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
 
 type Nodes = NemesisView['nodes'];
 
@@ -109,14 +109,26 @@ const strike: Nemesis['strike'] = (node, view) => {
   const kind = random.unit();
   const side = kind < 0.2 ? [node, ...random.shuffle(away).slice(0, Math.floor(nodes.length / 2) - 1)] : [node];
   const rest = kind > 0.75 ? [random.pick(away)] : others(nodes, side);
-  const direction = random.pick(['|', '|', '-/->', '<-/-'] as const);
+  return cutOff(view, side, rest, random.pick(['|', '|', '-/->', '<-/-']));
+};
+
+/** Mostly a clean cut. Otherwise one direction stays open, or one of the other nodes stays in touch with both sides. */
+const sideline: ShiftPart = (side, view) => {
+  const { nodes, random } = view;
+  const rest = others(nodes, side);
+  if (rest.length === 0) return null;
+  if (rest.length > 1 && random.chance(0.2)) return cutOff(view, side, others(rest, [random.pick(rest)]), '|');
+  return cutOff(view, side, rest, random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
+};
+
+function cutOff(view: NemesisView, side: Nodes, rest: Nodes, direction: '|' | '-/->' | '<-/-'): PlannedFault {
   const cut = [
     ...(direction === '<-/-' ? [] : oneWay(side, rest)),
     ...(direction === '-/->' ? [] : oneWay(rest, side)),
   ];
   const targets = `${describeNodes(side, view)} ${direction} ${describeNodes(rest, view)}`;
   return { fault: { kind: 'partition', cut }, targets, nodes: side };
-};
+}
 
 export const partition: Nemesis = {
   name: 'partition',
@@ -125,4 +137,5 @@ export const partition: Nemesis = {
   variants: [one, primary, half, minorityThird, ring, twoHalvesAndBridge, oneDirection],
   ofRole,
   strike,
+  shifts: { sideline },
 };

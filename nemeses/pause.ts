@@ -1,5 +1,11 @@
 import { choose, describeNodes, inRole, minimumFor, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
+
+const pausing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
+  fault: { kind: 'pause', nodes },
+  targets: describeNodes(nodes, view),
+  nodes,
+});
 
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
@@ -7,7 +13,7 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
   minimumNodes: minimumFor(name),
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause', 'disk'], view));
-    return nodes && { fault: { kind: 'pause', nodes }, targets: describeNodes(nodes, view), nodes };
+    return nodes && pausing(nodes, view);
   },
 });
 
@@ -32,8 +38,6 @@ export const pause: Nemesis = {
     { ...variant('primary', 'The node that leads: it wakes up and still believes so.'), favoured: true },
   ],
   ofRole,
-  strike: (node, view) =>
-    untouchedBy(['kill', 'pause', 'disk'], view).includes(node)
-      ? { fault: { kind: 'pause', nodes: [node] }, targets: describeNodes([node], view), nodes: [node] }
-      : null,
+  shifts: { sideline: pausing, stall: pausing },
+  strike: (node, view) => (untouchedBy(['kill', 'pause', 'disk'], view).includes(node) ? pausing([node], view) : null),
 };

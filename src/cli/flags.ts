@@ -86,6 +86,9 @@ export const testFlags = ({
   strikes: text(
     'inject short faults in quick succession, mostly at the leader; the value is the longest timeout of the system in seconds, such as 1; simulation only',
   ),
+  shifts: text(
+    'with --strikes: leave a bare majority at work and keep changing it; the main phase ends after this many moves, such as 40',
+  ),
   schedule: text('inject exactly the faults in this file, such as schedule.json in the folder of a run'),
   'node-count': text('number of nodes (default 5)'),
   concurrency: text('number of clients: 10, or 2n for twice the number of nodes (default 2n)'),
@@ -155,7 +158,7 @@ export const exploreFlags = (names: PartNames): { readonly [flag: string]: Optio
     seed: text('first seed (default: drawn and printed)'),
     ...shardFlag,
     search: text(
-      'how seeds are drawn: mixed, or classic, which repeats seeds that version 0.1.0 found (default mixed)',
+      'which faults are drawn: mixed for shifts, bursts of strikes and long faults, bursts for the last two, classic for long faults alone, which repeats the seeds of version 0.1.0 (default mixed)',
     ),
     'keep-going': { type: 'boolean', describe: 'continue after a seed fails, and list all that fail' },
     'check-determinism': text('number of seeds to run twice, in different threads, to compare their steps (default 0)'),

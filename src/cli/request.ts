@@ -38,6 +38,7 @@ export function requestFrom(flags: Texts, systems: readonly string[]): PlanReque
     timeLimit: durationOf(flags, 'time-limit'),
     nemesisInterval: durationOf(flags, 'nemesis-interval'),
     strikes: durationOf(flags, 'strikes'),
+    shifts: numberOf(flags, 'shifts'),
     attemptTimeout: durationOf(flags, 'attempt-timeout'),
     operationTimeout: durationOf(flags, 'operation-timeout'),
     seed: numberOf(flags, 'seed') ?? randomInt(2 ** 32),

@@ -70,6 +70,10 @@ export interface Weather {
   /** The share of requests of clients that arrive up to `latest` late. */
   readonly lateShare: number;
   readonly latest: Duration;
+  /** How likely a node that starts, or changes its role or term, gets again what it got in that situation before. */
+  readonly echoShare: number;
+  /** How long after its arrival a frame may come again in this way. */
+  readonly echoWithin: Duration;
 }
 
 export interface Cluster extends AsyncDisposable {

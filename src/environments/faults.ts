@@ -22,9 +22,10 @@ export type Fault =
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskTrouble }
   /**
    * Removes the node from the cluster's configuration, and adds it again at the end. With `leads`, transfers the
-   * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself.
+   * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself. `rest`: how
+   * long to wait after the first request whose outcome is unknown (default: as after any other).
    */
-  | { readonly kind: 'membership'; readonly node: NodeId; readonly leads?: true };
+  | { readonly kind: 'membership'; readonly node: NodeId; readonly leads?: true; readonly rest?: Duration };
 
 /**
  * `bump` steps the wall clock once. `strobe` steps it back and forth. `rewind` sets it back repeatedly, and corrects it
@@ -45,6 +46,8 @@ export type ClockSkew =
 export interface SomeKinds {
   readonly share: number;
   readonly draw: number;
+  /** If set, the same kinds are chosen on all links, and only this share of their frames is concerned. */
+  readonly frames?: number;
 }
 
 /** Interference with frames, on top of normal network behaviour. Shares are from 0 to 1. */
@@ -87,6 +90,15 @@ export type Answer<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export type Done<T> = (answer: Answer<T>) => void;
 
+/** A step of a node after which a fault is likely to matter. */
+export type Cue =
+  /** A field of its inspection that seldom falls has fallen, as when a log is cut or a member removed. */
+  | { readonly kind: 'setback' }
+  /** The form of its input, or the change of a field, has seldom been seen in its role. */
+  | { readonly kind: 'rarity' }
+  /** It has begun to lead, and has changed so many more times since. */
+  | { readonly kind: 'takeover'; readonly changes: number };
+
 export interface Faults {
   readonly kinds: ReadonlySet<FaultKind>;
   /** Answers with the proof that the fault took effect, as text for people. */
@@ -100,6 +112,8 @@ export interface Faults {
    * latest call is answered. Default: the environment does not see such moments.
    */
   awaitMoment?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
+  /** The same for a step that is this cue, or a setback. */
+  awaitCue?(cue: Cue, done: (nodes: readonly NodeId[]) => void): void;
   peek(node: NodeId, key: string, done: Done<Json>): void;
 }
 

@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
-import type { Cancel, Instant } from '../core/time.ts';
+import type { Cancel, Duration, Instant } from '../core/time.ts';
 import { milliseconds, plus, seconds } from '../core/time.ts';
 import type { AnyProtocolSystem, System } from '../protocol/system.ts';
 import { classOf, codes } from '../protocol/outcomes.ts';
@@ -44,8 +44,8 @@ export class Membership {
    * Answers within about twenty seconds. A change that is already in effect is not an error, except if the node already
    * leads.
    */
-  begin({ node, leads }: MembershipFault, done: Done<string>): void {
-    this.#ask((able) => (leads === true ? transferGoal(able, node) : changeGoal(able, 'remove', node)), done);
+  begin({ node, leads, rest }: MembershipFault, done: Done<string>): void {
+    this.#ask((able) => (leads === true ? transferGoal(able, node) : changeGoal(able, 'remove', node)), done, rest);
   }
 
   /** Answers within about twenty seconds. */
@@ -54,11 +54,11 @@ export class Membership {
     else this.#ask((able) => changeGoal(able, 'add', node), done);
   }
 
-  #ask(goal: (able: Able) => MembershipGoal, done: Done<string>): void {
+  #ask(goal: (able: Able) => MembershipGoal, done: Done<string>, rest = pause): void {
     const { system } = this.#parts;
     const able = system.kind === 'protocol' ? system.membership : undefined;
     if (able === undefined) return done({ ok: false, error: `${system.name} cannot change its membership` });
-    new Operator(this.#parts, able, goal(able), `members-${++this.#changes}` as ClientId, done).begin();
+    new Operator(this.#parts, able, goal(able), `members-${++this.#changes}` as ClientId, done).begin(rest);
   }
 }
 
@@ -79,6 +79,8 @@ class Operator {
   #lastError = 'nobody answered';
   /** Whether some node may have started to carry out the request. */
   #mayBeUnderWay = false;
+  /** The pause after the first request whose outcome is unknown. */
+  #firstRest = pause;
   #cancel: Cancel = () => {};
 
   constructor(parts: MembershipParts, able: Able, goal: MembershipGoal, client: ClientId, done: Done<string>) {
@@ -98,7 +100,8 @@ class Operator {
   }
 
   /** Asks the leader first, because only it can carry out the request. */
-  begin(): void {
+  begin(firstRest: Duration): void {
+    this.#firstRest = firstRest;
     this.#look((leader) => {
       const hopeless = this.#goal.begin(leader);
       if (hopeless !== null) return this.#end({ ok: false, error: hopeless });
@@ -134,13 +137,14 @@ class Operator {
   /** Gives up the current attempt, and asks the next node after a pause. */
   #rest(error: string, isDefinitelyNot: boolean): void {
     const { nodes, world } = this.#parts;
+    const wait = isDefinitelyNot || this.#mayBeUnderWay ? pause : this.#firstRest;
     if (!isDefinitelyNot) this.#mayBeUnderWay = true;
     this.#attempt++;
     this.#lastError = error;
     this.#hints = 0;
     this.#cancel();
     this.#target = nodes[++this.#turn % nodes.length];
-    this.#cancel = world.after(pause, () => this.#askUnlessDone());
+    this.#cancel = world.after(wait, () => this.#askUnlessDone());
   }
 
   /** If the request must not be repeated, first checks whether its goal has been reached. */

@@ -5,6 +5,7 @@ import type { Random } from '../core/random.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { parseSettings } from '../harness/plan/options.ts';
+import { timesIn } from '../harness/plan/pace.ts';
 import { type Test, defaultsOf, systemOptionsOf } from '../harness/plan/plan.ts';
 
 /**
@@ -22,11 +23,7 @@ export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly
 }
 
 /** Whether the system accepts these options, besides those of the plan, with this many nodes: a quorum of five needs five. */
-export function accepts(
-  { system, plan }: Test,
-  nodeCount: number,
-  options: Test['plan']['systemOptions'] = {},
-): boolean {
+function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan']['systemOptions'] = {}): boolean {
   const systemOptions = { ...plan.systemOptions, ...options };
   try {
     system.claims(systemOptionsOf({ ...plan, systemOptions }), nodeNames(nodeCount));
@@ -45,7 +42,7 @@ export const settingsOf = ({ set = [] }: PlanRequest, { system, workload }: Test
   ]);
 
 /** Whether an option of the system must keep its value: the user set it, or a planted bug needs it. */
-export const isGiven = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
+const isGiven = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
   Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
 
 /**
@@ -62,6 +59,51 @@ export const drawSystem = (
     if (explored === undefined || isGiven(set, test, name) || own.chance(0.5)) return [];
     return [`system.${name}=${own.pick(explored)}`];
   });
+
+export interface Scaling {
+  readonly nodeCount: number;
+  /** Maps the default of a time to its new value, in milliseconds. */
+  readonly scaled: (time: number) => number;
+  /** Each time is then longer or shorter by up to this factor. */
+  readonly spread: number;
+}
+
+/** Draws the times of the system that are not given. Empty if the system accepts none of the draws. */
+export function drawTimes(
+  widest: Test,
+  set: Test['plan']['systemOptions'],
+  { nodeCount, scaled, spread }: Scaling,
+  random: Random,
+): { readonly [name: string]: number } {
+  const free = timesIn(widest.system.options).filter(({ name }) => !isGiven(set, widest, name));
+  for (const factor of [spread, spread, spread, spread, 1]) {
+    const times = Object.fromEntries(
+      free.map(({ name, fallback, range: [least, most] = [1, Infinity] }) => {
+        const drawn = Math.round(scaled(Number(fallback)) * factor ** (2 * random.unit() - 1));
+        return [name, Math.min(most, Math.max(least, drawn))];
+      }),
+    );
+    if (accepts(widest, nodeCount, times)) return times;
+  }
+  return {};
+}
+
+/** Takes the values in `drawn` for the options of these names, within their ranges, and draws the others with `drawKnobs`. */
+export function drawWorkload(
+  set: Test['plan']['workloadOptions'],
+  widest: Test,
+  drawn: ReadonlyMap<string, number>,
+  random: Random,
+): readonly string[] {
+  const own = widest.workload.options.flatMap(({ name, range, shareOf }) => {
+    const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
+    if (value === undefined || range === undefined) return [];
+    // A function that is switched off stays so, because the system or the checker may not know it.
+    if (shareOf !== undefined && widest.plan.workloadOptions[name] === 0) return [];
+    return [`workload.${name}=${Math.min(range[1], Math.max(range[0], value))}`];
+  });
+  return [...drawKnobs({ ...set, ...Object.fromEntries(drawn) }, widest, random), ...own];
+}
 
 /** Draws numbers of the workload between a quarter and four times their defaults. Most that are 0 stay 0. */
 export function drawKnobs(
@@ -80,6 +122,9 @@ export function drawKnobs(
     return value === fallback ? [] : [`workload.${name}=${value}`];
   });
 }
+
+/** Every order of magnitude is equally likely. */
+export const between = (least: number, most: number, random: Random): number => least * (most / least) ** random.unit();
 
 /** Two digits, so that commands stay readable. */
 export const rounded = (number: number): number => Number(number.toPrecision(2));

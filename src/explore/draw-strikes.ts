@@ -6,27 +6,25 @@
  * that the same states come about in less time.
  */
 import { type Random, seeded } from '../core/random.ts';
-import { longestTimeout, timesIn } from '../harness/plan/pace.ts';
+import { longestTimeout } from '../harness/plan/pace.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { accepts, drawKnobs, drawSystem, isGiven, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
+import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
 
-/** The others are drawn as ever. */
+/** Of those without shifts. The others have long faults. */
 const shareOfSeeds = 2 / 3;
 
 const nodeCounts = [2, 3, 3, 3, 3, 4, 5, 5, 5];
 
-/** Null if the seed gets a run without strikes, or if the request does not allow them. */
+/** Null if the seed gets a run without strikes. */
 export function drawStrikes(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('dense');
-  const striking = widest.selections.filter(({ nemesis }) => nemesis.strike !== undefined);
-  const hasVariants = base.nemesis?.includes(':') === true;
-  if (!random.fork('share').chance(shareOfSeeds) || striking.length === 0 || hasVariants) return null;
-  if (longestTimeout(widest.system.options, {}) === 0) return null;
+  if (!random.fork('share').chance(shareOfSeeds)) return null;
   const given = settingsOf(base, widest);
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
   const scale = random.fork('scale').chance(0.4) ? random.fork('scale').fork('by').pick([0.5, 0.2, 0.1]) : 1;
-  const times = scale === 1 ? {} : drawTimes(widest, given.system, { scale, nodeCount }, random.fork('times'));
+  const scaling = { nodeCount, scaled: (time: number) => time * scale, spread: 2 };
+  const times = scale === 1 ? {} : drawTimes(widest, given.system, scaling, random.fork('times'));
   /** Seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   // Some systems need several timeouts one after the other until they have replaced a node.
@@ -58,26 +56,6 @@ export function drawStrikes(base: PlanRequest, widest: Test, seed: number): Plan
   };
 }
 
-/** All times of the system, shorter by the same factor and each again by up to two, as far as the system accepts them. */
-function drawTimes(
-  widest: Test,
-  set: Test['plan']['systemOptions'],
-  { scale, nodeCount }: { readonly scale: number; readonly nodeCount: number },
-  random: Random,
-): { readonly [name: string]: number } {
-  const free = timesIn(widest.system.options).filter(({ name }) => !isGiven(set, widest, name));
-  for (const spread of [1, 1, 1, 1, 0]) {
-    const times = Object.fromEntries(
-      free.map(({ name, fallback, range: [least, most] = [1, Infinity] }) => {
-        const drawn = Math.round(Number(fallback) * scale * 2 ** (spread * (2 * random.unit() - 1)));
-        return [name, Math.min(most, Math.max(least, drawn))];
-      }),
-    );
-    if (accepts(widest, nodeCount, times)) return times;
-  }
-  return {};
-}
-
 /** At least one that strikes. The others, whose faults are long, only now and then. */
 function drawNemeses(widest: Test, nodeCount: number, random: Random): readonly string[] {
   const able = widest.selections.filter(({ variants }) =>
@@ -101,12 +79,7 @@ function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Ra
     ['keys', 1 + random.below(10)],
     ['operations-per-key', Math.round(8 * 25 ** random.unit())],
   ]);
-  const own = widest.workload.options.flatMap(({ name }) => {
-    const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
-    return value === undefined ? [] : [`workload.${name}=${value}`];
-  });
-  const knobs = drawKnobs(set, widest, random.fork('knobs'));
-  return [...knobs.filter((knob) => !drawn.has(knob.slice('workload.'.length).split('=')[0] ?? '')), ...own];
+  return drawWorkload(set, widest, drawn, random.fork('knobs'));
 }
 
 /** Late frames and requests are faults of packets, and drawn only with them. */
@@ -115,7 +88,7 @@ function drawWeather(
   { pace, scale }: { readonly pace: number; readonly scale: number },
   random: Random,
 ): string | undefined {
-  const times = (from: number, to: number): number => rounded(1000 * pace * from * (to / from) ** random.unit());
+  const times = (from: number, to: number): number => rounded(1000 * pace * between(from, to, random));
   // On a slow network, states between two messages last long enough to be hit. Still, all timeouts leave time for answers.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];

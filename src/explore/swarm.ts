@@ -7,8 +7,10 @@
  */
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
+import { longestTimeout } from '../harness/plan/pace.ts';
 import type { Test } from '../harness/plan/plan.ts';
 import { drawKnobs, drawSystem, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
+import { drawShifts } from './draw-shifts.ts';
 import { drawStrikes } from './draw-strikes.ts';
 
 /** The size of the largest cluster that is drawn. */
@@ -19,20 +21,27 @@ const nodeCounts = [1, 2, 3, 3, 3, 4, 5, 5, 5, 6, maxNodes];
 const timeLimits = [5, 10, 10, 20];
 const concurrencies = ['1n', '2n', '2n', '3n'];
 
-/** `classic`: without strikes, as in version 0.1.0. */
-export const searches = ['mixed', 'classic'] as const;
+/** `bursts`: without shifts. `classic`: without any strikes, as in version 0.1.0. */
+export const searches = ['mixed', 'bursts', 'classic'] as const;
 export type Search = (typeof searches)[number];
 export const isSearch = (name: string): name is Search => (searches as readonly string[]).includes(name);
 
 /**
  * Returns the request of one seed. `widest`: the test of `base` with the most nodes that may be drawn, which has all possible
- * nemeses and variants, and the options of the workload. Long faults and strikes reveal different bugs, so that both are
- * drawn.
+ * nemeses and variants, and the options of the workload. Long faults, bursts and shifts reveal different bugs, so all
+ * are drawn.
  */
 export function drawSwarm(base: PlanRequest, widest: Test, seed: number, search: Search = 'mixed'): PlanRequest {
-  const strikes = search === 'classic' ? null : drawStrikes(base, widest, seed);
-  return strikes ?? drawClassic(base, widest, seed);
+  if (search === 'classic' || !allowsStrikes(base, widest)) return drawClassic(base, widest, seed);
+  const shifts = search === 'mixed' ? drawShifts(base, widest, seed) : null;
+  return shifts ?? drawStrikes(base, widest, seed) ?? drawClassic(base, widest, seed);
 }
+
+/** Strikes choose their own targets, and take their pace from the timeouts of the system. */
+const allowsStrikes = ({ nemesis: asked = '' }: PlanRequest, { selections, system }: Test): boolean =>
+  !asked.includes(':') &&
+  selections.some(({ nemesis }) => nemesis.strike !== undefined) &&
+  longestTimeout(system.options, {}) > 0;
 
 function drawClassic(base: PlanRequest, widest: Test, seed: number): PlanRequest {
   const random = seeded(seed).fork('swarm');

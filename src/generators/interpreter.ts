@@ -29,6 +29,8 @@ export type InterpreterInput =
   /** The first tick starts the main phase; later ones answer `wakeAt`. Additional ticks are harmless. */
   | { readonly kind: 'tick' }
   | { readonly kind: 'completed'; readonly process: ProcessId; readonly outcome: Outcome }
+  /** No calls before that instant. Replaces the previous lull. */
+  | { readonly kind: 'lull'; readonly until: Instant }
   /** Ends the phase: no more calls, and `done` when the operations in flight have completed. */
   | { readonly kind: 'stop' }
   /** Begins the final phase. Only allowed after `done`. */
@@ -63,6 +65,7 @@ export class Interpreter {
   #final: Generator | null;
   #phase: 'running' | 'ending' | 'done' = 'running';
   #armed: Instant | null = null;
+  #lullUntil: Instant | null = null;
 
   constructor(plan: InterpreterPlan) {
     const { main, final, nodes, concurrency, random } = plan;
@@ -102,6 +105,9 @@ export class Interpreter {
         break;
       case 'completed':
         this.#complete(now, input.process, input.outcome);
+        break;
+      case 'lull':
+        this.#lullUntil = input.until;
         break;
       case 'stop':
         if (this.#phase === 'running') this.#phase = 'ending';
@@ -147,6 +153,7 @@ export class Interpreter {
 
   #proceed(now: Instant, effects: InterpreterEffects): void {
     while (this.#phase === 'running' && this.#free.length > 0) {
+      if (this.#lullUntil !== null && now < this.#lullUntil) return this.#wakeAt(now, this.#lullUntil, effects);
       const context = { now, free: this.#free, threads: this.#threads, random: this.#random };
       const step = this.#generator.next(context);
       if (step.kind === 'done') {

@@ -43,6 +43,8 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
   const alarm = { at: instant(0) };
   let [worst, begun] = [0, 0];
   const effects: ScheduleEffects = {
+    lull: () => {},
+    finished: () => {},
     begin(id, fault) {
       active.set(id, fault);
       begun++;

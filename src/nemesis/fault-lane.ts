@@ -19,7 +19,16 @@ export interface FaultLane {
   /** Optional: for lanes that look at the cluster before they break something. */
   inspected?(now: Instant, round: number, node: NodeId, answer: Answer<Inspection>, effects: ScheduleEffects): void;
   /** Optional: for lanes that wait for moments. */
-  moment?(now: Instant, round: number, nodes: readonly NodeId[]): void;
+  moment?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
+  /** Optional: for lanes that follow the clients. */
+  served?(now: Instant, served: Served, effects: ScheduleEffects): void;
+}
+
+/** An operation of a client that has ended. */
+export interface Served {
+  readonly f: string;
+  /** `none`: it has failed, was refused, or its outcome is unknown. */
+  readonly result: 'changed' | 'seen' | 'none';
 }
 
 /** The earlier one; null if there is neither. */

@@ -34,6 +34,13 @@ export class Hits {
     return this.#hits.find(({ stage }) => stage === 'holding') ?? null;
   }
 
+  /** Whether some fault has waited for an answer for more than a quarter of the time that it may. */
+  isAnswerLate(now: Instant): boolean {
+    return this.#hits.some(
+      ({ stage, until }) => stage !== 'holding' && until - now < 0.75 * this.#shared.answerTimeout,
+    );
+  }
+
   /** Extends the hold of the faults that are being held to at least this instant. */
   holdUntil(at: Instant): void {
     this.#hits = this.#hits.map((hit) => (hit.stage === 'holding' && hit.until < at ? { ...hit, until: at } : hit));
@@ -45,7 +52,7 @@ export class Hits {
     planned: PlannedFault & { readonly nemesis: string; readonly variant: string },
     endOf: (begunAt: Instant) => Instant,
     effects: ScheduleEffects,
-  ): void {
+  ): FaultId {
     const { active, answerTimeout } = this.#shared;
     const unanswered = { begunAt: null, proof: null, endAt: null, endedAt: null, healed: null };
     const id = this.#shared.nextFault();
@@ -55,6 +62,14 @@ export class Hits {
     this.#hits = [...this.#hits, { stage: 'beginning', fault, until: plus(now, answerTimeout), endOf }];
     effects.record('begin', fault);
     effects.begin(id, planned.fault);
+    return id;
+  }
+
+  /** Ends a fault before its time. If it has not begun yet, it ends after the answer. */
+  release(now: Instant, id: FaultId, effects: ScheduleEffects): void {
+    const hit = this.#hits.find(({ fault }) => fault.id === id);
+    if (hit?.stage === 'holding') this.#end(now, hit, effects);
+    if (hit?.stage === 'beginning') this.#replace(hit, { ...hit, endOf: (begunAt) => begunAt });
   }
 
   /** Ends every fault. One that has not begun yet ends after the answer. */

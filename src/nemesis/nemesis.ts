@@ -27,7 +27,25 @@ export interface Nemesis {
   readonly strike?: (node: NodeId, view: NemesisView, means: StrikeMeans) => PlannedFault | null;
   /** Returns a fault that lasts most of the time in which strikes begin. Default: the nemesis has none. */
   readonly background?: (view: NemesisView, means: StrikeMeans) => PlannedFault;
+  /** What it adds to shifts, if it has `strike`. Default: only its strikes. */
+  readonly shifts?: ShiftParts;
   readonly needs: readonly FaultKind[];
+}
+
+/** Returns a fault for these nodes, or null if that makes no sense now. Other faults may hit the same nodes. */
+export type ShiftPart = (nodes: readonly NodeId[], view: NemesisView, means: StrikeMeans) => PlannedFault | null;
+
+export interface ShiftParts {
+  /** Keeps the nodes from working with the others. */
+  readonly sideline?: ShiftPart;
+  /** Makes the nodes lose their memory. The fault ends at once. */
+  readonly restart?: ShiftPart;
+  /** Holds the nodes up for longer than their timeouts, so that all of them react together at the end. */
+  readonly stall?: ShiftPart;
+  /** Makes some messages between the nodes late. */
+  readonly lag?: ShiftPart;
+  /** Asks the cluster for something, as an operator does, while only these nodes work together. */
+  readonly request?: ShiftPart;
 }
 
 export interface StrikeMeans {

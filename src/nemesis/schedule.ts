@@ -1,7 +1,9 @@
 /**
  * Schedules faults: decides when each one begins and ends, and records the results. Each selected nemesis has its own
- * lane (lane.ts), except for strikes (strike-lane.ts). The lanes start one after the other, so that their faults overlap; faults that hit the same nodes are
- * held together. The schedule is a synchronous machine that only asks for effects, so the same code runs in a
+ * lane (lane.ts), except for strikes (strike-lane.ts, shift-lane.ts). The lanes start one after the other, so that
+ * their faults overlap; faults that hit the same nodes are held together.
+ *
+ * The schedule is a synchronous machine that only asks for effects, so the same code runs in a
  * simulation and against real processes. On `stop`, it ends every fault before it is done.
  */
 import { invariant } from '../core/errors.ts';
@@ -12,12 +14,13 @@ import { Serial } from '../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../core/time.ts';
 import type { Answer, FaultId } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
-import { type FaultLane, earlier } from './fault-lane.ts';
+import { type FaultLane, type Served, earlier } from './fault-lane.ts';
 import { Lane } from './lane.ts';
 import type { Assumptions } from './nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
 import type { Shared } from './schedule-state.ts';
 import { type ScriptedFault, ScriptedLane } from './scripted-lane.ts';
+import { ShiftLane, type Shifts } from './shift-lane.ts';
 import { StrikeLane } from './strike-lane.ts';
 import { overlap } from './targets.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -45,6 +48,8 @@ export interface Strikes {
   readonly pace: Duration;
   /** How long after the start strikes may begin. */
   readonly within: Duration;
+  /** If set, they are shifts (shift-lane.ts). Default: they come in bursts. */
+  readonly shifts?: Shifts;
 }
 
 export type ScheduleInput =
@@ -54,6 +59,7 @@ export type ScheduleInput =
   | { readonly kind: 'moment'; readonly round: number; readonly nodes: readonly NodeId[] }
   | { readonly kind: 'begun'; readonly id: FaultId; readonly answer: Answer<string> }
   | { readonly kind: 'ended'; readonly id: FaultId; readonly answer: Answer<string> }
+  | ({ readonly kind: 'served' } & Served)
   /** Ends every fault and begins no new ones. */
   | { readonly kind: 'stop' };
 
@@ -91,6 +97,11 @@ export class Schedule {
     return this.#shared.active.size;
   }
 
+  /** Whether it needs the input `served`. */
+  get followsClients(): boolean {
+    return this.#plan.strikes?.shifts !== undefined;
+  }
+
   step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
     this.#serial.step(now, input, effects);
   }
@@ -118,13 +129,15 @@ export class Schedule {
       return new Lane(selection, this.#shared, random.fork(selection.nemesis.name), plus(now, first));
     });
     if (strikes === undefined || striking.length === 0) return lanes;
-    const { pace, within } = strikes;
+    const { pace, within, shifts } = strikes;
     const plan = {
       selections: striking,
       pace,
       first: plus(now, nanoseconds(Math.ceil(pace / 2))),
       until: plus(now, within),
     };
+    if (shifts !== undefined)
+      return [...lanes, new ShiftLane({ ...plan, ...shifts }, this.#shared, random.fork('shifts'))];
     return [...lanes, new StrikeLane(plan, this.#shared, random.fork('strikes'))];
   }
 
@@ -161,7 +174,9 @@ function dispatch(lane: FaultLane, now: Instant, input: ScheduleInput, effects: 
     case 'inspected':
       return lane.inspected?.(now, input.round, input.node, input.answer, effects);
     case 'moment':
-      return lane.moment?.(now, input.round, input.nodes);
+      return lane.moment?.(now, input.round, input.nodes, effects);
+    case 'served':
+      return lane.served?.(now, input, effects);
     case 'begun':
       return lane.hits.begun(now, input.id, input.answer, effects);
     case 'ended':

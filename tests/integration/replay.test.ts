@@ -2,6 +2,7 @@
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import type { RunReport } from '../../src/report/run-report.ts';
 import { Workplace } from './harness-program.ts';
 
 const short = '--env sim --system raft --node-count 3 --time-limit 4';
@@ -41,4 +42,28 @@ it('a schedule that cannot be used is refused in one sentence', async () => {
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
   expect(await given(kill('n9'))).toBe('faults.json breaks the node n9, and there are 3. Set --node-count.');
+});
+
+it('a run with shifts and echoes ends after its moves, and is repeated step by step', async () => {
+  using place = new Workplace();
+  const words = '--time-limit 1000 --strikes 1 --shifts 8 --weather echo=0.9,echoing=9000';
+  const system = '--env sim --system raft --node-count 3 --nemesis kill,partition,packets,membership --seed 3';
+  const first = await place.harness('test', ...`${system} ${words}`.split(' '));
+  const { command, durations, trace } = JSON.parse(
+    readFileSync(join(place.folder, 'store/latest/results.json'), 'utf8'),
+  ) as RunReport;
+  expect(first.code).toBe(0);
+  expect(command).toContain(words);
+  expect(durations.run).toBeLessThan(100);
+  const again = await place.harness('replay');
+  expect(again.out).toContain(`steps       the same ${trace?.events.toLocaleString('en')} events as before`);
+});
+
+it('shifts without a pace are refused', async () => {
+  using place = new Workplace();
+  const { code, err } = await place.harness('test', ...`${short} --nemesis kill --shifts 8`.split(' '));
+  expect([code, err]).toEqual([
+    254,
+    '--shifts needs the longest timeout of the system in seconds. Add --strikes 1, for example.',
+  ]);
 });

@@ -11,10 +11,13 @@ import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { Cluster, Deployment, Finding, Weather, World } from '../environment.ts';
 import { Membership } from '../membership.ts';
+import { Cues } from './cues.ts';
+import { Echoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { Moments } from './moments.ts';
 import { NodeLogs } from './node-logs.ts';
+import { watched } from './node-step.ts';
 import { StormWatch } from './storm.ts';
 
 /** Settings of the event loop. They do not affect the simulated events. */
@@ -31,8 +34,7 @@ export class SimulatedCluster implements Cluster {
   readonly #yieldEvery: number;
   readonly #storm: StormWatch;
   readonly #timeline: Timeline;
-  readonly #moments = new Moments();
-  readonly #inputs = new InputCount((input, nodes) => this.#moments.passed(input, nodes));
+  readonly #inputs = new InputCount();
   readonly #findings: Finding[] = [];
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
   /** Null if the deployment keeps nothing. */
@@ -50,9 +52,12 @@ export class SimulatedCluster implements Cluster {
     this.nodes = deployment.nodes;
     const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
     const weather = weatherOf(deployment);
+    const echoes = new Echoes(timeline, random.fork('echoes'), weather, (to, frame) => find(to)?.receivePeer(frame));
     const network = new SimulatedNetwork(timeline, random.fork('network'), weather, (to, frame) =>
-      find(to)?.receivePeer(frame),
+      echoes.deliver(to, frame),
     );
+    const [moments, cues] = [new Moments(), new Cues(random.fork('cues'))];
+    const watchers = [this.#inputs, moments, cues, ...(weather.echoShare > 0 ? [echoes] : [])];
     const clients = new SimulatedClients(timeline, random.fork('clients'), find, weather);
     const onCrash = (self: NodeId, crash: Crash): void => {
       clients.reset(self);
@@ -65,7 +70,7 @@ export class SimulatedCluster implements Cluster {
         new SimulatedNode({
           self,
           nodes: deployment.nodes,
-          protocol: this.#inputs.counting(asProtocol(deployment.system).protocol),
+          protocol: watched(asProtocol(deployment.system).protocol, watchers),
           options: deployment.options,
           sync: deployment.bug?.sync ?? 'always',
           timeline,
@@ -97,7 +102,8 @@ export class SimulatedCluster implements Cluster {
         network,
         clients,
         nodes: this.#nodes,
-        moments: this.#moments,
+        moments,
+        cues,
         quickProofs: deployment.quickProofs === true,
       },
       (faults) => new Membership({ system: deployment.system, nodes, world: operators, faults }),
@@ -142,6 +148,7 @@ export class SimulatedCluster implements Cluster {
 
 /** Makes sure that slow frames are never faster than normal ones. */
 function weatherOf(deployment: Deployment): Weather {
-  const weather = { ...ordinaryWeather, lateShare: 0, latest: milliseconds(0), ...deployment.weather };
+  const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
+  const weather = { ...ordinaryWeather, ...punctual, ...deployment.weather };
   return { ...weather, slowest: Math.max(weather.slowest, weather.delay[1]) as Duration };
 }

@@ -8,7 +8,7 @@ import type { Random } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
+import type { Cue, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
 import { nodesOf } from '../faults.ts';
 import type { Membership } from '../membership.ts';
 import { ClockFaults } from './clock-faults.ts';
@@ -75,9 +75,11 @@ export class SimulatedFaults implements Faults {
   }
 
   awaitMoment(random: Random, done: (nodes: readonly NodeId[]) => void): void {
-    const { moments, timeline } = this.#parts;
-    // The step that took the input must be over before a fault hits its node.
-    moments.await(random, (nodes) => timeline.after(nanoseconds(0), () => done(nodes)));
+    this.#parts.moments.await(random, this.#afterStep(done));
+  }
+
+  awaitCue(cue: Cue, done: (nodes: readonly NodeId[]) => void): void {
+    this.#parts.cues.await(cue, this.#afterStep(done));
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
@@ -85,6 +87,11 @@ export class SimulatedFaults implements Faults {
     const held = (it: SimulatedNode): { readonly value: Json } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
     this.#nodes.ask(node, held, (answer) => done(answer.ok ? { ok: true, value: answer.value.value } : answer));
+  }
+
+  /** The step that took the input must be over before a fault hits its node. */
+  #afterStep(done: (nodes: readonly NodeId[]) => void): typeof done {
+    return (nodes) => void this.#parts.timeline.after(nanoseconds(0), () => done(nodes));
   }
 
   /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */

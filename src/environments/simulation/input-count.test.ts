@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
 import type { Dialect, Effects, Machine, NodeContext, Protocol } from '../../protocol/protocol.ts';
 import { InputCount } from './input-count.ts';
+import { nodesIn, watched } from './node-step.ts';
 
 const now = { wall: instant(0), monotonic: instant(0) };
 const effects = {} as Effects<Dialect>;
@@ -26,8 +27,11 @@ describe('the count of inputs', () => {
   it('has each kind of input with the role that the node had when it came', () => {
     const taken: string[] = [];
     const observed: string[] = [];
-    const counter = new InputCount((input, nodes) => observed.push(`${input}: ${nodes.join(' ')}`));
-    const protocol = counter.counting(climbing(taken));
+    const counter = new InputCount();
+    const protocol = watched(climbing(taken), [
+      counter,
+      { passed: (step) => observed.push(`${step.name}: ${nodesIn(step).join(' ')}`) },
+    ]);
     const machine: Machine<Dialect> = protocol.start(now, { self: 'n1' } as NodeContext, [], effects);
     const from = 'n2' as never;
     machine.step(now, { kind: 'message', from, message: { type: 'append' } }, effects);

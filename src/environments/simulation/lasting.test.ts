@@ -11,6 +11,7 @@ import { Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { Answer, Fault } from '../faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
+import { Cues } from './cues.ts';
 import { Moments } from './moments.ts';
 import { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
@@ -52,7 +53,7 @@ beforeEach(() => {
     nodes.set(self, node);
     node.start();
   }
-  parts = { timeline, network, clients, nodes, moments: new Moments() };
+  parts = { timeline, network, clients, nodes, moments: new Moments(), cues: new Cues(seeded(1)) };
 });
 
 /** Advances virtual time until the action has answered. */

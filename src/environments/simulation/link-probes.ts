@@ -48,11 +48,11 @@ export class LinkProbes {
     return this.#probes.some(({ arrivals }) => arrivals.length > 0);
   }
 
-  /** Counts the probes on links that were not cut meanwhile. The others prove nothing. */
-  counts(): ProbeCounts {
+  /** Counts the probes on those of the links that were not cut meanwhile. The others prove nothing. */
+  counts(links: readonly Link[] = this.#links): ProbeCounts {
     const { network } = this.#parts;
     const clean = new Set(this.#links.filter((link, index) => network.dropped(...link) === this.#dropped[index]));
-    const probes = this.#probes.filter(({ link }) => clean.has(link));
+    const probes = this.#probes.filter(({ link }) => clean.has(link) && links.includes(link));
     const took = probes
       .flatMap(({ sentAt, arrivals }) => (arrivals[0] === undefined ? [] : [arrivals[0] - sentAt]))
       .toSorted((one, other) => one - other);

@@ -1,23 +1,21 @@
 import { expect, test } from 'vitest';
-import { nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { Moments } from './moments.ts';
-
-const [n1, n2] = nodeNames(2) as [never, never];
+import { stepOf } from './testing/steps.ts';
 
 test('a rare kind of input is awaited as often as a frequent one, and the latest call gets it', () => {
   const counts = { vote: 0, append: 0 };
   for (let seed = 0; seed < 400; seed++) {
     const moments = new Moments();
-    for (let count = 0; count < 50; count++) moments.passed('append', [n1, n2]);
-    moments.passed('vote', [n2, n1]);
+    for (let count = 0; count < 50; count++) moments.passed(stepOf({ type: 'append' }));
+    moments.passed(stepOf({ type: 'vote' }, { node: 'n2', from: 'n1' }));
     const seen: string[] = [];
     moments.await(seeded(`first ${seed}`), () => seen.push('first'));
     moments.await(seeded(seed), (nodes) => seen.push(nodes.join(' ')));
     // Up to three are let pass.
-    for (let count = 0; count < 4; count++) moments.passed('vote', [n2, n1]);
+    for (let count = 0; count < 4; count++) moments.passed(stepOf({ type: 'vote' }, { node: 'n2', from: 'n1' }));
     if (seen.length === 1) counts.vote++;
-    for (let count = 0; count < 4; count++) moments.passed('append', [n1, n2]);
+    for (let count = 0; count < 4; count++) moments.passed(stepOf({ type: 'append' }));
     expect(seen).toEqual([seen[0]]);
     expect(['n1 n2', 'n2 n1']).toContain(seen[0]);
     if (seen[0] === 'n1 n2') counts.append++;
@@ -29,5 +27,5 @@ test('a rare kind of input is awaited as often as a frequent one, and the latest
 test('nothing is awaited before anything was seen', () => {
   const moments = new Moments();
   moments.await(seeded(1), () => expect.unreachable());
-  moments.passed('vote', [n1]);
+  moments.passed(stepOf({ type: 'vote' }));
 });

@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
+import { type NodeStep, type StepWatcher, nodesIn } from './node-step.ts';
 
 interface Awaited {
   readonly input: string;
@@ -12,7 +13,7 @@ interface Awaited {
   readonly done: (nodes: readonly NodeId[]) => void;
 }
 
-export class Moments {
+export class Moments implements StepWatcher {
   readonly #seen = new Set<string>();
   #awaited: Awaited | null = null;
 
@@ -22,12 +23,11 @@ export class Moments {
       this.#awaited = { input: random.pick([...this.#seen]), skips: random.pick([0, 0, 1, 3]), done };
   }
 
-  /** To be called for every input, after the step. */
-  passed(input: string, nodes: readonly NodeId[]): void {
-    this.#seen.add(input);
+  passed(step: NodeStep): void {
+    this.#seen.add(step.name);
     const awaited = this.#awaited;
-    if (awaited?.input !== input || awaited.skips-- > 0) return;
+    if (awaited?.input !== step.name || awaited.skips-- > 0) return;
     this.#awaited = null;
-    awaited.done(nodes);
+    awaited.done(nodesIn(step));
   }
 }

@@ -74,7 +74,7 @@ export class PacketFaults implements FaultsOf<PacketFault> {
         return done({ ok: true, value: 'its links came under another fault' });
       if (sign.isTroubled(counts, quiet(network.weather)))
         return done({ ok: false, error: `still ${sign.words(counts, counts)}` });
-      done(released(active?.during ?? null, `${sign.words(counts, counts)} again`));
+      done(released(active?.during ?? null, free, `${sign.words(counts, counts)} again`));
     });
   }
 
@@ -138,10 +138,10 @@ export class PacketFaults implements FaultsOf<PacketFault> {
   }
 }
 
-/** Held probes must have arrived after the end of the fault. A few may have been lost. */
-function released(held: LinkProbes | null, text: string): Answer<string> {
+/** Held probes must have arrived on the links that no other fault holds. A few may have been lost. */
+function released(held: LinkProbes | null, free: readonly Link[], text: string): Answer<string> {
   if (held === null) return { ok: true, value: text };
-  const { sent, lost } = held.counts();
+  const { sent, lost } = held.counts(free);
   const words = `${sent - lost} of ${sent} held probes came out`;
   return lost * 2 > sent ? { ok: false, error: `only ${words}` } : { ok: true, value: `${words}; ${text}` };
 }
@@ -160,10 +160,13 @@ function troubleOf(weather: SimulatedWeather, link: Link): LinkTrouble {
 function choiceOf(only: SomeKinds | undefined, link: Link): LinkTrouble['concerns'] {
   if (only === undefined) return undefined;
   const chosen = new Map<string, boolean>();
+  const { draw, share, frames } = only;
+  const random = seeded(`${draw} ${link.join(' ')}`);
+  const place = frames === undefined ? link.join(' ') : 'everywhere';
   return (kind) => {
-    const isChosen = chosen.get(kind) ?? seeded(`${only.draw} ${link.join(' ')} ${kind}`).chance(only.share);
+    const isChosen = chosen.get(kind) ?? seeded(`${draw} ${place} ${kind}`).chance(share);
     chosen.set(kind, isChosen);
-    return isChosen;
+    return isChosen && (frames === undefined || random.chance(frames));
   };
 }
 

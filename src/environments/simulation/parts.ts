@@ -5,6 +5,7 @@ import type { SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import { combineAnswers } from '../answers.ts';
+import type { Cues } from './cues.ts';
 import type { Moments } from './moments.ts';
 import type { Answer, Done, FaultId } from '../faults.ts';
 
@@ -14,6 +15,7 @@ export interface SimulatedParts {
   readonly clients: SimulatedClients;
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>;
   readonly moments: Moments;
+  readonly cues: Cues;
   /** Whether faults are observed only for a moment, so that they can be short. Default: for as long as a frame may take. */
   readonly quickProofs?: boolean;
 }

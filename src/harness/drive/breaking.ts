@@ -5,9 +5,13 @@ import type { World } from '../../environments/environment.ts';
 import type { Answer, Faults } from '../../environments/faults.ts';
 import type { Schedule, ScheduleInput } from '../../nemesis/schedule.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
+import type { Served } from '../../nemesis/fault-lane.ts';
+import { changesNothing } from '../../protocol/key-value.ts';
+import { isRefused } from '../judge/observed.ts';
 import type { Mark } from '../store/marks.ts';
+import type { EndedOperation } from './operations.ts';
 
-export interface BreakingPlan {
+export interface BreakingPlan extends Pick<ScheduleEffects, 'lull' | 'finished'> {
   readonly schedule: Schedule;
   readonly world: World;
   readonly faults: Faults;
@@ -33,6 +37,9 @@ export class Breaking {
         faults.inspect(node, (answer) => this.#step({ kind: 'inspected', round, node, answer })),
       awaitMoment: (round, random) =>
         faults.awaitMoment?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
+      awaitCue: (round, cue) => faults.awaitCue?.(cue, (nodes) => this.#step({ kind: 'moment', round, nodes })),
+      lull: plan.lull,
+      finished: plan.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),
       done: () => {
@@ -59,6 +66,11 @@ export class Breaking {
 
   begin(): void {
     this.#step({ kind: 'tick' });
+  }
+
+  /** To be called for every operation. */
+  ended(operation: EndedOperation): void {
+    if (this.#plan.schedule.followsClients) this.#step({ kind: 'served', ...servedBy(operation) });
   }
 
   /** Heals all faults. Calls `done` when each is proven healed or its proof has timed out. */
@@ -93,6 +105,12 @@ export class Breaking {
     if (change === 'ended' && record.healed?.ok !== true) this.#unhealed++;
     this.#plan.mark({ mark: change, id, kind, ...words(change === 'begun' ? record.proof : record.healed) });
   }
+}
+
+function servedBy({ call, outcome }: EndedOperation): Served {
+  const { f } = call;
+  if (outcome.type !== 'ok' || isRefused({ f, type: 'ok', output: outcome.value })) return { f, result: 'none' };
+  return { f, result: changesNothing(call) ? 'seen' : 'changed' };
 }
 
 const words = (answer: Answer<string> | null): { readonly held: boolean; readonly text: string } =>

@@ -1,5 +1,6 @@
 /** Drives a cluster through one run. An error in the harness itself ends the run and is thrown afterwards. */
-import { type Drive, Driver } from './driver.ts';
+import type { Drive } from './drive-plan.ts';
+import { Driver } from './driver.ts';
 import { guard } from './guarded.ts';
 
 /** Resolves when the end mark is in the journal. Rejects when the harness itself failed. */

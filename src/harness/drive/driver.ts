@@ -10,6 +10,7 @@ import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { Agreement } from './agreement.ts';
 import { Breaking } from './breaking.ts';
+import type { Drive } from './drive-plan.ts';
 import { FinalPhase } from './final-phase.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guarded.ts';
 import { agreementLimit } from './converge-limit.ts';
@@ -26,16 +27,6 @@ import { recoversWithin } from './recovery.ts';
 import { scheduleOf } from './schedule-of.ts';
 import { Standstill } from './standstill.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
-
-export interface Drive {
-  readonly test: Test;
-  readonly cluster: Cluster;
-  readonly journal: Journal;
-  /** An abort heals the faults and ends the run early. */
-  readonly signal: AbortSignal;
-  /** Called about every 100 ms of the cluster's time. */
-  readonly onProgress?: ((progress: Progress) => void) | undefined;
-}
 
 /** One run. `drive` begins it, and closes it after the cluster has stopped. */
 export class Driver {
@@ -68,8 +59,7 @@ export class Driver {
   #pending = 0;
 
   constructor({ test, cluster, journal, signal, onProgress }: Drive, safe: Guard, finish: () => void) {
-    const faults = guardedFaults(cluster, safe);
-    const world = guardedWorld(cluster, safe);
+    const [faults, world] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe)];
     this.#faults = faults;
     this.#test = test;
     this.#cluster = cluster;
@@ -87,7 +77,9 @@ export class Driver {
     );
     this.#operations = this.#makeOperations();
     const schedule = scheduleOf(test, cluster.nodes);
-    this.#breaking = new Breaking({ schedule, world, faults, mark: (mark) => this.#mark(mark) });
+    const lull = (until: Instant): void => this.#operations.lull(until);
+    const finished = (): void => this.#endMainAfter(seconds(0));
+    this.#breaking = new Breaking({ schedule, world, faults, lull, finished, mark: (mark) => this.#mark(mark) });
   }
 
   begin(): void {
@@ -111,6 +103,7 @@ export class Driver {
       append: (entry) => this.#violations.note(this.#journal.append(entry), this.#world.now()),
       finding: (text) => this.#find('client', '', this.#world.now(), text),
       ended: (operation) => {
+        this.#breaking.ended(operation);
         this.#liveness?.ended(operation);
         this.#final?.ended(operation);
       },
@@ -209,7 +202,13 @@ export class Driver {
     this.#pending = 2;
     this.#operations.begin(() => this.#settled());
     this.#breaking.begin();
-    this.#cancelLimit = this.#world.after(this.#test.plan.timeLimit, () => this.#advance());
+    this.#endMainAfter(this.#test.plan.timeLimit);
+  }
+
+  #endMainAfter(time: Duration): void {
+    this.#cancelLimit();
+    this.#deadline = Math.min(this.#deadline, plus(this.#world.now(), time)) as Instant;
+    this.#cancelLimit = this.#world.after(time, () => this.#advance());
   }
 
   /** Operations continue: those that must succeed are among them. */

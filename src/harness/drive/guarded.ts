@@ -42,5 +42,6 @@ export const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
     inspect: (node, done) => faults.inspect(node, answer(done)),
     peek: (node, key, done) => faults.peek(node, key, answer(done)),
     awaitMoment: (random, done) => faults.awaitMoment?.(random, safe(done)),
+    awaitCue: (cue, done) => faults.awaitCue?.(cue, safe(done)),
   };
 };

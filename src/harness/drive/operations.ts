@@ -118,6 +118,11 @@ export class Operations {
     this.#step('stop');
   }
 
+  /** Invokes nothing before that instant. Replaces the previous call. */
+  lull(until: Instant): void {
+    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'lull', until }, this.#effects);
+  }
+
   /** Begins the final phase. */
   final(done: () => void): void {
     this.#done = done;

@@ -4,7 +4,7 @@ import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import { Schedule, type Strikes } from '../../nemesis/schedule.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
-import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
+import { type Test, claimsOf } from '../plan/plan.ts';
 
 export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
   new Schedule({
@@ -13,14 +13,18 @@ export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
     interval: test.plan.nemesisInterval,
     random: seeded(test.plan.seed).fork('nemesis'),
     assumes: assumptionsOf(claimsOf(test)),
-    strikes: strikesOf(test.plan),
+    strikes: strikesOf(test),
     script: test.plan.schedule?.faults,
   });
 
 /** In multiples of the pace: at the end of the main phase, operations must be able to succeed without a fault. */
 const quiet = 4;
 
-const strikesOf = ({ strikes, timeLimit }: RunPlan): Strikes | undefined =>
-  strikes === undefined
-    ? undefined
-    : { pace: strikes, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * strikes)) };
+function strikesOf({ plan, workload }: Test): Strikes | undefined {
+  const { strikes: pace, shifts: moves, timeLimit, workloadOptions } = plan;
+  if (pace === undefined) return undefined;
+  // Shifts have their quiet time at the beginning.
+  if (moves !== undefined)
+    return { pace, within: timeLimit, shifts: { moves, functions: workload.functions(workloadOptions) } };
+  return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * pace)) };
+}

@@ -24,6 +24,7 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   const interval = bug?.nemesisInterval ?? defaults.nemesisInterval;
   differs('--nemesis-interval', String(inSeconds(plan.nemesisInterval)), String(interval));
   if (plan.strikes !== undefined) words.push('--strikes', String(inSeconds(plan.strikes)));
+  if (plan.shifts !== undefined) words.push('--shifts', String(plan.shifts));
   if (plan.schedule !== undefined) words.push('--schedule', quote(plan.schedule.file));
   differs('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
   differs('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));

@@ -10,6 +10,7 @@ import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels }
 import { assumptionsOf } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { type Catalogue, find } from './catalogue.ts';
+import { refuseSchedule, refuseStrikes } from './fault-refusals.ts';
 import { durationLimits } from './duration-limits.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
 import { parseWeather } from './weather.ts';
@@ -44,6 +45,7 @@ export interface PlanRequest {
   readonly nemesisInterval?: number | undefined;
   /** Seconds. */
   readonly strikes?: number | undefined;
+  readonly shifts?: number | undefined;
   readonly schedule?: PlannedSchedule | undefined;
   /** Seconds. */
   readonly attemptTimeout?: number | undefined;
@@ -118,6 +120,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(duration('nemesis-interval', nemesisInterval)),
     ...(request.strikes === undefined ? {} : { strikes: seconds(duration('strikes', request.strikes)) }),
+    ...(request.shifts === undefined ? {} : { shifts: whole('--shifts', request.shifts, 1, 100_000) }),
     ...(request.schedule === undefined ? {} : { schedule: request.schedule }),
     seed: whole('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(duration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
@@ -256,36 +259,6 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
       `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)} hardly ` +
         'any fault would begin in time. Make the interval shorter or the run longer.',
     );
-}
-
-function refuseStrikes({ plan, selections }: Test): void {
-  if (plan.strikes === undefined) return;
-  if (plan.environment !== 'sim')
-    throw new UsageError('--strikes works only in simulation. Add --env sim, or leave --strikes out.');
-  const able = selections.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
-  if (able.length === 0)
-    throw new UsageError(
-      'No selected nemesis supports --strikes. Select partition, pause, kill or packets, for example.',
-    );
-  const variant = plan.nemeses.find((name) => able.some((one) => name.startsWith(`${one}:`)));
-  if (variant !== undefined)
-    throw new UsageError(
-      `Strikes choose their own targets. Write ${variant.replace(/:.*/, '')} instead of ${variant}.`,
-    );
-}
-
-function refuseSchedule({ plan, selections }: Test): void {
-  if (plan.schedule === undefined) return;
-  const { file, faults } = plan.schedule;
-  if (plan.strikes !== undefined)
-    throw new UsageError('--schedule says exactly which faults there are. Leave --strikes out.');
-  const names = selections.map(({ nemesis }) => nemesis.name);
-  const strange = faults.find(({ nemesis }) => !names.includes(nemesis));
-  if (strange !== undefined)
-    throw new UsageError(`${file} has faults of ${strange.nemesis}. Leave --nemesis out, or name it there, too.`);
-  const missing = faults.flatMap(({ fault }) => nodesOf(fault)).find((node) => !plan.nodes.includes(node));
-  if (missing !== undefined)
-    throw new UsageError(`${file} breaks the node ${missing}, and there are ${plan.nodes.length}. Set --node-count.`);
 }
 
 function refuseUnsupportedCalls({ plan, system, workload }: Test): void {

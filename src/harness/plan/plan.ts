@@ -52,6 +52,11 @@ export interface RunPlan {
    * times are derived. Simulation only.
    */
   readonly strikes?: Duration | undefined;
+  /**
+   * If set, the strikes leave a bare majority at work and keep changing it. The main phase ends after this many moves, or at
+   * its time limit. Default: they come in bursts.
+   */
+  readonly shifts?: number | undefined;
   /** If set, exactly these faults are injected. */
   readonly schedule?: PlannedSchedule | undefined;
   readonly seed: number;

@@ -2,7 +2,7 @@
  * Simulated network conditions as the text of `--weather`: `delay=1-20,slow=0.05,slowest=80,loss=0.01,duplicate=0.01`.
  * Times are milliseconds, the others shares from 0 to 1. What is not named keeps its default. `old=0.05,oldest=900`
  * sends another copy of some frames, which arrives up to that much later; `late=0.1,latest=900` delays some requests of
- * clients.
+ * clients; `echo=0.5,echoing=2000` repeats frames of up to that age when their node is in the same situation again.
  */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -13,7 +13,7 @@ import { slowExchange } from '../../protocol/system.ts';
 export type PlannedWeather = Partial<Weather>;
 
 const example = 'Example: --weather delay=1-20,loss=0.01';
-const names = ['delay', 'slow', 'slowest', 'loss', 'duplicate', 'old', 'oldest', 'late', 'latest'];
+const names = ['delay', 'slow', 'slowest', 'loss', 'duplicate', 'old', 'oldest', 'late', 'latest', 'echo', 'echoing'];
 /** Milliseconds. Protocols with timeouts treat a slower frame as lost. */
 const longest = 60_000;
 
@@ -38,9 +38,11 @@ export function parseWeather(text: string): PlannedWeather {
   const [slowShare, loss, duplication] = [read('slow', share), read('loss', share), read('duplicate', share)];
   const [oldShare, oldest] = [read('old', share), read('oldest', time)];
   const [lateShare, latest] = [read('late', share), read('latest', time)];
+  const [echoShare, echoWithin] = [read('echo', share), read('echoing', time)];
   for (const [part, most] of [
     ['old', 'oldest'],
     ['late', 'latest'],
+    ['echo', 'echoing'],
   ] as const)
     if (given.has(part) !== given.has(most))
       throw new UsageError(`--weather needs both ${part} and ${most}, for example ${part}=0.1,${most}=500.`);
@@ -54,6 +56,8 @@ export function parseWeather(text: string): PlannedWeather {
     ...(oldest === undefined ? {} : { oldest }),
     ...(lateShare === undefined ? {} : { lateShare }),
     ...(latest === undefined ? {} : { latest }),
+    ...(echoShare === undefined ? {} : { echoShare }),
+    ...(echoWithin === undefined ? {} : { echoWithin }),
   };
 }
 
@@ -74,7 +78,8 @@ export const exchangeIn = ({ slowest }: PlannedWeather): Duration =>
 
 /** The inverse of `parseWeather`. Empty for the defaults. */
 export function formatWeather(weather: PlannedWeather): string {
-  const { delay, slowShare, slowest, loss, duplication, oldShare, oldest, lateShare, latest } = weather;
+  const { delay, slowShare, slowest, loss, duplication, oldShare, oldest, lateShare, latest, echoShare, echoWithin } =
+    weather;
   const words: string[] = [];
   if (delay !== undefined) words.push(`delay=${inMilliseconds(delay[0])}-${inMilliseconds(delay[1])}`);
   if (slowShare !== undefined) words.push(`slow=${slowShare}`);
@@ -85,6 +90,8 @@ export function formatWeather(weather: PlannedWeather): string {
   if (oldest !== undefined) words.push(`oldest=${inMilliseconds(oldest)}`);
   if (lateShare !== undefined) words.push(`late=${lateShare}`);
   if (latest !== undefined) words.push(`latest=${inMilliseconds(latest)}`);
+  if (echoShare !== undefined) words.push(`echo=${echoShare}`);
+  if (echoWithin !== undefined) words.push(`echoing=${inMilliseconds(echoWithin)}`);
   return words.join(',');
 }
 

@@ -80,7 +80,7 @@ const skew = v.variant('type', [
   v.object({ type: v.picklist(['strobe', 'rewind']), by: number, period: number }),
   v.object({ type: v.literal('drift'), rate: number }),
 ]);
-const only = v.optional(v.object({ share, draw: number }));
+const only = v.optional(v.object({ share, draw: number, frames: v.optional(share) }));
 const weather = v.variant('type', [
   v.object({ type: v.literal('delay'), delay: number, jitter: number, only }),
   v.object({ type: v.literal('loss'), share }),
@@ -100,7 +100,7 @@ const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
   v.object({ kind: v.literal('packets'), links, weather }),
   v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble }),
-  v.object({ kind: v.literal('membership'), node: text, leads: v.optional(v.literal(true)) }),
+  v.object({ kind: v.literal('membership'), node: text, leads: v.optional(v.literal(true)), rest: v.optional(number) }),
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));

@@ -4,6 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { instant, milliseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
 import type { Answer, FaultId } from '../../environments/faults.ts';
+import type { Served } from '../fault-lane.ts';
 import type { Nemesis, NemesisView, PlannedFault } from '../nemesis.ts';
 import { Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
 import { type FaultChange, type FaultRecord, type ScheduleEffects } from '../fault-record.ts';
@@ -27,6 +28,8 @@ interface Run extends Environment, Pick<SchedulePlan, 'strikes' | 'script' | 'as
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;
+  /** Operations of clients. Those in a lull are left out. */
+  readonly served?: readonly (Served & { readonly at: Duration })[];
 }
 
 interface Change {
@@ -40,13 +43,16 @@ export interface Played {
   /** The requests to the environment, in order, for example `begin 1`. */
   readonly asked: readonly string[];
   readonly doneAt: Instant | null;
+  readonly finishedAt: Instant | null;
+  /** The end of the last lull. */
+  readonly silentUntil: Instant;
   readonly doneTimes: number;
   /** The last state of each fault. */
   readonly faults: readonly FaultRecord[];
   readonly schedule: Schedule;
 }
 
-export function run({ nemeses, seed = 1, stopAt, answer = proof, ...more }: Run): Played {
+export function run({ nemeses, seed = 1, stopAt, answer = proof, served = [], ...more }: Run): Played {
   const { begin = milliseconds(5), end = milliseconds(5), inspect = milliseconds(1), moment = null, ...plan } = more;
   const selections = nemeses.map((nemesis) => ({ nemesis, variants: nemesis.variants }));
   const schedule = new Schedule({ ...plan, selections, nodes, interval, random: seeded(seed) });
@@ -57,6 +63,8 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, ...more }: Run)
   let now = instant(0);
   let doneAt: Instant | null = null;
   let doneTimes = 0;
+  let silentUntil = now;
+  let finishedAt: Instant | null = null;
   let wakes = 0;
   const step = (input: ScheduleInput): void => schedule.step(now, input, effects);
   const later = (delay: Duration | null, input: ScheduleInput): void => {
@@ -74,6 +82,9 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, ...more }: Run)
     },
     inspect: (round, node) => later(inspect, { kind: 'inspected', round, node, answer: { ok: true, value: follower } }),
     awaitMoment: (round) => later(moment, { kind: 'moment', round, nodes: nodes.slice(0, 1) }),
+    awaitCue: (round) => later(moment, { kind: 'moment', round, nodes: nodes.slice(0, 1) }),
+    lull: (until) => void (silentUntil = until),
+    finished: () => void (finishedAt = now),
     wakeAt(at) {
       const mine = ++wakes;
       queue.push(at, () => mine === wakes && step({ kind: 'tick' }));
@@ -89,12 +100,14 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, ...more }: Run)
   };
   queue.push(stopAt, () => step({ kind: 'stop' }));
   step({ kind: 'tick' });
+  for (const { at, ...operation } of served)
+    queue.push(at, () => now >= silentUntil && step({ kind: 'served', ...operation }));
   for (let turn = 0; queue.size > 0; turn++) {
     if (turn > 100_000) throw new Error('The schedule does not end');
     now = instant(queue.nextAt);
     queue.pop()?.();
   }
-  return { changes, asked, doneAt, doneTimes, faults: [...faults.values()], schedule };
+  return { changes, asked, doneAt, finishedAt, silentUntil, doneTimes, faults: [...faults.values()], schedule };
 }
 
 export const paused: PlannedFault = {

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import type { NodeId } from '../../core/ids.ts';
+import { seeded } from '../../core/random.ts';
+import { milliseconds } from '../../core/time.ts';
+import { Timeline } from '../../runtimes/simulated/timeline.ts';
+import { Echoes } from './echoes.ts';
+import { stepOf } from './testing/steps.ts';
+
+const n1 = 'n1' as NodeId;
+
+/** A node that got `welcome` after its start and `vote` as a candidate. `after` returns what it gets after an action. */
+function stage() {
+  const timeline = new Timeline();
+  const weather = { delay: [milliseconds(1), milliseconds(2)], echoShare: 1, echoWithin: milliseconds(1000) } as const;
+  let got: string[] = [];
+  const echoes: Echoes = new Echoes(timeline, seeded(1), weather, (_to, frame) => {
+    got.push(frame);
+    echoes.passed(stepOf({ type: frame }));
+  });
+  const after = (wait: number, action: () => void): readonly string[] => {
+    got = [];
+    timeline.after(milliseconds(wait), action);
+    for (let count = 0; count < 100; count++) timeline.advance();
+    return got;
+  };
+  const become = (role: string) => () => echoes.passed(stepOf({ type: 'timer' }, { after: { role } }));
+  const restart = (): void => echoes.started(n1);
+  after(0, restart);
+  after(0, () => echoes.deliver(n1, 'welcome'));
+  after(0, become('candidate'));
+  after(0, () => echoes.deliver(n1, 'vote'));
+  return { after, become, restart };
+}
+
+test('a node gets again what it got when it was last in the same situation', () => {
+  const { after, become, restart } = stage();
+  expect(after(100, become('leader'))).toEqual([]);
+  expect(after(100, become('candidate'))).toEqual(['vote']);
+  expect(after(100, restart)).toEqual(['welcome']);
+});
+
+test('an echo does not prolong the life of its frame', () => {
+  const { after, become } = stage();
+  expect(after(900, become('candidate'))).toEqual(['vote']);
+  expect(after(200, become('candidate'))).toEqual([]);
+});

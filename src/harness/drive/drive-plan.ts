@@ -1,0 +1,15 @@
+/** What it takes to drive a run. */
+import type { Cluster } from '../../environments/environment.ts';
+import type { Test } from '../plan/plan.ts';
+import type { Journal } from '../store/journal.ts';
+import type { Progress } from './progress.ts';
+
+export interface Drive {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly journal: Journal;
+  /** An abort heals the faults and ends the run early. */
+  readonly signal: AbortSignal;
+  /** Called about every 100 ms of the cluster's time. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
