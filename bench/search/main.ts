@@ -9,6 +9,8 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { createJiti } from 'jiti';
 import pLimit from 'p-limit';
+import { searchFrom } from '../../src/cli/seed-draws.ts';
+import { maxYoungGenerationSizeMb } from '../../src/cli/seed-worker.ts';
 import { seeded } from '../../src/core/random.ts';
 import type { CampaignPlan, CampaignResult } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';
@@ -16,6 +18,7 @@ import { type Measured, summaryOf } from './summary.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const folder = join(root, 'bench/search/mutations');
+const source = 'bench/search/campaign.ts';
 
 const { values: flags } = parseArgs({
   options: {
@@ -60,19 +63,27 @@ async function measure({ system, name }: Mutant, work: string): Promise<Measured
     mutation: { readonly edits: readonly Edit[]; readonly needs?: readonly string[] };
   }>(path);
   const output = join(work, `${system}-${name}.mjs`);
-  await bundleMutated({ root, source: 'bench/search/campaign.ts', output }, mutation.edits);
+  await bundleMutated({ root, source, output }, mutation.edits);
   const plan: CampaignPlan = {
     system,
     set: mutation.needs ?? [],
-    search: flags.search === 'classic' ? 'classic' : 'mixed',
+    search: searchFrom({ search: flags.search }),
     assertions: flags.assertions,
     first: Number(flags.seed),
     cpuSeconds: Number(flags.seconds),
   };
-  const { stdout } = await promisify(execFile)(process.execPath, [output, JSON.stringify(plan)], {
-    maxBuffer: 2 ** 26,
-  });
-  return { system, name, ...(JSON.parse(stdout) as CampaignResult) };
+  const result = await campaign(output, plan);
+  const twin = result.found && (await campaign(correctIn(work), { ...plan, first: result.found.seed, cpuSeconds: 0 }));
+  return { system, name, ...result, isFalse: twin !== null && twin.found !== null };
+}
+
+const correctIn = (work: string): string => join(work, 'correct.mjs');
+
+/** With the young generation of the threads of `explore`, which consists of three such spaces. */
+async function campaign(program: string, plan: CampaignPlan): Promise<CampaignResult> {
+  const words = [`--max-semi-space-size=${maxYoungGenerationSizeMb / 3}`, program, JSON.stringify(plan)];
+  const { stdout } = await promisify(execFile)(process.execPath, words, { maxBuffer: 2 ** 26 });
+  return JSON.parse(stdout) as CampaignResult;
 }
 
 const known = flags.output !== undefined && existsSync(flags.output) ? readFileSync(flags.output, 'utf8') : '';
@@ -86,6 +97,7 @@ const wanted = systems
   .filter(({ system, name }) => !measured.some((one) => one.system === system && one.name === name));
 const work = mkdtempSync(join(tmpdir(), 'harness-search-'));
 try {
+  await bundleMutated({ root, source, output: correctIn(work) }, []);
   const limit = pLimit(Number(flags.jobs));
   await Promise.all(
     wanted.map((mutant) =>
@@ -94,7 +106,8 @@ try {
         measured.push(result);
         if (flags.output !== undefined) appendFileSync(flags.output, `${JSON.stringify(result)}\n`);
         const { found, seeds, cpuSeconds } = result;
-        const how = found === null ? 'NOT FOUND' : `${found.kind}, seed ${found.seed}`;
+        const how =
+          found === null ? 'NOT FOUND' : `${result.isFalse ? 'FALSE ACCUSATION' : found.kind}, seed ${found.seed}`;
         process.stdout.write(`${mutant.system} ${mutant.name}: ${how}; ${seeds} seeds, ${cpuSeconds.toFixed(1)} s\n`);
       }),
     ),
@@ -103,3 +116,4 @@ try {
   rmSync(work, { recursive: true });
 }
 process.stdout.write(`\n${summaryOf(measured)}\n`);
+if (measured.some(({ isFalse }) => isFalse)) process.exitCode = 1;

@@ -6,19 +6,22 @@ export interface Measured extends CampaignResult {
   readonly system: string;
   /** Of the mutation. */
   readonly name: string;
+  /** Whether the seed that failed also fails without the mutation. It then does not count as a find. */
+  readonly isFalse: boolean;
 }
 
 export function summaryOf(measured: readonly Measured[]): string {
   const systems = [...new Set(measured.map(({ system }) => system))].toSorted();
   const rowOf = (title: string, ofRow: readonly Measured[]): readonly string[] => {
-    const found = ofRow.filter((one) => one.found !== null);
+    const found = ofRow.filter((one) => one.found !== null && !one.isFalse);
     const seeds = ofRow.reduce((sum, one) => sum + one.seeds, 0);
     const inconclusive = ofRow.reduce((sum, one) => sum + one.inconclusive, 0);
     return [
       title,
       `${found.length} of ${ofRow.length}`,
-      medianOf(ofRow.map((one) => (one.found === null ? Infinity : one.cpuSeconds))),
+      medianOf(ofRow.map((one) => (found.includes(one) ? one.cpuSeconds : Infinity))),
       `${((100 * inconclusive) / Math.max(1, seeds)).toFixed(1)}%`,
+      String(ofRow.filter(({ isFalse }) => isFalse).length),
     ];
   };
   const rows = systems.map((system) =>
@@ -27,9 +30,11 @@ export function summaryOf(measured: readonly Measured[]): string {
       measured.filter((one) => one.system === system),
     ),
   );
-  return table([['system', 'found', 'median CPU seconds', 'inconclusive seeds'], ...rows, rowOf('all', measured)]).join(
-    '\n',
-  );
+  return table([
+    ['system', 'found', 'median CPU seconds', 'inconclusive seeds', 'false accusations'],
+    ...rows,
+    rowOf('all', measured),
+  ]).join('\n');
 }
 
 /** Where a mutation that was not found counts as infinite. */

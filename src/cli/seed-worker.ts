@@ -6,7 +6,7 @@ import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { SeedJob, SeedRun, WorkerAnswer, WorkerTask } from './seed-program.ts';
 
 /** Nearly all objects of a simulation are short-lived: a large young generation saves copying them. */
-const maxYoungGenerationSizeMb = 96;
+export const maxYoungGenerationSizeMb = 96;
 
 /** The bundle of `seed-program.ts`, which loads faster than its modules. */
 const seedProgram = new URL('../../program/seed-program.js', import.meta.url);
