@@ -112,10 +112,11 @@ function around(view: NemesisView, side: NemesisView['nodes'], weather: Interfer
   return { fault: { kind: 'packets', links, weather }, targets, nodes: side };
 }
 
-/** Holds what the others say to these nodes, what they say to the others, or both. */
-const sideline: ShiftPart = (side, view) => {
-  const rest = others(view.nodes, side);
-  return rest.length === 0 ? null : around(view, side, { type: 'hold' });
+/** Holds what these nodes hear, what they say, or both, or makes it later than their timeouts allow. */
+const sideline: ShiftPart = (side, view, { pace }) => {
+  const { nodes, random } = view;
+  if (side.length === nodes.length) return null;
+  return around(view, side, random.chance(0.6) ? { type: 'hold' } : lagOf(pace * (1 + 2 * random.unit())));
 };
 
 /**

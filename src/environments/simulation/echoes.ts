@@ -30,8 +30,8 @@ interface Memory {
 
 /** For each node. */
 const mostKept = 100;
-/** How likely an echo follows an ordinary frame, compared with the beginning of a situation. */
-const stray = 0.12;
+/** How likely an echo follows an ordinary step, compared with the beginning of a situation. */
+const stray = 0.1;
 
 export class Echoes implements StepWatcher {
   readonly #timeline: Timeline;
@@ -68,7 +68,10 @@ export class Echoes implements StepWatcher {
   passed(step: NodeStep): void {
     const { node, before, after } = step;
     const memory = this.#memories.get(node);
-    if (this.#arriving !== null && memory !== undefined) this.#keep(step, this.#arriving, memory);
+    if (memory === undefined) return;
+    if (this.#arriving !== null) this.#keep(step, this.#arriving, memory);
+    // Also after timers and requests, so that a node that is cut off may believe that it is not.
+    if (this.#arriving !== null || nodesIn(step).length === 1) this.#stray(node, memory);
     if (before.role !== after.role || before.term !== after.term) this.#enter(node, after.role);
   }
 
@@ -76,10 +79,13 @@ export class Echoes implements StepWatcher {
     const kind = `${nodesIn(step)[1]} ${step.name} ${formOf(step)}`;
     if (!seen.has(kind)) kept.push({ situation, name: step.name, frame, at: this.#timeline.now() });
     seen.add(kind);
-    if (!this.#random.chance(stray * this.#weather.echoShare)) return;
+  }
+
+  #stray(node: NodeId, { kept }: Memory): void {
+    if (kept.length === 0 || !this.#random.chance(stray * this.#weather.echoShare)) return;
     // Rare kinds as often as common ones.
     const name = this.#random.pick([...new Set(kept.map((one) => one.name))]);
-    this.#echo(step.node, this.#random.pick(kept.filter((one) => one.name === name)));
+    this.#echo(node, this.#random.pick(kept.filter((one) => one.name === name)));
   }
 
   #enter(node: NodeId, situation: string): void {

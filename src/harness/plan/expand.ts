@@ -4,7 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Lacks } from '../../environments/environment.ts';
-import { type FaultKind, nodesOf } from '../../environments/faults.ts';
+import type { FaultKind } from '../../environments/faults.ts';
 import { type NemesisContext, namesOf, parseSelection, readSelection, withRoles } from '../../nemesis/selection.ts';
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
