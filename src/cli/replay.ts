@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
 import { ordinaryLimits } from '../harness/judge/model-reports.ts';
-import { resolve } from '../harness/plan/expand.ts';
+import { resolveToRun } from '../harness/plan/expand.ts';
 import { run } from '../harness/run.ts';
 import { readStoredPlan } from '../harness/store/stored-plan.ts';
 import type { RunReport } from '../report/run-report.ts';
@@ -29,10 +29,11 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
   requireFolder(store, '--store');
   const { catalogue, reports } = await configuredAgain(plan.source, own);
   const json = flags['json'] === true;
+  const environment = simulation();
   return interruptible(terminal.note, async (signal) => {
     const finished = await run({
-      test: resolve(plan, catalogue),
-      environment: simulation(),
+      test: resolveToRun(plan, { ...environment, reason: plan.environmentReason }, catalogue),
+      environment,
       store,
       version: harnessVersion(),
       program: programName(),

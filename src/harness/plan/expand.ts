@@ -21,6 +21,7 @@ import {
   type Source,
   type Test,
   claimsAbout,
+  claimsOf,
   defaultsOf,
   isFaulty,
 } from './plan.ts';
@@ -96,12 +97,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   const workloadOptions = { ...workloadFallbacks(workload, system), ...set.workload };
   const promise = request.promise === undefined ? undefined : modelOf(request.promise);
   const nemesis = request.nemesis ?? namesIn(request.schedule) ?? defaults.nemesis;
-  const selections = parseSelection(nemesis, withRoles(catalogue.nemeses, system.roles), {
-    nodeCount: nodes.length,
-    environment: supportFor(system, environment),
-    system: { name: system.name, hasMembership: system.membership !== undefined },
-    assumes: assumptionsOf(promise === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : []),
-  });
+  const judged = promise === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
+  const selections = select(nemesis, { system, nodeCount: nodes.length, claims: judged }, environment, catalogue);
   const plan: RunPlan = {
     system: system.name,
     source: request.source ?? null,
@@ -138,6 +135,24 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
 
 const namesIn = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
+
+/** The variants of these nemeses that the environment and the system support, and that the claims allow. */
+const select = (
+  nemesis: string,
+  {
+    system,
+    nodeCount,
+    claims,
+  }: { readonly system: System; readonly nodeCount: number; readonly claims: ReturnType<System['claims']> },
+  environment: EnvironmentChoice,
+  catalogue: Catalogue,
+): Test['selections'] =>
+  parseSelection(nemesis, withRoles(catalogue.nemeses, system.roles), {
+    nodeCount,
+    environment: supportFor(system, environment),
+    system: { name: system.name, hasMembership: system.membership !== undefined },
+    assumes: assumptionsOf(claims),
+  });
 
 /** What the environment supports for this system. */
 function supportFor(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
@@ -184,6 +199,13 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
     workload: find('workload', plan.workload, catalogue.workloads),
     selections: readSelection(plan.nemeses.join(','), nemeses, plan.nodes.length),
   };
+}
+
+/** The same for a plan that is to run again, with only those variants of its nemeses that it had the first time. */
+export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
+  const test = resolve(plan, catalogue);
+  const subject = { system: test.system, nodeCount: plan.nodes.length, claims: claimsOf(test) };
+  return { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue) };
 }
 
 function bugOf(system: System, name: string): Bug {
