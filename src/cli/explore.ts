@@ -5,6 +5,7 @@ import { type ExploredPart, writePart } from '../explore/part.ts';
 import { notableSeed } from '../harness/batch.ts';
 import { type SeedResult, isFailing } from '../harness/seed-result.ts';
 import { runSeeds } from '../harness/run-seeds.ts';
+import { breakingNames } from '../harness/plan/plan.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import { shardName, shareOf } from '../harness/plan/shard.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
@@ -119,6 +120,9 @@ async function explore(command: TestCommand, extent: Extent, part: Part | null, 
   });
   const { system, nemesis = 'all' } = request;
   const test = testOf(command, request.seed);
+  const undrawn = breakingNames(test).filter((name) => !totals.nemeses.includes(name));
+  if (undrawn.length > 0 && explored.outcome.exitCode === 0)
+    terminal.note(`No seed drew ${undrawn.join(', ')}. Run more seeds, or name fewer nemeses with --nemesis.`);
   const identity = {
     ...identityOf({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
     repeat: commandOf(totals.count === 0 ? first : notableSeed(explored, totals)),

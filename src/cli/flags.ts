@@ -100,7 +100,9 @@ export const testFlags = ({
   ),
   'test-count': text('number of runs, each with the next seed (default 1)'),
   seed: text('random seed (default: drawn and printed)'),
-  weather: text('simulated network, in milliseconds and shares: delay=1-20,slow=0.05,slowest=80,loss=0.01'),
+  weather: text(
+    'simulated network, in milliseconds and shares: delay=1-20,slow=0.05,slowest=80,loss=0.01; also duplicate, old with oldest, late with latest, echo with echoing',
+  ),
   liveness: {
     type: 'boolean',
     describe: 'at the end, keep some nodes healthy, break the others for good, and require progress',
@@ -150,7 +152,7 @@ export const exploreFlags = (names: PartNames): { readonly [flag: string]: Optio
     ...rest
   } = testFlags({ ...names, stores: [] });
   const { 'node-memory': _memory, 'node-cpus': _cpus, nodes: _nodes, faults: _faults, ...all } = rest;
-  const { 'stop-early': _early, ...flags } = all;
+  const { 'stop-early': _early, shifts: _shifts, ...flags } = all;
   return {
     ...flags,
     nemesis: text(`faults to inject, for example partition,kill: all, ${names.nemeses.join(', ')} (default all)`),
@@ -165,7 +167,7 @@ export const exploreFlags = (names: PartNames): { readonly [flag: string]: Optio
     liveness: {
       type: 'boolean',
       default: true,
-      describe: 'end each run with a liveness phase; --no-liveness skips it',
+      describe: 'end some of the runs with a liveness phase; --no-liveness skips it',
     },
   };
 };

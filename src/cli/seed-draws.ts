@@ -1,4 +1,5 @@
 /** How the options of each seed are drawn. */
+import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../explore/swarm.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
@@ -20,6 +21,8 @@ export function swarmOf(
   chosen: ChosenEnvironment,
   search: Search = 'mixed',
 ): (seed: number) => PlanRequest {
+  if (search === 'classic' && request.strikes !== undefined)
+    throw new UsageError('--search classic draws no strikes. Leave one of --search and --strikes out.');
   const widest = testOf(
     { request: { ...request, nodeCount: request.nodeCount ?? maxNodes }, chosen, catalogue },
     request.seed,

@@ -4,7 +4,7 @@
  */
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { longestTimeout } from '../harness/plan/pace.ts';
+import { longestTimeout, timesIn } from '../harness/plan/pace.ts';
 import type { Test } from '../harness/plan/plan.ts';
 import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
 
@@ -19,13 +19,17 @@ const otherShare = 0.45;
 /** Three nodes find the most for their cost. With four, a change of members changes the size of a majority. */
 const nodeCounts = { fixed: [3, 3, 5], changing: [3, 3, 4, 4, 4, 5] };
 
+/** Seconds. A change of members has a fixed deadline, within which several moves must fit. */
+const paces = { least: 0.05, changing: 1, most: 60 };
+
 /** Null if the seed gets a run without shifts, or if the request does not allow them. */
 export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('shifts');
   const breaking = widest.selections.filter(({ variants }) => variants.length > 0);
   const striking = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
-  // The other nemeses are left to the other kinds of runs, which must be frequent enough for them.
-  if (!random.chance(3 * striking.length >= 2 * breaking.length ? 0.75 : 0.4)) return null;
+  // The other nemeses are left to the other kinds of runs, which prevail if the user names one.
+  const namesOthers = base.nemesis !== 'all' && striking.length < breaking.length;
+  if (!random.chance(namesOthers ? 0.25 : 0.75)) return null;
   const drawn = drawNemeses(striking, random.fork('nemeses'));
   const isChanging = drawn.some(({ nemesis }) => nemesis.needs.includes('membership'));
   const counts = nodeCountsFor(widest, isChanging ? nodeCounts.changing : nodeCounts.fixed);
@@ -36,13 +40,19 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
   if (nodeCount < 3 || nemeses.length === 0) return null;
   const given = settingsOf(base, widest);
   // The user has chosen these with the usual timeouts in mind.
-  const keepsTimes = base.weather !== undefined || base.rate !== undefined;
+  const keepsTimes = [
+    base.weather,
+    base.rate,
+    base.strikes,
+    ...timesIn(widest.system.options).map(({ name }) => given.system[name]),
+  ].some((value) => value !== undefined);
   const times = keepsTimes ? {} : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, random) }, random);
   /** Seconds. */
-  const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  const shifts = base.shifts ?? Math.round(120 / nodeCount);
+  const pace = base.strikes ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
+  const shifts = Math.ceil(120 / nodeCount);
   const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
-  if (timeLimit < shifts * pace) return null;
+  if (pace < paces.least || pace > (isChanging ? paces.changing : paces.most) || timeLimit < (15 + shifts) * pace)
+    return null;
   const { load, ...clients } = drawClients(base, pace, random.fork('clients'));
   return {
     ...base,
@@ -50,10 +60,10 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
-    strikes: rounded(pace),
+    strikes: base.strikes ?? rounded(pace),
     shifts,
     timeLimit,
-    // Nothing holds clients back in the liveness phase, which is dear under a high load.
+    // Nothing holds clients back in the liveness phase, which is expensive under a high load.
     liveness: base.liveness === true && load < 50 && random.chance(0.4),
     weather: base.weather ?? drawWeather(nemeses, pace, random.fork('weather')),
     set: [
@@ -86,7 +96,7 @@ function drawClients(
   pace: number,
   random: Random,
 ): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> & { readonly load: number } {
-  const rate = base.rate ?? rounded(between(15, 500, random) / Math.max(pace, 0.05));
+  const rate = base.rate ?? rounded(between(15, 500, random) / pace);
   const drawn = rounded(Math.max(0.01, pace * between(0.13, 5, random)));
   const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
   const longer = rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * between(1.5, 10, random)));

@@ -9,6 +9,7 @@ import { type Random, seeded } from '../core/random.ts';
 import { longestTimeout } from '../harness/plan/pace.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
+import { longestDelay } from '../harness/plan/weather.ts';
 import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
 
 /** Of those without shifts. The others have long faults. */
@@ -19,16 +20,19 @@ const nodeCounts = [2, 3, 3, 3, 3, 4, 5, 5, 5];
 /** Null if the seed gets a run without strikes. */
 export function drawStrikes(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('dense');
-  if (!random.fork('share').chance(shareOfSeeds)) return null;
+  if (base.strikes === undefined && !random.fork('share').chance(shareOfSeeds)) return null;
   const given = settingsOf(base, widest);
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
-  const scale = random.fork('scale').chance(0.4) ? random.fork('scale').fork('by').pick([0.5, 0.2, 0.1]) : 1;
+  const scale =
+    base.strikes === undefined && random.fork('scale').chance(0.4)
+      ? random.fork('scale').fork('by').pick([0.5, 0.2, 0.1])
+      : 1;
   const scaling = { nodeCount, scaled: (time: number) => time * scale, spread: 2 };
   const times = scale === 1 ? {} : drawTimes(widest, given.system, scaling, random.fork('times'));
   /** Seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   // Some systems need several timeouts one after the other until they have replaced a node.
-  const strikes = pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
+  const strikes = base.strikes ?? pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
   const own = random.fork('requests');
   const nemeses = drawNemeses(widest, nodeCount, random.fork('nemeses'));
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
@@ -37,7 +41,7 @@ export function drawStrikes(base: PlanRequest, widest: Test, seed: number): Plan
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
-    strikes: rounded(strikes),
+    strikes: base.strikes ?? rounded(strikes),
     nemesisInterval: base.nemesisInterval ?? rounded(2 * strikes),
     timeLimit: base.timeLimit ?? rounded(strikes * (7 + 10 * own.unit())),
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace),
@@ -88,7 +92,8 @@ function drawWeather(
   { pace, scale }: { readonly pace: number; readonly scale: number },
   random: Random,
 ): string | undefined {
-  const times = (from: number, to: number): number => rounded(1000 * pace * between(from, to, random));
+  const times = (from: number, to: number): number =>
+    Math.min(longestDelay, rounded(1000 * pace * between(from, to, random)));
   // On a slow network, states between two messages last long enough to be hit. Still, all timeouts leave time for answers.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];

@@ -176,7 +176,7 @@ export class ShiftLane implements FaultLane {
     };
   }
 
-  /** Null if the fault would go beyond the assumptions. */
+  /** Null if the fault would go beyond the assumptions. At their limit, the nodes that are away must first come back. */
   #begin(now: Instant, planned: MoveFault, until: Instant, effects: ScheduleEffects): FaultId | null {
     const { active, nodes, assumes } = this.#shared;
     const faults = [...active.values(), planned].map(({ fault }) => fault);

@@ -49,7 +49,7 @@ const movesPerLag = 6;
 export function drawMove(position: Position): Move {
   const { view, style, made, overdue, isStuck, away, cued } = position;
   const { nodes, random } = view;
-  const isShift = isStuck || random.chance(style.shifts);
+  const isShift = isStuck || random.chance(style.sideline);
   const isReunion = away.length > 0 && random.chance(isStuck ? 0.6 : style.reunions);
   const sideline = isShift && !isReunion ? faultOf('sideline', drawSide(position), position) : null;
   const working = others(nodes, isShift ? (sideline?.nodes ?? []) : away);

@@ -3,7 +3,7 @@ import type { Random } from '../core/random.ts';
 import type { Cue } from '../environments/faults.ts';
 
 export interface ShiftStyle {
-  /** Each move draws one of these. Setbacks are seldom, so the cluster then serves again, and clients see what went wrong. */
+  /** Each move draws one of these. Setbacks are rare, so the cluster then serves again, and clients see what went wrong. */
   readonly cues: readonly Cue['kind'][];
   /** The share of deposed leaders for whose successor clients wait. */
   readonly ambushes: number;
@@ -14,7 +14,7 @@ export interface ShiftStyle {
   /** The most writes that succeed between two moves. */
   readonly writes: number;
   /** The share of moves that change who is away. */
-  readonly shifts: number;
+  readonly sideline: number;
   /** The share of these changes after which nobody is away. */
   readonly reunions: number;
   /** The share of the other changes that take the leader away. */
@@ -39,7 +39,7 @@ export const drawShiftStyle = (random: Random): ShiftStyle => ({
   haste: random.pick([0, 0.4]),
   lulls: random.pick([0, 0, 0.2, 0.7]),
   writes: random.pick([2, 5, 14]),
-  shifts: random.pick([0.2, 0.7, 0.95, 0.95]),
+  sideline: random.pick([0.2, 0.7, 0.95, 0.95]),
   reunions: random.pick([0, 0, 0.2, 0.6]),
   leaders: random.pick([0.3, 0.8]),
   restart: random.pick([0.05, 0.3, 0.8]),

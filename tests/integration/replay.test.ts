@@ -67,3 +67,20 @@ it('shifts without a pace are refused', async () => {
     '--shifts needs the longest timeout of the system in seconds. Add --strikes 1, for example.',
   ]);
 });
+
+it('a run is repeated without the variants that its system lacks', async () => {
+  using place = new Workplace();
+  const words =
+    '--env sim --system craq --node-count 3 --nemesis membership --time-limit 8 --nemesis-interval 0.5 --rate 20';
+  await place.harness('test', ...`${words} --seed 4`.split(' '));
+  expect((await place.harness('replay')).out).toMatch(/steps {7}the same [\d,]+ events as before/);
+});
+
+it('a run says if its time limit cut the shifts short', async () => {
+  using place = new Workplace();
+  const { out } = await place.harness(
+    'test',
+    ...`${short} --nemesis partition --strikes 1 --shifts 900 --seed 1`.split(' '),
+  );
+  expect(out).toContain('The time limit ended the shifts before their 900 moves were over. Raise --time-limit.');
+});

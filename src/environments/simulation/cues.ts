@@ -1,5 +1,5 @@
 /**
- * Recognises cues without knowing the protocol. What is seldom is learned by counting during the run (compare Meng et al.,
+ * Recognises cues without knowing the protocol. What is rare is learned by counting during the run (compare Meng et al.,
  * "Greybox Fuzzing of Distributed Systems", CCS 2023).
  */
 import type { NodeId } from '../../core/ids.ts';

@@ -162,6 +162,9 @@ function notesOf({ test, torn }: Recording, { operations, marks, faults, finalFr
   const early = marks.find(({ mark }) => mark.mark === 'phase' && mark.violated === true);
   return [
     ...(early === undefined ? [] : [earlyEnd(early, marks, inSeconds(plan.timeLimit))]),
+    ...(lacksMoves(plan, marks)
+      ? [`The time limit ended the shifts before their ${plan.shifts} moves were over. Raise --time-limit.`]
+      : []),
     ...(failover === null ? [] : [failover]),
     ...(missing.length === 0 ? [] : [`${missing.join(', ')} never happened. Select it alone, or run longer.`]),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
@@ -180,6 +183,12 @@ const neverMet = ({ nemeses, strikes }: RunPlan, faults: readonly LoggedFault[])
     : nemeses.filter(
         (name) => name.includes(':') && !faults.some(({ begin }) => `${begin.nemesis}:${begin.variant}` === name),
       );
+
+/** Shifts that have made all their moves end the main phase before its time limit. */
+function lacksMoves({ shifts, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+  const [main, next] = marks.filter(({ mark }) => mark.mark === 'phase');
+  return shifts !== undefined && main !== undefined && next !== undefined && next.at - main.at >= timeLimit;
+}
 
 /** Why the main phase was shorter than planned. */
 function earlyEnd({ at }: MarkEvent, marks: readonly MarkEvent[], planned: number): string {

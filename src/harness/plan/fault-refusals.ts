@@ -14,6 +14,10 @@ export function refuseStrikes({ plan, selections }: Test): void {
     throw new UsageError(
       'No selected nemesis supports --strikes. Select partition, pause, kill or packets, for example.',
     );
+  if (plan.shifts !== undefined && plan.nodes.length < 3)
+    throw new UsageError('--shifts needs at least 3 nodes, so that a majority can change. Raise --node-count.');
+  if (plan.shifts !== undefined && !selections.some(({ nemesis }) => nemesis.shifts?.sideline !== undefined))
+    throw new UsageError('--shifts needs a nemesis that keeps nodes away. Add partition, pause, kill or packets.');
   const variant = plan.nemeses.find((name) => able.some((one) => name.startsWith(`${one}:`)));
   if (variant !== undefined)
     throw new UsageError(

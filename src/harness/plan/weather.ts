@@ -15,7 +15,7 @@ export type PlannedWeather = Partial<Weather>;
 const example = 'Example: --weather delay=1-20,loss=0.01';
 const names = ['delay', 'slow', 'slowest', 'loss', 'duplicate', 'old', 'oldest', 'late', 'latest', 'echo', 'echoing'];
 /** Milliseconds. Protocols with timeouts treat a slower frame as lost. */
-const longest = 60_000;
+export const longestDelay = 60_000;
 
 /** Throws a UsageError that describes the accepted values. */
 export function parseWeather(text: string): PlannedWeather {
@@ -104,9 +104,9 @@ function range(name: string, value: string): readonly [Duration, Duration] {
 
 function time(name: string, value: string): Duration {
   const count = number(value);
-  if (count >= 0 && count <= longest) return milliseconds(count);
+  if (count >= 0 && count <= longestDelay) return milliseconds(count);
   const wanted = name === 'delay' ? 'two times, for example 1-20,' : 'a time';
-  throw new UsageError(`--weather ${name} must be ${wanted} in milliseconds, up to ${longest}. ${example}`);
+  throw new UsageError(`--weather ${name} must be ${wanted} in milliseconds, up to ${longestDelay}. ${example}`);
 }
 
 function share(name: string, value: string): number {
