@@ -26,7 +26,7 @@ describe('exploring', () => {
     expect(out).toContain('All 16 seeds kept the promise.');
     expect(out).toMatch(/ {2}seeds {7}16 \(1 to 16\): \d+ valid/);
     expect(out).toContain('  run twice   4 of the seeds, to compare their steps');
-    for (const fault of ['kill:one', 'liveness:kill', 'partition:primary', 'pause:one'])
+    for (const fault of ['kill:one', 'liveness:kill', 'partition:sideline', 'pause:one'])
       expect(out).toMatch(new RegExp(`${fault} \\d`));
     expect(out).toMatch(/ {2}inputs {6}\d\d pairs of an input and the role of its node; the rarest: /);
     expect(out).toMatch(/ {2}never met {3}\d+ other pairs of these inputs and roles: .* > /);
@@ -50,7 +50,7 @@ describe('exploring', () => {
     expect(report.last).toBe(failure?.seed);
     expect(readdirSync(place.path('one/raft-register-partition'))).toContain('latest');
     const command = failure?.command ?? '';
-    expect(command).toMatch(/^\S*harness test --system raft --bug stale-read .*--liveness.* --env sim --seed \d+$/);
+    expect(command).toMatch(/^\S*harness test --system raft --bug stale-read .*--shifts \d+.* --env sim --seed \d+$/);
     const again = await place.harness(...command.split(' ').slice(1), '--store', 'two', '--json');
     expect(again.code).toBe(1);
     expect((JSON.parse(again.out) as Failure).trace).toEqual(failure?.trace);
