@@ -33,17 +33,14 @@ const liveWith =
  * slow looks like a dead leader, or where all nodes campaign at once, elections may follow each other for long, and
  * nothing is said of when that ends.
  */
-function recoversWithin(
-  { heartbeat, electionMin, electionMax }: Settings,
-  exchange: Duration,
-): Pick<Claim, 'recoversWithin'> {
+function recoveryOf(settings: Settings, exchange: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
+  const { heartbeat, electionMin, electionMax, maxSessions, snapshotChunk } = settings;
   if (electionMin - heartbeat < exchange || electionMax - electionMin < leastSpread) return {};
-  return { recoversWithin: nanoseconds(elections * electionMax) };
+  // A follower may need the rest of an old snapshot and then a new one, and each part waits for the one before.
+  const catchUp = (keys: number): number => 2 * Math.ceil((keys + maxSessions) / snapshotChunk) * exchange;
+  const within = (keys: number): Duration => nanoseconds(Math.ceil(Math.max(elections * electionMax, catchUp(keys))));
+  return { recoversWithin: within(0), agreesWithin: within };
 }
-
-/** Followers learn with the next heartbeat what is committed. A snapshot may have to come first, like after a fault. */
-const agreesLike = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
-  within === undefined ? {} : { agreesWithin: () => within };
 
 export const raft: ProtocolSystem<RaftDialect> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
@@ -55,13 +52,12 @@ export const raft: ProtocolSystem<RaftDialect> & { readonly bugs: typeof bugs } 
     // Says now, not on a node, that timeouts contradict each other.
     const settings = settingsOf(given);
     const { reads, maxDrift } = settings;
-    const recovery = recoversWithin(settings, exchange);
+    const recovery = recoveryOf(settings, exchange);
     const claim = (model: AnyConsistencyModel, operations: readonly string[]): Claim => ({
       model,
       operations,
       assumes: reads === 'lease' ? { maxDrift } : {},
       ...recovery,
-      ...agreesLike(recovery),
       live: liveWith(settings, operations),
     });
     // Transactions have their place in the log. Reads of single keys are in between, and local ones may be old.
