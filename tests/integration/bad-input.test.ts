@@ -158,7 +158,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --weather storm=1'),
-      'Unknown kind of weather "storm". Did you mean slow? Known: delay, duplicate, late, latest, loss, old, oldest, slow, slowest.',
+      'Unknown kind of weather "storm". Did you mean slow? Known: delay, duplicate, echo, echoing, late, latest, loss, old, oldest, slow, slowest.',
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--weather', 'loss=0.1'],

@@ -32,7 +32,7 @@ describe('the weather', () => {
     ],
     [
       'los=0.1',
-      'Unknown kind of weather "los". Did you mean loss? Known: delay, duplicate, late, latest, loss, old, oldest, slow, slowest.',
+      'Unknown kind of weather "los". Did you mean loss? Known: delay, duplicate, echo, echoing, late, latest, loss, old, oldest, slow, slowest.',
     ],
     ['late=0.1', '--weather needs both late and latest, for example late=0.1,latest=500.'],
     ['loss=2', '--weather loss must be a share from 0 to 1; got "2". Example: --weather delay=1-20,loss=0.01'],
