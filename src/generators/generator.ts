@@ -29,6 +29,8 @@ export interface GeneratorContext {
   /** All threads. Their number never changes; their processes do. Both lists are only valid during the call. */
   readonly threads: readonly Thread[];
   readonly random: Random;
+  /** Whether the call is wanted right now, whatever the rate. Default: it is not. */
+  readonly isUrgent?: true;
 }
 
 /**

@@ -153,3 +153,29 @@ test('a completion without an invocation is rejected', () => {
     'process 2 completed what it did not invoke',
   );
 });
+
+test('a summons brings a call at its node in a lull and beyond the rate, and none if all threads there are busy', () => {
+  const machine = interpreter(rate(0.001, named('a')), 4);
+  const effects = recorder();
+  machine.step(instant(0), { kind: 'lull', until: instant(1e9) }, effects);
+  for (let count = 0; count < 3; count++)
+    machine.step(instant(1), { kind: 'summon', home: nodeId('n2'), accepts: () => true }, effects);
+  expect(effects.log).toEqual(['1 a', '3 a']);
+});
+
+test('calls that a summons does not accept use nothing up, and one is made even if none is accepted', () => {
+  const byProcess: Generator = {
+    next: ({ free: [thread] }) => ({
+      kind: 'call',
+      process: thread?.process ?? processId(0),
+      call: { f: thread?.index === 0 ? 'read' : 'write', key: 'k', value: null },
+      rest: byProcess,
+    }),
+  };
+  const machine = interpreter(limit(2, byProcess), 4);
+  const effects = recorder();
+  machine.step(instant(0), { kind: 'lull', until: instant(1e9) }, effects);
+  for (let count = 0; count < 2; count++)
+    machine.step(instant(1), { kind: 'summon', home: nodeId('n1'), accepts: ({ f }) => f === 'write' }, effects);
+  expect(effects.log).toEqual(['2 write', '0 read']);
+});

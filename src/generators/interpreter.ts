@@ -11,7 +11,7 @@ import { Serial } from '../core/serial.ts';
 import type { Instant } from '../core/time.ts';
 import type { Call } from '../protocol/client.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
-import type { Generator, GeneratorEvent, Thread } from './generator.ts';
+import type { Generator, GeneratorEvent, GeneratorStep, Thread } from './generator.ts';
 
 export interface InterpreterPlan {
   readonly main: Generator;
@@ -31,6 +31,8 @@ export type InterpreterInput =
   | { readonly kind: 'completed'; readonly process: ProcessId; readonly outcome: Outcome }
   /** No calls before that instant. Replaces the previous lull. */
   | { readonly kind: 'lull'; readonly until: Instant }
+  /** One call right now, also in a lull, by a process of this node. Nothing happens if all of them are busy. */
+  | { readonly kind: 'summon'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
   /** Ends the phase: no more calls, and `done` when the operations in flight have completed. */
   | { readonly kind: 'stop' }
   /** Begins the final phase. Only allowed after `done`. */
@@ -47,6 +49,10 @@ export interface InterpreterEffects {
   /** Called once per phase, when it is over and nothing is in flight. */
   done(): void;
 }
+
+type Summons = Extract<InterpreterInput, { kind: 'summon' }>;
+
+const drawsPerThread = 5;
 
 /** The node that a process contacts first for each operation. */
 export const homeOf = (process: ProcessId, nodes: readonly NodeId[]): NodeId => nodes[process % nodes.length] as NodeId;
@@ -79,7 +85,7 @@ export class Interpreter {
     this.#place = this.#threads.map((thread) => thread.index);
     this.#calls = this.#threads.map(() => null);
     this.#serial = new Serial((now, input, effects) => {
-      this.#take(now, input);
+      this.#take(now, input, effects);
       this.#proceed(now, effects);
     });
   }
@@ -97,7 +103,7 @@ export class Interpreter {
     return { index, process: processId(process), home: homeOf(processId(process), this.#nodes) };
   }
 
-  #take(now: Instant, input: InterpreterInput): void {
+  #take(now: Instant, input: InterpreterInput, effects: InterpreterEffects): void {
     switch (input.kind) {
       case 'tick':
         // A real timer may fire slightly early. In that case it is requested again.
@@ -108,6 +114,9 @@ export class Interpreter {
         break;
       case 'lull':
         this.#lullUntil = input.until;
+        break;
+      case 'summon':
+        if (this.#phase === 'running') this.#summon(now, input, effects);
         break;
       case 'stop':
         if (this.#phase === 'running') this.#phase = 'ending';
@@ -172,6 +181,25 @@ export class Interpreter {
     if (this.#phase !== 'ending' || this.inFlight > 0) return;
     this.#phase = 'done';
     effects.done();
+  }
+
+  /**
+   * Generators are values, so a call that is not accepted leaves no trace. The same few threads come first, because a client
+   * that has worked before is ready at once. If no call is accepted, the last one is taken.
+   */
+  #summon(now: Instant, { home, accepts }: Summons, effects: InterpreterEffects): void {
+    let step: GeneratorStep | null = null;
+    const able = this.#threads.filter((thread) => thread.home === home && this.#place[thread.index] !== -1);
+    for (let draw = 0; draw < drawsPerThread * able.length; draw++) {
+      const free = able.slice(Math.floor(draw / drawsPerThread)).slice(0, 1);
+      const drawn = this.#generator.next({ now, free, threads: this.#threads, random: this.#random, isUrgent: true });
+      if (drawn.kind !== 'call') continue;
+      step = drawn;
+      if (accepts(drawn.call)) break;
+    }
+    if (step === null) return;
+    this.#generator = step.rest;
+    this.#invoke(now, step.process, step.call, effects);
   }
 
   #invoke(at: Instant, process: ProcessId, call: Call, effects: InterpreterEffects): void {

@@ -36,7 +36,11 @@ class Rate implements Generator {
   }
 
   next(context: GeneratorContext): GeneratorStep {
-    const { now, random } = context;
+    const { now, random, isUrgent } = context;
+    if (isUrgent === true) {
+      const step = this.#inner.next(context);
+      return step.kind === 'done' ? step : { ...step, rest: this.#with(this.#due, step.rest) };
+    }
     const due = this.#due ?? now + gap(this.#pace, random);
     if (due > now) return { kind: 'wait', until: instant(Math.ceil(due)), rest: this.#with(due, this.#inner) };
     const step = this.#inner.next(context);
