@@ -15,7 +15,7 @@ function stage() {
   let got: string[] = [];
   const echoes: Echoes = new Echoes(timeline, seeded(1), weather, (_to, frame) => {
     got.push(frame);
-    echoes.passed(stepOf({ type: frame }));
+    echoes.passed(stepOf({ type: frame.slice(0, 4) }));
   });
   const after = (wait: number, action: () => void): readonly string[] => {
     got = [];
@@ -29,7 +29,7 @@ function stage() {
   after(0, () => echoes.deliver(n1, 'welcome'));
   after(0, become('candidate'));
   after(0, () => echoes.deliver(n1, 'vote'));
-  return { after, become, restart };
+  return { after, become, restart, deliver: (frame: string) => echoes.deliver(n1, frame) };
 }
 
 test('a node gets again what it got when it was last in the same situation', () => {
@@ -43,4 +43,11 @@ test('an echo does not prolong the life of its frame', () => {
   const { after, become } = stage();
   expect(after(900, become('candidate'))).toEqual(['vote']);
   expect(after(200, become('candidate'))).toEqual([]);
+});
+
+test('of many frames of one kind, the first and the last come again', () => {
+  const { after, become, deliver } = stage();
+  for (const frame of ['vote 2', 'vote 3']) after(0, () => deliver(frame));
+  after(100, become('leader'));
+  expect(after(100, become('candidate')).toSorted()).toEqual(['vote', 'vote 3']);
 });

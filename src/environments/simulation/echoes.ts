@@ -1,6 +1,6 @@
 /**
  * Echoes: old copies of frames that arrive when they are most easily mistaken for new ones. The first frames that a node gets
- * after a start, or in a new role or term, mostly answer what it has just asked. They are kept, and come again when the node is
+ * after a start, or in a new role or term, mostly answer what it has just asked. They are kept, and so are the last ones, and come again when the node is
  * next in that situation: the votes of one election in another, the answers to one life in a later one. Any network that
  * duplicates and delays frames can do this, but hardly does by chance.
  */
@@ -22,8 +22,8 @@ interface Kept {
 interface Memory {
   /** `start`, or the role since the last change of role or term. */
   readonly situation: string;
-  /** The senders and forms of the frames that have come since then. */
-  readonly seen: Set<string>;
+  /** By sender and form: the latest frame since then. Null if only the first has come, which is kept already. */
+  readonly latest: Map<string, Kept | null>;
   /** The oldest first. */
   readonly kept: Kept[];
 }
@@ -75,10 +75,13 @@ export class Echoes implements StepWatcher {
     if (before.role !== after.role || before.term !== after.term) this.#enter(node, after.role);
   }
 
-  #keep(step: NodeStep, frame: string, { situation, seen, kept }: Memory): void {
+  /** The first frame of each kind, and the latest. */
+  #keep(step: NodeStep, frame: string, { situation, latest, kept }: Memory): void {
     const kind = `${nodesIn(step)[1]} ${step.name} ${formOf(step)}`;
-    if (!seen.has(kind)) kept.push({ situation, name: step.name, frame, at: this.#timeline.now() });
-    seen.add(kind);
+    const one = { situation, name: step.name, frame, at: this.#timeline.now() };
+    const isFirst = !latest.has(kind);
+    if (isFirst) kept.push(one);
+    latest.set(kind, isFirst ? null : one);
   }
 
   #stray(node: NodeId, { kept }: Memory): void {
@@ -89,8 +92,10 @@ export class Echoes implements StepWatcher {
   }
 
   #enter(node: NodeId, situation: string): void {
-    const kept = (this.#memories.get(node)?.kept ?? []).filter((one) => this.#isAlive(one)).slice(-mostKept);
-    this.#memories.set(node, { situation, seen: new Set(), kept });
+    const before = this.#memories.get(node);
+    const all = before === undefined ? [] : [...before.kept, ...before.latest.values()];
+    const kept = all.filter((one): one is Kept => one !== null && this.#isAlive(one)).slice(-mostKept);
+    this.#memories.set(node, { situation, latest: new Map(), kept });
     if (!this.#random.chance(this.#weather.echoShare)) return;
     for (const one of this.#random.shuffle(kept.filter((it) => it.situation === situation)).slice(0, 6))
       this.#echo(node, one);

@@ -192,3 +192,12 @@ test('a trouble may concern some kinds of messages only', () => {
   while (timeline.advance());
   expect(arrived).toEqual([append, vote]);
 });
+
+test('a severed link loses the frames that are on their way, but no later ones and none of the other direction', () => {
+  const { arrived } = send({}, 1, (network) => {
+    network.send(a, b, 'early');
+    network.send(b, a, 'back');
+    network.sever(a, b);
+  });
+  expect(arrived.toSorted()).toEqual(['0', 'back']);
+});

@@ -57,6 +57,12 @@ export class SimulatedNetwork {
   /** By link: the number of active faults that cut it. */
   readonly #cuts = new Map<string, number>();
   readonly #dropped = new Map<string, number>();
+  /** By link: the frames up to this number are lost. */
+  readonly #severed = new Map<string, number>();
+  /** Frames are numbered in the order in which they are sent. */
+  #sent = 0;
+  /** The highest number in `#severed`, which spares later frames the look-up. */
+  #lastSevered = 0;
   readonly #troubles = new Map<string, TroubledLink>();
 
   constructor(timeline: Timeline, random: Random, weather: NetworkWeather, deliver: Deliver) {
@@ -69,7 +75,17 @@ export class SimulatedNetwork {
   }
 
   send(from: NodeId, to: NodeId, frame: string): void {
-    this.#transmit(from, to, () => this.#deliver(to, frame), frame);
+    const number = ++this.#sent;
+    const arrive = (): void => {
+      if (number > this.#lastSevered || number > (this.#severed.get(linkName(from, to)) ?? 0)) this.#deliver(to, frame);
+    };
+    this.#transmit(from, to, arrive, frame);
+  }
+
+  /** Loses the frames that are on their way over the link. */
+  sever(from: NodeId, to: NodeId): void {
+    this.#lastSevered = this.#sent;
+    this.#severed.set(linkName(from, to), this.#sent);
   }
 
   /** Sends a probe like any frame; every trouble concerns it. `arrived` is called for each copy that arrives. */

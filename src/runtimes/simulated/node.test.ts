@@ -70,3 +70,18 @@ test('nothing of an earlier life reaches a later one', () => {
   pass(timeline, 12);
   expect(seen).toEqual(['2 timer']);
 });
+
+test.each([
+  [false, 0],
+  [true, 1],
+])('shuffles: %s; a timer that was due before 100 frames came is then taken first, or among them', (shuffles, sign) => {
+  const { node, timeline, seen } = ticking();
+  node.start();
+  node.pause();
+  pass(timeline, 25);
+  for (let count = 0; count < 100; count++) node.receivePeer(frame);
+  node.resume(shuffles);
+  pass(timeline, 1);
+  expect(seen).toHaveLength(101);
+  expect(Math.sign(seen.indexOf('1 timer'))).toBe(sign);
+});

@@ -40,6 +40,7 @@ export class SimulatedNode {
   readonly clocks: SimulatedClocks;
   readonly #options: SimulatedNodeOptions;
   #host: Host<Dialect> | null = null;
+  readonly #order: Random;
   #life = 0;
   #paused = false;
   #backlog: (() => void)[] = [];
@@ -50,6 +51,7 @@ export class SimulatedNode {
 
   constructor(options: SimulatedNodeOptions) {
     this.#options = options;
+    this.#order = options.random.fork('backlog');
     // Every node has a different clock offset, so that a protocol that compares clocks of different nodes fails.
     const wallOffset = options.random.fork('wall').below(milliseconds(100)) - milliseconds(50);
     this.clocks = new SimulatedClocks(options.timeline, wallOffset);
@@ -108,10 +110,11 @@ export class SimulatedNode {
     this.#paused = true;
   }
 
-  resume(): void {
+  /** `shuffles`: takes what has waited in any order, as an event loop does that polls its timers and several sockets. */
+  resume(shuffles = false): void {
     if (this.#paused && this.running) this.#options.log?.('runs again');
     this.#paused = false;
-    const backlog = this.#backlog;
+    const backlog = shuffles ? this.#order.shuffle(this.#backlog) : this.#backlog;
     this.#backlog = [];
     for (const fire of backlog) this.#options.timeline.after(0 as Duration, () => this.#take(this.#life, fire));
   }
