@@ -83,3 +83,21 @@ test('who has a role may go, where a majority stays', () => {
   expect(tail?.plan(viewOf(3, { ...look, active: [down(n1)] }))).toBeNull();
   expect(tail?.plan(viewOf(3))).toBeNull();
 });
+
+/** The requests of operators in shifts, to a leader with these members. */
+const requested = (members: readonly NodeId[], fewest: number, active: readonly Fault[] = []): readonly string[] => {
+  const targets = Array.from({ length: 200 }, (_, seed) => {
+    const view = viewOf(3, { inspections: { n1: leader(1) }, active, seed });
+    const able = { members: () => members, fewest };
+    const means = { pace: milliseconds(100), variants: [] };
+    return membership.shifts?.request?.([n2, n3], { ...view, membership: able }, means)?.targets ?? [];
+  });
+  return [...new Set(targets.flat())].toSorted();
+};
+
+test('in shifts, members are removed down to the fewest that the system allows, and others added if they can be reached', () => {
+  expect(requested([n1, n2, n3], 2)).toEqual(['remove n2', 'remove n3']);
+  expect(requested([n1, n2], 2)).toEqual(['add n3']);
+  expect(requested([n1, n2], 1)).toEqual(['add n3', 'remove n2']);
+  expect(requested([n1, n2], 2, [down(n3)])).toEqual([]);
+});

@@ -3,7 +3,6 @@
  * fault ends; or the leader is asked to hand over to another one, as before maintenance. Either needs a majority, so it
  * is planned only while one is well, and leaves one that is.
  */
-import { nanoseconds, seconds } from '../src/core/time.ts';
 import { inTouch } from '../src/nemesis/bounds.ts';
 import { describeNodes, inRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
@@ -80,29 +79,33 @@ const transfer: NemesisVariant = {
   },
 };
 
-/** The longest that an operator waits before a second try. */
-const longestRest = seconds(3);
-
 /**
- * Asks whoever leads, also without a majority, which a later shift brings. The operator takes its time with a second try, so
- * that a change that only a former leader knows of meets the changes of the next one.
+ * Asks whoever leads, also without a majority. The operator is hasty, so that a change that only a former leader knows of
+ * meets the changes of the next one.
  */
-const request: ShiftPart = (working, view, { pace, variants }) => {
-  const { nodes, random, active } = view;
-  const isHandingOver = active.some(({ fault }) => fault.kind === 'membership' && fault.leads === true);
-  if (isHandingOver || primary(view) === null) return null;
-  const gone = removed(view);
+const request: ShiftPart = (free, view, { variants }) => {
+  const { nodes, random, inspections, membership: able } = view;
+  const faults = view.active.map(({ fault }) => fault);
+  const leading = primary(view);
+  const shown = leading === null ? undefined : inspections.get(leading);
+  const isHandingOver = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
+  if (shown === undefined || able === undefined || isHandingOver) return null;
   // The same for all requests of a run, because a leader does not hand over while the members change.
-  if (variants.includes(transfer) && random.fork('hands over').chance(0.35)) {
-    const planned = gone.size === 0 ? transfer.plan(view) : null;
-    return planned?.nodes.every((node) => working.includes(node)) === true ? planned : null;
+  if (variants.includes(transfer) && random.fork('hands over').chance(0.25)) {
+    const planned = transfer.plan(view);
+    return planned?.fault.kind === 'membership' ? { ...planned, fault: { ...planned.fault, hasty: true } } : null;
   }
-  const members = nodes.filter((node) => !gone.has(node));
-  if (members.length <= Math.max(2, nodes.length - 2)) return null;
-  const away = members.filter((node) => !working.includes(node));
-  const node = random.pick(away.length > 0 && random.chance(0.5) ? away : members);
-  const rest = nanoseconds(Math.ceil(Math.min(longestRest, 8 * pace) * random.unit()));
-  return { fault: { kind: 'membership', node, rest }, targets: describeNodes([node], view), nodes: [node] };
+  const members = able.members(shown);
+  const others = faults.filter(({ kind }) => kind !== 'membership');
+  const joining = inTouch(others, nodes).filter((node) => free.includes(node) && !members.includes(node));
+  const leaving = members.length > able.fewest ? members.filter((node) => free.includes(node)) : [];
+  // Members that are missing mostly come back first, because few members leave the shifts few majorities.
+  const adds = joining.length > 0 && random.chance(0.85);
+  const removes = leaving.length > 0 && (members.length === nodes.length || random.chance(0.35));
+  if (!adds && !removes) return null;
+  const node = random.pick(adds ? joining : leaving);
+  const fault = { kind: 'membership', node, hasty: true, ...(adds ? { adds } : {}) } as const;
+  return { fault, targets: `${adds ? 'add' : 'remove'} ${describeNodes([node], view)}`, nodes: [node] };
 };
 
 export const membership: Nemesis = {

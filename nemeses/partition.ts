@@ -9,6 +9,8 @@ import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } fr
 
 type Nodes = NemesisView['nodes'];
 
+type Cut = PlannedFault & { readonly fault: { readonly kind: 'partition' } };
+
 const isolation = (view: NemesisView, side: Nodes): PlannedFault => {
   const rest = others(view.nodes, side);
   const targets = `${describeNodes(side, view)} | ${describeNodes(rest, view)}`;
@@ -112,16 +114,22 @@ const strike: Nemesis['strike'] = (node, view) => {
   return cutOff(view, side, rest, random.pick(['|', '|', '-/->', '<-/-']));
 };
 
-/** Mostly a clean cut. Otherwise one direction stays open, or one of the other nodes stays in touch with both sides. */
+/**
+ * Mostly a clean cut. Otherwise one direction stays open, or one of the other nodes stays in touch with both sides. Some cuts
+ * also lose the frames that are on their way, so that the last step of a node stays its secret.
+ */
 const sideline: ShiftPart = (side, view) => {
   const { nodes, random } = view;
   const rest = others(nodes, side);
   if (rest.length === 0) return null;
-  if (rest.length > 1 && random.chance(0.2)) return cutOff(view, side, others(rest, [random.pick(rest)]), '|');
-  return cutOff(view, side, rest, random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
+  const planned =
+    rest.length > 1 && random.chance(0.2)
+      ? cutOff(view, side, others(rest, [random.pick(rest)]), '|')
+      : cutOff(view, side, rest, random.chance(0.8) ? '|' : random.pick(['-/->', '<-/-']));
+  return random.chance(0.35) ? { ...planned, fault: { ...planned.fault, severs: true } } : planned;
 };
 
-function cutOff(view: NemesisView, side: Nodes, rest: Nodes, direction: '|' | '-/->' | '<-/-'): PlannedFault {
+function cutOff(view: NemesisView, side: Nodes, rest: Nodes, direction: '|' | '-/->' | '<-/-'): Cut {
   const cut = [
     ...(direction === '<-/-' ? [] : oneWay(side, rest)),
     ...(direction === '-/->' ? [] : oneWay(rest, side)),

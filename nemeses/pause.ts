@@ -7,6 +7,11 @@ const pausing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault =
   nodes,
 });
 
+const shuffling: typeof pausing = (nodes, view) => ({
+  ...pausing(nodes, view),
+  fault: { kind: 'pause', nodes, shuffles: true },
+});
+
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
   summary,
@@ -38,6 +43,6 @@ export const pause: Nemesis = {
     { ...variant('primary', 'The node that leads: it wakes up and still believes so.'), favoured: true },
   ],
   ofRole,
-  shifts: { sideline: pausing, stall: pausing },
+  shifts: { sideline: shuffling, stall: shuffling, freeze: shuffling },
   strike: (node, view) => (untouchedBy(['kill', 'pause', 'disk'], view).includes(node) ? pausing([node], view) : null),
 };

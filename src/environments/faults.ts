@@ -13,19 +13,29 @@ import type { Inspection } from '../core/inspection.ts';
 export type Link = readonly [from: NodeId, to: NodeId];
 
 export type Fault =
-  | { readonly kind: 'partition'; readonly cut: readonly Link[] }
+  /** With `severs`, frames that are on their way are lost, too; only in simulation. */
+  | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
   /** With `power`, its disk also loses what was not flushed, as in a power failure. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly power?: true }
-  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[] }
+  /** With `shuffles`, a node takes its timers and the frames that have waited in any order; only in simulation. */
+  | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskTrouble }
   /**
    * Removes the node from the cluster's configuration, and adds it again at the end. With `leads`, transfers the
-   * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself. `rest`: how
-   * long to wait after the first request whose outcome is unknown (default: as after any other).
+   * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself.
+   *
+   * With `hasty`, the operator does not wait until a change is certain: it stops asking as soon as a leader shows it, and the
+   * next leader may undo it. Such a fault may also begin by asking to add the node (`adds`).
    */
-  | { readonly kind: 'membership'; readonly node: NodeId; readonly leads?: true; readonly rest?: Duration };
+  | {
+      readonly kind: 'membership';
+      readonly node: NodeId;
+      readonly leads?: true;
+      readonly hasty?: true;
+      readonly adds?: true;
+    };
 
 /**
  * `bump` steps the wall clock once. `strobe` steps it back and forth. `rewind` sets it back repeatedly, and corrects it
@@ -92,12 +102,19 @@ export type Done<T> = (answer: Answer<T>) => void;
 
 /** A step of a node after which a fault is likely to matter. */
 export type Cue =
-  /** A field of its inspection that seldom falls has fallen, as when a log is cut or a member removed. */
-  | { readonly kind: 'setback' }
-  /** The form of its input, or the change of a field, has seldom been seen in its role. */
-  | { readonly kind: 'rarity' }
-  /** It has begun to lead, and has changed so many more times since. */
-  | { readonly kind: 'takeover'; readonly changes: number };
+  /** Its role has changed, or whether it leads, or a list that it shows as a leader, such as its members. */
+  | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
+  /** `counted`: it has ended a countdown. `setback`: a field that seldom falls has fallen, as when a log is cut. */
+  | { readonly kind: 'counted' | 'setback'; readonly nodes: readonly NodeId[] }
+  /** It is of a kind that this run favours. `draw` is from 0 to 1, and the same for all steps of that kind. */
+  | { readonly kind: 'rarity'; readonly nodes: readonly NodeId[]; readonly draw: number };
+
+/** A number of steps. Those that take the request of a client do not count. */
+export interface Countdown {
+  readonly steps: number;
+  /** Only the steps that change the inspection of this node count. Null: those of all nodes do. */
+  readonly changesOf: NodeId | null;
+}
 
 export interface Faults {
   readonly kinds: ReadonlySet<FaultKind>;
@@ -112,8 +129,13 @@ export interface Faults {
    * latest call is answered. Default: the environment does not see such moments.
    */
   awaitMoment?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
-  /** The same for a step that is this cue, or a setback. */
-  awaitCue?(cue: Cue, done: (nodes: readonly NodeId[]) => void): void;
+  /**
+   * Answers for every cue from now on. Its `nodes` are those of a moment. `favoured`: about which share of the kinds of steps
+   * are rarities. Default: the environment does not see steps.
+   */
+  watchCues?(favoured: number, done: (cue: Cue) => void): void;
+  /** Brings the cue `counted`. Replaces the previous countdown. */
+  countSteps?(countdown: Countdown): void;
   peek(node: NodeId, key: string, done: Done<Json>): void;
 }
 

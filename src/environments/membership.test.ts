@@ -194,3 +194,33 @@ test('a leader of the same term, and one that stays, prove nothing', () => {
   expect(seconds).toBeLessThan(22);
   expect(open).toBe(0);
 });
+
+const hasty = { kind: 'membership', node: n3, hasty: true } as const;
+
+test('a hasty operator needs no answer if the leader shows the change, and does not ask again', () => {
+  let looks = 0;
+  const leader: Script['leader'] = () => (++looks > 2 * nodes.length ? out : { node: n2, members: nodes });
+  expect(play({ answer: () => null, leader }, hasty)).toEqual({
+    asked: ['n2 remove n3'],
+    result: { ok: true, value },
+    seconds: 0.001,
+    open: 0,
+  });
+});
+
+test('a hasty operator does not take a node that was missing anyway for the proof of its request', () => {
+  const { asked, result } = play({ answer: (_node, count) => (count < 3 ? null : done), leader: () => out }, hasty);
+  expect(asked).toHaveLength(3);
+  expect(result).toEqual({ ok: true, value });
+});
+
+test('an heir that comes to lead by itself is asked to hand over, if the operator is hasty', () => {
+  const script: Script = {
+    answer: (_node, count) => (count === 1 ? errorBody(11, 'not now') : done),
+    leader: (count) => ({ node: [n2, n3][count] ?? n1, members: nodes, term: 2 + count }),
+  };
+  expect(play(script, { ...hasty, leads: true })).toMatchObject({
+    asked: ['n2 hand over to n3', 'n3 hand over to n1'],
+    result: { ok: true, value: 'n1 leads term 4 after it was handed over to it; before, n3 led term 3' },
+  });
+});

@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
-import type { Cancel, Duration, Instant } from '../core/time.ts';
+import type { Cancel, Instant } from '../core/time.ts';
 import { milliseconds, plus, seconds } from '../core/time.ts';
 import type { AnyProtocolSystem, System } from '../protocol/system.ts';
 import { classOf, codes } from '../protocol/outcomes.ts';
@@ -31,9 +31,15 @@ const attemptTimeout = seconds(1);
 const pause = milliseconds(100);
 /** Timeout until the leader reports the change, before the request is repeated. */
 const showTimeout = seconds(1);
+/** Added to `timeout`, it must stay below the time for which a schedule waits. */
+const passOn = seconds(4);
+/** The pauses between the looks of a hasty operator at the leader, after each request. */
+const glances = [1, 4, 16, 64].map(milliseconds);
 
 export class Membership {
   readonly #parts: MembershipParts;
+  /** By node: the number of active faults that change whether it is a member. */
+  readonly #changing = new Map<NodeId, number>();
   #changes = 0;
 
   constructor(parts: MembershipParts) {
@@ -44,21 +50,38 @@ export class Membership {
    * Answers within about twenty seconds. A change that is already in effect is not an error, except if the node already
    * leads.
    */
-  begin({ node, leads, rest }: MembershipFault, done: Done<string>): void {
-    this.#ask((able) => (leads === true ? transferGoal(able, node) : changeGoal(able, 'remove', node)), done, rest);
+  begin({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
+    if (leads === true)
+      return this.#transfer(node, hasty === true ? plus(this.#parts.world.now(), passOn) : null, done);
+    this.#changing.set(node, (this.#changing.get(node) ?? 0) + 1);
+    this.#ask((able) => changeGoal(able, adds === true ? 'add' : 'remove', node), done, hasty === true);
   }
 
   /** Answers within about twenty seconds. */
   end({ node, leads }: MembershipFault, done: Done<string>): void {
-    if (leads === true) done({ ok: true, value: 'nothing to undo: who leads from now on is up to the system' });
+    if (leads === true) return done({ ok: true, value: 'nothing to undo: who leads from now on is up to the system' });
+    const left = (this.#changing.get(node) ?? 1) - 1;
+    this.#changing.set(node, left);
+    if (left > 0) done({ ok: true, value: `${node} stays under another fault` });
     else this.#ask((able) => changeGoal(able, 'add', node), done);
   }
 
-  #ask(goal: (able: Able) => MembershipGoal, done: Done<string>, rest = pause): void {
+  /** Other faults may make the heir the leader first. Until `until`, it is then asked to hand over to the next node. */
+  #transfer(heir: NodeId, until: Instant | null, done: Done<string>): void {
+    const { nodes, world } = this.#parts;
+    const next = nodes[(nodes.indexOf(heir) + 1) % nodes.length] ?? heir;
+    this.#ask(
+      (able) => transferGoal(able, heir),
+      (answer) =>
+        answer.ok || until === null || world.now() > until ? done(answer) : this.#transfer(next, until, done),
+    );
+  }
+
+  #ask(goal: (able: Able) => MembershipGoal, done: Done<string>, isHasty = false): void {
     const { system } = this.#parts;
     const able = system.kind === 'protocol' ? system.membership : undefined;
     if (able === undefined) return done({ ok: false, error: `${system.name} cannot change its membership` });
-    new Operator(this.#parts, able, goal(able), `members-${++this.#changes}` as ClientId, done).begin(rest);
+    new Operator(this.#parts, able, goal(able), `members-${++this.#changes}` as ClientId, done).begin(isHasty);
   }
 }
 
@@ -79,8 +102,7 @@ class Operator {
   #lastError = 'nobody answered';
   /** Whether some node may have started to carry out the request. */
   #mayBeUnderWay = false;
-  /** The pause after the first request whose outcome is unknown. */
-  #firstRest = pause;
+  #isHasty = false;
   #cancel: Cancel = () => {};
 
   constructor(parts: MembershipParts, able: Able, goal: MembershipGoal, client: ClientId, done: Done<string>) {
@@ -100,8 +122,8 @@ class Operator {
   }
 
   /** Asks the leader first, because only it can carry out the request. */
-  begin(firstRest: Duration): void {
-    this.#firstRest = firstRest;
+  begin(isHasty: boolean): void {
+    this.#isHasty = isHasty;
     this.#look((leader) => {
       const hopeless = this.#goal.begin(leader);
       if (hopeless !== null) return this.#end({ ok: false, error: hopeless });
@@ -117,6 +139,20 @@ class Operator {
     this.#attempt++;
     this.#cancel = world.after(attemptTimeout, () => this.#rest(`${target} did not answer`, false));
     this.#connection.request(this.#attempt, target, this.#goal.request);
+    if (this.#isHasty) this.#glance(this.#attempt, 0);
+  }
+
+  /** Ends without an answer if the leader begins to show the change. What it showed before the request does not count. */
+  #glance(attempt: number, count: number): void {
+    this.#look((leader) => {
+      if (attempt !== this.#attempt) return;
+      const [answer, wait] = [this.#goal.judge(leader, true), glances[count]];
+      if (answer === null && wait !== undefined) this.#parts.world.after(wait, () => this.#glance(attempt, count + 1));
+      if (answer === null || count === 0 || leader?.node !== this.#target) return;
+      this.#attempt++;
+      this.#cancel();
+      this.#end(answer);
+    });
   }
 
   #answered(body: ResponseBody): void {
@@ -137,14 +173,13 @@ class Operator {
   /** Gives up the current attempt, and asks the next node after a pause. */
   #rest(error: string, isDefinitelyNot: boolean): void {
     const { nodes, world } = this.#parts;
-    const wait = isDefinitelyNot || this.#mayBeUnderWay ? pause : this.#firstRest;
     if (!isDefinitelyNot) this.#mayBeUnderWay = true;
     this.#attempt++;
     this.#lastError = error;
     this.#hints = 0;
     this.#cancel();
     this.#target = nodes[++this.#turn % nodes.length];
-    this.#cancel = world.after(wait, () => this.#askUnlessDone());
+    this.#cancel = world.after(pause, () => this.#askUnlessDone());
   }
 
   /** If the request must not be repeated, first checks whether its goal has been reached. */

@@ -10,14 +10,15 @@ import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, s
 
 /** The share of runs with a nemesis, by its name. */
 const shares = new Map([
-  ['partition', 0.9],
-  ['kill', 0.8],
+  ['partition', 0.95],
+  ['kill', 0.9],
+  ['pause', 0.9],
   ['packets', 0.8],
 ]);
 const otherShare = 0.45;
 
 /** Three nodes find the most for their cost. With four, a change of members changes the size of a majority. */
-const nodeCounts = { fixed: [3, 3, 5], changing: [3, 3, 4, 4, 4, 5] };
+const nodeCounts = { fixed: [3, 3, 3, 5], changing: [3, 3, 4, 4, 4, 4, 5] };
 
 /** Seconds. A change of members has a fixed deadline, within which several moves must fit. */
 const paces = { least: 0.05, changing: 1, most: 60 };
@@ -29,7 +30,7 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
   const striking = breaking.filter(({ nemesis }) => nemesis.strike !== undefined);
   // The other nemeses are left to the other kinds of runs, which prevail if the user names one.
   const namesOthers = base.nemesis !== 'all' && striking.length < breaking.length;
-  if (!random.chance(namesOthers ? 0.25 : 0.75)) return null;
+  if (!random.chance(namesOthers ? 0.25 : 0.85)) return null;
   const drawn = drawNemeses(striking, random.fork('nemeses'));
   const isChanging = drawn.some(({ nemesis }) => nemesis.needs.includes('membership'));
   const counts = nodeCountsFor(widest, isChanging ? nodeCounts.changing : nodeCounts.fixed);
@@ -49,26 +50,24 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
   const times = keepsTimes ? {} : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, random) }, random);
   /** Seconds. */
   const pace = base.strikes ?? longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  const shifts = Math.ceil(120 / nodeCount);
+  const shifts = Math.ceil(180 / nodeCount);
   const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
   if (pace < paces.least || pace > (isChanging ? paces.changing : paces.most) || timeLimit < (15 + shifts) * pace)
     return null;
-  const { load, ...clients } = drawClients(base, pace, random.fork('clients'));
   return {
     ...base,
-    ...clients,
+    ...drawClients(base, pace, random.fork('clients')),
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
     strikes: base.strikes ?? rounded(pace),
     shifts,
     timeLimit,
-    // Nothing holds clients back in the liveness phase, which is expensive under a high load.
-    liveness: base.liveness === true && load < 50 && random.chance(0.4),
+    liveness: base.liveness === true && random.chance(0.3),
     weather: base.weather ?? drawWeather(nemeses, pace, random.fork('weather')),
     set: [
       ...(base.set ?? []),
-      ...drawWorkload(given.workload, widest, drawKeys(random), random.fork('knobs')),
+      ...drawWorkload(given.workload, widest, drawKeys(widest, random.fork('keys')), random.fork('knobs')),
       ...drawSystem({ ...given.system, ...times }, widest, random.fork('system')),
       ...Object.entries(times).map(([name, value]) => `system.${name}=${value}`),
     ],
@@ -86,40 +85,50 @@ function drawNemeses(striking: Test['selections'], random: Random): Test['select
 /** Long times shrink more than short ones: of ten heartbeats within a timeout, four or five are left. */
 function drawScale({ system }: Test, random: Random): { scaled: (time: number) => number; spread: number } {
   const longest = longestTimeout(system.options, {});
-  const pace = Math.min(longest, random.pick([100, 150, 250]));
+  const pace = Math.min(longest, random.pick([80, 100, 150]));
   return { scaled: (time) => pace * (time / longest) ** 0.65, spread: random.pick([1.2, 1.5]) };
 }
 
-/** `load`: operations in one pace, while clients are neither silent nor waiting. */
+/** Most clients are idle, so that one is free wherever it is called. The rate matters only before and after the shifts. */
 function drawClients(
   base: PlanRequest,
   pace: number,
   random: Random,
-): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> & { readonly load: number } {
-  const rate = base.rate ?? rounded(between(15, 500, random) / pace);
+): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> {
   const drawn = rounded(Math.max(0.01, pace * between(0.13, 5, random)));
   const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
-  const longer = rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * between(1.5, 10, random)));
-  const concurrency = base.concurrency ?? random.pick(['1n', '2n', '2n', '3n']);
-  return { load: rate * pace, rate, concurrency, attemptTimeout, operationTimeout: base.operationTimeout ?? longer };
+  const longer = rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * between(1.5, 15, random)));
+  return {
+    rate: base.rate ?? rounded(20 / pace),
+    concurrency: base.concurrency ?? random.pick(['3n', '4n']),
+    attemptTimeout,
+    operationTimeout: base.operationTimeout ?? longer,
+  };
 }
 
-/** Few keys and many writes, because writers wait more than readers do. */
-const drawKeys = (random: Random): ReadonlyMap<string, number> =>
-  new Map([
-    ['keys', random.pick([1, 1, 3, 6])],
-    ['operations-per-key', Math.round(between(15, 300, random))],
-    ['write', random.pick([50, 200])],
-    ['cas', random.pick([25, 50])],
+/**
+ * A write makes replicas equal again, and so erases the traces of a mistake. A cas that fails at one replica keeps it apart for
+ * good. So most runs use hardly anything else, and the others soon give their keys up.
+ */
+function drawKeys({ plan }: Test, random: Random): ReadonlyMap<string, number> {
+  const swaps = Number(plan.workloadOptions['cas']) > 0 && random.chance(0.8);
+  return new Map([
+    ['keys', random.pick([1, 1, 1, 2, 5])],
+    ['operations-per-key', Math.round(swaps ? between(15, 300, random) : between(5, 100, random))],
+    ['read', 30],
+    ['write', swaps ? 3 : 100],
+    ['cas', 100],
   ]);
+}
 
-/** Good enough for what systems promise about recovery. Echoes and late requests are drawn only with `packets`. */
+/** Good enough for what systems promise about recovery. Echoes, copies and late requests are drawn only with `packets`. */
 function drawWeather(nemeses: readonly string[], pace: number, random: Random): string {
   const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
   const delay = between(0.002, 0.038, random);
   const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slowest=${times(0.1)}`];
   if (!nemeses.includes('packets')) return words.join(',');
-  if (random.chance(0.7)) words.push(`echo=${random.pick([0.4, 0.9])},echoing=${times(15)}`);
+  if (random.chance(0.65)) words.push(`echo=${random.pick([0.4, 0.9])},echoing=${times(15)}`);
+  if (random.chance(0.2)) words.push('duplicate=0.2');
   if (random.chance(0.35))
     words.push(`late=${rounded(between(0.05, 0.5, random))},latest=${times(between(0.03, 3, random))}`);
   return words.join(',');

@@ -44,6 +44,9 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
   let [worst, begun] = [0, 0];
   const effects: ScheduleEffects = {
     lull: () => {},
+    summon: () => {},
+    watchCues: () => {},
+    countSteps: () => {},
     finished: () => {},
     begin(id, fault) {
       active.set(id, fault);

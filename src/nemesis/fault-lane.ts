@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Instant } from '../core/time.ts';
-import type { Answer } from '../environments/faults.ts';
+import type { Answer, Cue } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Hits } from './hits.ts';
 
@@ -20,6 +20,8 @@ export interface FaultLane {
   inspected?(now: Instant, round: number, node: NodeId, answer: Answer<Inspection>, effects: ScheduleEffects): void;
   /** Optional: for lanes that wait for moments. */
   moment?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
+  /** Optional: for lanes that watch cues. */
+  cued?(now: Instant, cue: Cue, effects: ScheduleEffects): void;
   /** Optional: for lanes that follow the clients. */
   served?(now: Instant, served: Served, effects: ScheduleEffects): void;
 }
@@ -27,8 +29,11 @@ export interface FaultLane {
 /** An operation of a client that has ended. */
 export interface Served {
   readonly f: string;
-  /** `none`: it has failed, was refused, or its outcome is unknown. */
-  readonly result: 'changed' | 'seen' | 'none';
+  readonly key: string;
+  /** The node that has answered, if one has. */
+  readonly node?: NodeId | undefined;
+  /** `unwritten` and `unread`: it has failed, was refused, or its outcome is unknown. */
+  readonly result: 'changed' | 'unwritten' | 'seen' | 'unread';
 }
 
 /** The earlier one; null if there is neither. */

@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import { type Instant } from '../core/time.ts';
-import type { Answer, Cue, Fault, FaultId } from '../environments/faults.ts';
+import type { Answer, Countdown, Fault, FaultId } from '../environments/faults.ts';
 
 /** Effects may be answered immediately, from within the step. */
 export interface ScheduleEffects {
@@ -13,9 +13,15 @@ export interface ScheduleEffects {
   inspect(round: number, node: NodeId): void;
   /** See `Faults`. The answer must contain the round. Default: nobody sees such moments. */
   awaitMoment?(round: number, random: Random): void;
-  awaitCue?(round: number, cue: Cue): void;
+  watchCues(favoured: number): void;
+  countSteps(countdown: Countdown): void;
   /** Clients begin no operation before that instant. Replaces the previous request. */
   lull(until: Instant): void;
+  /**
+   * A client of this node begins an operation at once, also in a lull, unless all of them are busy. If the workload can, the
+   * operation changes something or only looks, and has this key.
+   */
+  summon(home: NodeId, purpose: 'change' | 'look', key?: string): void;
   /** The last move of the shifts is over, so the main phase may end before its time limit. */
   finished(): void;
   /** Requests a tick at that instant. Replaces the previous request. */

@@ -41,6 +41,11 @@ export class Hits {
     );
   }
 
+  /** Null if the fault is over, or belongs to another lane. */
+  stageOf(id: FaultId | undefined): Hit['stage'] | null {
+    return this.#hits.find(({ fault }) => fault.id === id)?.stage ?? null;
+  }
+
   /** Extends the hold of the faults that are being held to at least this instant. */
   holdUntil(at: Instant): void {
     this.#hits = this.#hits.map((hit) => (hit.stage === 'holding' && hit.until < at ? { ...hit, until: at } : hit));

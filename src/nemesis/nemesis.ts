@@ -42,9 +42,11 @@ export interface ShiftParts {
   readonly restart?: ShiftPart;
   /** Holds the nodes up for longer than their timeouts, so that all of them react together at the end. */
   readonly stall?: ShiftPart;
+  /** Keeps nodes that are away as they are: they take no step, and what they were about to send waits. */
+  readonly freeze?: ShiftPart;
   /** Makes some messages between the nodes late. */
   readonly lag?: ShiftPart;
-  /** Asks the cluster for something, as an operator does, while only these nodes work together. */
+  /** Asks the cluster for something, as an operator does. No request about these nodes is open. */
   readonly request?: ShiftPart;
 }
 
@@ -79,6 +81,14 @@ export interface NemesisView {
   readonly active: readonly ActiveFault[];
   readonly random: Random;
   readonly assumes: Assumptions;
+  /** Only in shifts, and only if the system can change its members. */
+  readonly membership?: ViewedMembership | undefined;
+}
+
+export interface ViewedMembership {
+  members(inspection: Inspection): readonly NodeId[];
+  /** The system removes no member if it has only so many. */
+  readonly fewest: number;
 }
 
 /** The limits that the claims of the system assume for faults. The strictest claim counts. Null: no limit. */

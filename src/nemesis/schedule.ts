@@ -12,7 +12,7 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { Serial } from '../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../core/time.ts';
-import type { Answer, FaultId } from '../environments/faults.ts';
+import type { Answer, Cue, FaultId } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
 import { type FaultLane, type Served, earlier } from './fault-lane.ts';
 import { Lane } from './lane.ts';
@@ -57,6 +57,7 @@ export type ScheduleInput =
   | { readonly kind: 'tick' }
   | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly answer: Answer<Inspection> }
   | { readonly kind: 'moment'; readonly round: number; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'cued'; readonly cue: Cue }
   | { readonly kind: 'begun'; readonly id: FaultId; readonly answer: Answer<string> }
   | { readonly kind: 'ended'; readonly id: FaultId; readonly answer: Answer<string> }
   | ({ readonly kind: 'served' } & Served)
@@ -175,6 +176,8 @@ function dispatch(lane: FaultLane, now: Instant, input: ScheduleInput, effects: 
       return lane.inspected?.(now, input.round, input.node, input.answer, effects);
     case 'moment':
       return lane.moment?.(now, input.round, input.nodes, effects);
+    case 'cued':
+      return lane.cued?.(now, input.cue, effects);
     case 'served':
       return lane.served?.(now, input, effects);
     case 'begun':

@@ -15,7 +15,7 @@ const sidelining: Nemesis = {
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 const writes = Array.from(
   { length: 4000 },
-  (_, count) => ({ at: milliseconds(20 * count), f: 'write', result: 'changed' }) as const,
+  (_, count) => ({ at: milliseconds(20 * count), f: 'write', key: 'k', result: 'changed' }) as const,
 );
 const shifted = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}, functions = ['write']) =>
   run({
@@ -52,16 +52,26 @@ test('every nemesis has a fault, and all are healed', () => {
   }
 });
 
-test('writes and cues bring the moves sooner, and without them the moves are made all the same', () => {
+test('writes bring the moves sooner, and without them the moves are made all the same', () => {
   for (const seed of seeds) {
     const alone = shifted(seed, { served: [] }).finishedAt ?? 0;
-    expect(shifted(seed).finishedAt).toBeLessThan(alone);
-    expect(shifted(seed, { served: [], moment: milliseconds(10) }).finishedAt).toBeLessThan(alone / 2);
+    expect(shifted(seed, { moment: milliseconds(10) }).finishedAt).toBeLessThan(alone / 2);
+  }
+});
+
+test('clients work at their own rate before the first move, and are called until the last one is over', () => {
+  for (const seed of seeds) {
+    const { summoned, faults, finishedAt, silentUntil } = shifted(seed, { stopAt: seconds(190) });
+    expect(summoned.length).toBeGreaterThan(30);
+    expect(summoned[0]?.at).toBeGreaterThanOrEqual(writes[5]?.at ?? Infinity);
+    expect(summoned.at(-1)?.at).toBeLessThanOrEqual(finishedAt ?? 0);
+    expect(faults.at(-1)?.beginAt).toBeLessThanOrEqual(finishedAt ?? 0);
+    expect(silentUntil).toBe(seconds(190));
   }
 });
 
 test('nothing is broken before every function has succeeded', () => {
-  const served = [...writes, { at: seconds(9), f: 'cas', result: 'changed' } as const];
+  const served = [...writes, { at: seconds(9), f: 'cas', key: 'k', result: 'changed' } as const];
   const firsts = seeds.map((seed) => shifted(seed, { served }, ['write', 'cas']).faults[0]?.beginAt ?? 0);
   expect(Math.min(...firsts) / 1e9).toBeCloseTo(9);
 });

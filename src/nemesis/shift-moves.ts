@@ -5,7 +5,7 @@ import { others } from './grudge.ts';
 import type { NemesisView, PlannedFault, ShiftParts } from './nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
 import type { ShiftStyle } from './shift-style.ts';
-import { primary, untouchedBy } from './targets.ts';
+import { primary } from './targets.ts';
 
 type Part = keyof ShiftParts | 'strike';
 
@@ -19,55 +19,68 @@ export interface Move {
   readonly sideline?: MoveFault | null;
   /** The same for what makes messages late. */
   readonly lag?: MoveFault | null;
+  /** What keeps the nodes that are away as they are, until the next move. */
+  readonly freeze: MoveFault | null;
   /** Faults that end by themselves. `lasts`: in multiples of the pace. */
   readonly brief: readonly { readonly fault: MoveFault; readonly lasts: number }[];
-  /** Whether it takes the leader away. Default: it does not. */
-  readonly deposes?: boolean;
-  /** When the next move must follow, in multiples of the pace. Default: when the cluster has reacted. */
-  readonly nextWithin?: number;
+  /** Whether as many nodes are away as are not. */
+  readonly isEven: boolean;
+  /** Whether the leader is away afterwards. */
+  readonly leader: 'goes' | 'stays' | 'none';
 }
 
-export interface Position {
+/** What it takes to ask the nemeses for a fault. */
+export interface Means {
   readonly view: NemesisView;
   readonly selections: readonly NemesisSelection[];
   readonly pace: Duration;
+}
+
+export interface Position extends Means {
   readonly style: ShiftStyle;
   /** The number of moves before this one. */
   readonly made: number;
   /** Nemeses that must strike now, or the run would end without a fault of them. */
   readonly overdue: readonly NemesisSelection[];
-  /** Whether no write has succeeded for long. Some systems need more than a majority. */
-  readonly isStuck: boolean;
+  /** `fruitless`: no write has succeeded since the last move. `stuck`: none for long; some systems need more than a majority. */
+  readonly progress: 'fine' | 'fruitless' | 'stuck';
   readonly away: readonly NodeId[];
+  /** As the last leader has shown them. */
+  readonly members: readonly NodeId[];
   /** The node whose step was the cue for this move, and the sender of its input. Empty without a cue. */
   readonly cued: readonly NodeId[];
 }
+
+/** Everybody comes back, and no message is late. */
+export const truce: Move = { sideline: null, lag: null, freeze: null, brief: [], isEven: false, leader: 'none' };
 
 /** After so many moves, other messages are late. */
 const movesPerLag = 6;
 
 export function drawMove(position: Position): Move {
-  const { view, style, made, overdue, isStuck, away, cued } = position;
+  const { view, style, made, overdue, progress, away, cued } = position;
   const { nodes, random } = view;
-  const isShift = isStuck || random.chance(style.sideline);
-  const isReunion = away.length > 0 && random.chance(isStuck ? 0.6 : style.reunions);
+  const isShift = progress === 'stuck' || random.chance(style.sideline);
+  const isReunion = random.chance({ fine: style.reunions, fruitless: 0.5, stuck: 0.6 }[progress]);
   const sideline = isShift && !isReunion ? faultOf('sideline', drawSide(position), position) : null;
-  const working = others(nodes, isShift ? (sideline?.nodes ?? []) : away);
+  const gone = isShift ? (sideline?.nodes ?? []) : away;
+  const working = others(nodes, gone);
   // All that the new majority knows of the old one, it knows from these.
   const shared = others(working, away);
-  const groups = [cued.slice(0, 1), shared, shared, working, [random.pick(nodes)]];
+  const groups = [cued.slice(0, 1), shared, shared, shared, shared, working, [random.pick(nodes)]];
   const aimed = random.pick(groups.filter((group) => group.length > 0));
-  const requested = random.chance(style.request) ? drawRequest(position, sideline) : null;
-  if (requested !== null) return requested;
-  const brief = (part: Part, hit: readonly NodeId[], lasts: number, from = position): Move['brief'] => {
-    const fault = faultOf(part, hit, from);
+  const brief = (part: Part, hit: readonly NodeId[], lasts: number, means = position): Move['brief'] => {
+    const fault = faultOf(part, hit, means);
     return fault === null ? [] : [{ fault, lasts }];
   };
   const length = (): number => 0.1 * 40 ** random.unit();
+  const leader = primary(view);
   return {
-    deposes: sideline?.nodes.some((node) => node === primary(view)) === true,
+    leader: leader === null ? 'none' : gone.includes(leader) ? 'goes' : 'stays',
+    isEven: gone.length === working.length,
     ...(isShift ? { sideline } : {}),
     ...(style.lags && made % movesPerLag === 0 ? { lag: faultOf('lag', nodes, position) } : {}),
+    freeze: gone.length < working.length && random.chance(style.freeze) ? faultOf('freeze', gone, position) : null,
     brief: [
       ...(random.chance(style.restart) ? brief('restart', aimed, 0) : []),
       ...(random.chance(style.stall) ? brief('stall', working, 1 + random.unit() / 2) : []),
@@ -77,24 +90,15 @@ export function drawMove(position: Position): Move {
   };
 }
 
-/** A request to a leader that may just lose its majority, or one that the next move often interrupts. Null if there is none. */
-function drawRequest(position: Position, sideline: MoveFault | null): Move | null {
-  const { nodes, random } = position.view;
-  const isShift = sideline !== null && random.chance(0.5);
-  const fault = faultOf('request', others(nodes, isShift ? sideline.nodes : position.away), position);
-  if (fault === null) return null;
-  const brief = [{ fault, lasts: 0.5 * 16 ** random.unit() }];
-  if (isShift) return { sideline, brief };
-  return random.chance(0.7) ? { brief, nextWithin: 0.004 * 20 ** random.unit() } : { brief };
-}
-
 /** Asks one of the nemeses that can do it. Null if none can, or not now. */
-function faultOf(part: Part, nodes: readonly NodeId[], { view, selections, pace }: Position): MoveFault | null {
+export function faultOf(part: Part, nodes: readonly NodeId[], { view, selections, pace }: Means): MoveFault | null {
   const able = selections.filter(({ nemesis }) => part === 'strike' || nemesis.shifts?.[part] !== undefined);
   if (able.length === 0 || nodes.length === 0) return null;
-  // A node that is cut off still answers its clients, and so can do more wrong than one that is down.
-  const cutting = able.filter(({ nemesis }) => nemesis.needs.includes('partition'));
-  const { nemesis, variants } = view.random.pick(cutting.length > 0 && view.random.chance(0.6) ? cutting : able);
+  // A node that is cut off still answers its clients, and so can do more wrong than one that is down. Paused nodes take no
+  // steps, so they wait for their timeouts at no cost.
+  const [kind, share] = part === 'stall' ? (['pause', 1] as const) : (['partition', 0.7] as const);
+  const best = able.filter(({ nemesis }) => nemesis.needs.includes(kind));
+  const { nemesis, variants } = view.random.pick(best.length > 0 && view.random.chance(share) ? best : able);
   const planned =
     part === 'strike'
       ? nemesis.strike?.(view.random.pick(nodes), view, { pace, variants })
@@ -102,20 +106,25 @@ function faultOf(part: Part, nodes: readonly NodeId[], { view, selections, pace 
   return planned === undefined || planned === null ? null : { nemesis: nemesis.name, variant: part, ...planned };
 }
 
-/** The largest minority or, of an even number, often half of the nodes. Mostly those that have just worked. */
-function drawSide({ view, style, away, cued }: Position): readonly NodeId[] {
+/**
+ * The largest minority, mostly of those that have just worked. Half of an even number leaves no majority, which matters most
+ * at a cue, when the nodes may disagree about their members.
+ */
+function drawSide({ view, style, away, members, cued }: Position): readonly NodeId[] {
   const { nodes, random } = view;
   const leader = primary(view);
+  const isCued = cued.length > 0;
   const order = new Set([
-    ...(cued.length > 0 && random.chance(leader === null ? 0.5 : 0.15) ? [random.pick(cued)] : []),
-    ...(leader !== null && !away.includes(leader) && random.chance(cued.length > 0 ? 0.85 : style.leaders)
-      ? [leader]
-      : []),
-    ...random.shuffle(random.chance(0.8) ? others(nodes, away) : nodes),
+    ...(isCued && random.chance(leader === null ? 0.8 : 0.15) ? [random.pick(cued)] : []),
+    ...(leader !== null && !away.includes(leader) && random.chance(isCued ? 0.85 : style.leaders) ? [leader] : []),
+    ...random.shuffle(others(random.chance(0.8) ? others(nodes, away) : nodes, leader === null ? [] : [leader])),
+    ...nodes,
   ]);
-  // A removal that was asked for may not be in effect.
-  const members = random.chance(0.35) ? untouchedBy(['membership'], view) : nodes;
-  const size = Math.floor((members.length - (members === nodes && random.chance(0.7) ? 0 : 1)) / 2);
-  const side = [...order].filter((node) => members.includes(node)).slice(0, size);
+  // A leader that has just been asked to remove a node does not need that one any more.
+  const [spare] = view.active.slice(-1).flatMap(({ fault }) => (fault.kind === 'membership' ? [fault.node] : []));
+  if (isCued && spare !== undefined && spare !== leader && order.delete(spare)) order.add(spare);
+  const among = random.chance(isCued ? 0.5 : 0.9) ? members : nodes;
+  const isHalf = random.chance(among.length === 2 ? 0.5 : isCued ? Math.max(0.6, style.halves) : style.halves);
+  const side = [...order].filter((node) => among.includes(node)).slice(0, (among.length - (isHalf ? 0 : 1)) >> 1);
   return nodes.filter((node) => side.includes(node));
 }

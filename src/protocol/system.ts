@@ -174,6 +174,8 @@ export interface ProtocolSystem<D extends Dialect> extends SystemBase {
     change(change: { readonly type: 'add' | 'remove'; readonly node: NodeId }): RequestBody;
     transfer?(to: NodeId): RequestBody;
     members(inspection: Inspection): readonly NodeId[];
+    /** The fewest members that it can be reduced to. Default: half of the nodes, rounded up. */
+    readonly fewest?: number;
   };
 }
 

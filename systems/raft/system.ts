@@ -73,5 +73,6 @@ export const raft: ProtocolSystem<RaftDialect> & { readonly bugs: typeof bugs } 
     change: ({ type, node }) => ({ type: type === 'add' ? 'add_server' : 'remove_server', node }),
     transfer: (to) => ({ type: 'transfer', to }),
     members: ({ members }) => (Array.isArray(members) ? (members as readonly NodeId[]) : []),
+    fewest: 1,
   },
 };

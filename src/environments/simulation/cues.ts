@@ -6,92 +6,119 @@ import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
-import type { Cue } from '../faults.ts';
+import type { Countdown, Cue } from '../faults.ts';
 import { type NodeStep, type StepWatcher, formOf, nodesIn } from './node-step.ts';
 
-/** A form of input, or a change of a field, in one role. */
+/** A kind of step: a form of input in one role, with the fields that it has changed. */
 interface Trait {
   count: number;
-  /** Whether this run answers it nearly every time. A bug may need faults at several moments of the same kind. */
-  readonly isFavoured: boolean;
+  /** Null unless this run answers it nearly every time. A bug may need faults at several steps of the same kind. */
+  readonly draw: number | null;
 }
 
-interface Awaited {
-  readonly cue: Cue;
-  readonly done: (nodes: readonly NodeId[]) => void;
-  /** The last node that has begun to lead since the call, and how often it has changed after that. */
-  leader: { readonly node: NodeId; changes: number } | null;
+interface Changes {
+  /** A digit for each field: unchanged, changed, or fallen. */
+  readonly code: number;
+  readonly hasFallen: boolean;
+  readonly hasNewList: boolean;
+}
+
+interface Listener {
+  readonly favoured: number;
+  readonly done: (cue: Cue) => void;
 }
 
 /** A trait that shows in a larger share of the steps is routine. */
-const routine = 0.02;
+const routine = 0.01;
 
 export class Cues implements StepWatcher {
   readonly #random: Random;
-  /** By role, by input or field, and by form or change, which avoids building a string for each step. */
-  readonly #traits = new Map<string, Map<string, Map<string | number, Trait>>>();
+  /** By role, by input, and by form and changes, which avoids building a string for each step. */
+  readonly #traits = new Map<string, Map<string, Map<number, Trait>>>();
   #steps = 0;
-  #awaited: Awaited | null = null;
+  #listener: Listener | null = null;
+  #countdown: { left: number; readonly changesOf: NodeId | null } | null = null;
 
   constructor(random: Random) {
     this.#random = random;
   }
 
+  /** See `Faults.watchCues`. */
+  watch(favoured: number, done: Listener['done']): void {
+    this.#listener = { favoured, done };
+  }
+
   /** Replaces the previous call. */
-  await(cue: Cue, done: Awaited['done']): void {
-    this.#awaited = { cue, done, leader: null };
+  count({ steps, changesOf }: Countdown): void {
+    this.#countdown = { left: steps, changesOf };
   }
 
   passed(step: NodeStep): void {
-    const awaited = this.#awaited;
-    if (awaited === null) return;
-    const { before, after } = step;
-    this.#steps++;
-    let rarity = this.#note(before.role, step.name, formOf(step)) / 3;
-    let [hasChanged, setback] = [false, 0];
-    for (const field in after) {
-      const change = changeOf(before[field], after[field]);
-      if (change === null) continue;
-      const own = this.#note(after.role, field, change);
-      rarity = Math.max(rarity, own);
-      hasChanged = true;
-      if (change === 'down') setback = Math.max(setback, 2.5 * own);
-    }
-    const { cue } = awaited;
-    const isCue =
-      this.#random.chance(setback) ||
-      (cue.kind === 'rarity' && this.#random.chance(rarity)) ||
-      (cue.kind === 'takeover' && hasChanged && changesInOffice(step, awaited) === cue.changes);
-    if (!isCue) return;
-    this.#awaited = null;
-    awaited.done(nodesIn(step));
+    const listener = this.#listener;
+    if (listener === null) return;
+    const { node, before, after } = step;
+    const changes = changesIn(step);
+    const { count, draw } = this.#note(step, changes, listener.favoured);
+    const usual = 2 + routine * ++this.#steps;
+    if (this.#isCounted(step, changes)) listener.done({ kind: 'counted', nodes: nodesIn(step) });
+    if (
+      before.role !== after.role ||
+      isLeading(before) !== isLeading(after) ||
+      (isLeading(after) && changes.hasNewList)
+    )
+      listener.done({ kind: 'turn', node, before, after });
+    if (draw !== null && this.#random.chance(Math.min(0.8, usual / count)))
+      listener.done({ kind: 'rarity', nodes: nodesIn(step), draw });
+    else if (changes.hasFallen && count < usual) listener.done({ kind: 'setback', nodes: nodesIn(step) });
   }
 
-  /** Counts a trait, and returns the probability that it is a rarity. */
-  #note(role: string, name: string, form: string | number): number {
-    let names = this.#traits.get(role);
-    if (names === undefined) this.#traits.set(role, (names = new Map<string, Map<string | number, Trait>>()));
+  #isCounted({ node, input }: NodeStep, { code }: Changes): boolean {
+    const countdown = this.#countdown;
+    if (countdown === null || input.kind === 'request') return false;
+    if (countdown.changesOf !== null && (countdown.changesOf !== node || code === 0)) return false;
+    if (--countdown.left > 0) return false;
+    this.#countdown = null;
+    return true;
+  }
+
+  /** Counts the trait of the step. The more it changes, the more likely it is favoured. */
+  #note(step: NodeStep, { code, hasFallen }: Changes, favoured: number): Trait {
+    const { before, after, name } = step;
+    let names = this.#traits.get(before.role);
+    if (names === undefined) this.#traits.set(before.role, (names = new Map<string, Map<number, Trait>>()));
     let forms = names.get(name);
-    if (forms === undefined) names.set(name, (forms = new Map<string | number, Trait>()));
+    if (forms === undefined) names.set(name, (forms = new Map<number, Trait>()));
+    const form = (Math.imul(formOf(step), 65_599) + code) & smallInteger;
     let trait = forms.get(form);
-    if (trait === undefined) forms.set(form, (trait = { count: 0, isFavoured: this.#random.chance(0.12) }));
-    if (++trait.count > 1 + routine * this.#steps) return 0;
-    return trait.isFavoured ? 0.7 : 0.3 / trait.count;
+    if (trait === undefined) {
+      const isTurn = before.role !== after.role || before.term !== after.term;
+      const weight = hasFallen ? 3 : isTurn ? 1.5 : code === 0 ? 0.3 : 0.7;
+      trait = { count: 0, draw: this.#random.chance(favoured * weight) ? this.#random.unit() : null };
+      forms.set(form, trait);
+    }
+    trait.count++;
+    return trait;
   }
 }
 
-/** Counts a change of the latest leader, unless a client has caused it. Returns their number; null for other steps. */
-function changesInOffice({ node, input, before, after }: NodeStep, awaited: Awaited): number | null {
-  if (isLeading(after) && !isLeading(before)) awaited.leader = { node, changes: 0 };
-  return node === awaited.leader?.node && input.kind !== 'request' ? awaited.leader.changes++ : null;
+const smallInteger = 2 ** 30 - 1;
+
+function changesIn({ before, after }: NodeStep): Changes {
+  let [code, hasFallen, hasNewList] = [0, false, false];
+  for (const field in after) {
+    const change = changeOf(before[field], after[field]);
+    code = (3 * code + change) & smallInteger;
+    hasFallen ||= change === 2;
+    hasNewList ||= change !== 0 && Array.isArray(after[field]);
+  }
+  return { code, hasFallen, hasNewList };
 }
 
-/** Null if the field is as before. Counters and other records are ignored. */
-function changeOf(before: Json | undefined, after: Json | undefined): string | null {
-  if (before === after) return null;
-  if (typeof before === 'number' && typeof after === 'number') return after > before ? 'up' : 'down';
+/** 0: as before; 1: changed; 2: fallen. Counters and other records are ignored. */
+function changeOf(before: Json | undefined, after: Json | undefined): 0 | 1 | 2 {
+  if (before === after) return 0;
+  if (typeof before === 'number' && typeof after === 'number') return after > before ? 1 : 2;
   if (Array.isArray(before) && Array.isArray(after))
-    return changeOf(before.length, after.length) ?? (sameJson(before, after) ? null : 'other');
-  if (after === null || typeof after === 'boolean') return String(after);
-  return typeof after === 'object' ? null : 'other';
+    return after.length < before.length ? 2 : sameJson(before, after) ? 0 : 1;
+  return typeof after === 'object' && after !== null ? 0 : 1;
 }

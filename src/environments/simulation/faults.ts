@@ -8,7 +8,7 @@ import type { Random } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Cue, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
+import type { Countdown, Cue, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
 import { nodesOf } from '../faults.ts';
 import type { Membership } from '../membership.ts';
 import { ClockFaults } from './clock-faults.ts';
@@ -78,8 +78,12 @@ export class SimulatedFaults implements Faults {
     this.#parts.moments.await(random, this.#afterStep(done));
   }
 
-  awaitCue(cue: Cue, done: (nodes: readonly NodeId[]) => void): void {
-    this.#parts.cues.await(cue, this.#afterStep(done));
+  watchCues(favoured: number, done: (cue: Cue) => void): void {
+    this.#parts.cues.watch(favoured, this.#afterStep(done));
+  }
+
+  countSteps(countdown: Countdown): void {
+    this.#parts.cues.count(countdown);
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
@@ -90,8 +94,8 @@ export class SimulatedFaults implements Faults {
   }
 
   /** The step that took the input must be over before a fault hits its node. */
-  #afterStep(done: (nodes: readonly NodeId[]) => void): typeof done {
-    return (nodes) => void this.#parts.timeline.after(nanoseconds(0), () => done(nodes));
+  #afterStep<T>(done: (seen: T) => void): typeof done {
+    return (seen) => void this.#parts.timeline.after(nanoseconds(0), () => done(seen));
   }
 
   /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */

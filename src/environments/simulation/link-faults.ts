@@ -30,7 +30,8 @@ export class LinkFaults implements FaultsOf<Partition> {
     this.#parts = parts;
   }
 
-  begin(id: FaultId, { cut }: Partition, done: Done<string>): void {
+  begin(id: FaultId, { cut, severs }: Partition, done: Done<string>): void {
+    if (severs === true) for (const [from, to] of cut) this.#parts.network.sever(from, to);
     this.#active.set(id, cut);
     for (const [from, to] of cut) this.#parts.network.cut(from, to);
     this.#proveCut(cut, done);

@@ -70,12 +70,13 @@ export class NodeFaults implements FaultsOf<NodeFault> {
     });
   }
 
-  #undo(id: FaultId, { kind, nodes }: NodeFault, done: Done<string>): void {
-    if (kind === 'kill')
+  #undo(id: FaultId, fault: NodeFault, done: Done<string>): void {
+    const { nodes } = fault;
+    if (fault.kind === 'kill')
       return this.release(id, nodes, () => this.proveAnswering(nodes, 'started again and answer', done));
     for (const node of nodes) {
       this.#paused.remove(node, id);
-      if (!this.#paused.has(node)) nodeOf(this.#parts, node).resume();
+      if (!this.#paused.has(node)) nodeOf(this.#parts, node).resume(fault.shuffles);
     }
     this.proveAnswering(nodes, 'run on and answer', done);
   }

@@ -2,7 +2,7 @@
 import { since } from '../../core/time.ts';
 import type { Cancel, Instant } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import type { Answer, Faults } from '../../environments/faults.ts';
+import type { Answer, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Schedule, ScheduleInput } from '../../nemesis/schedule.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
 import type { Served } from '../../nemesis/fault-lane.ts';
@@ -11,7 +11,7 @@ import { isRefused } from '../judge/observed.ts';
 import type { Mark } from '../store/marks.ts';
 import type { EndedOperation } from './operations.ts';
 
-export interface BreakingPlan extends Pick<ScheduleEffects, 'lull' | 'finished'> {
+export interface BreakingPlan extends Pick<ScheduleEffects, 'lull' | 'summon' | 'finished'> {
   readonly schedule: Schedule;
   readonly world: World;
   readonly faults: Faults;
@@ -22,7 +22,7 @@ export class Breaking {
   readonly #plan: BreakingPlan;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
-  #unhealed = 0;
+  readonly #unhealed: FaultKind[] = [];
   #cancelWake: Cancel = () => {};
   #closed = false;
   #done: () => void = () => {};
@@ -37,8 +37,10 @@ export class Breaking {
         faults.inspect(node, (answer) => this.#step({ kind: 'inspected', round, node, answer })),
       awaitMoment: (round, random) =>
         faults.awaitMoment?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
-      awaitCue: (round, cue) => faults.awaitCue?.(cue, (nodes) => this.#step({ kind: 'moment', round, nodes })),
+      watchCues: (favoured) => faults.watchCues?.(favoured, (cue) => this.#step({ kind: 'cued', cue })),
+      countSteps: (countdown) => faults.countSteps?.(countdown),
       lull: plan.lull,
+      summon: plan.summon,
       finished: plan.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),
@@ -56,12 +58,17 @@ export class Breaking {
 
   /** The number of ended faults without proof that they are healed. */
   get unhealed(): number {
-    return this.#unhealed;
+    return this.#unhealed.length;
   }
 
   /** Whether every fault has ended, with a proof. */
   get isHealed(): boolean {
-    return this.#active.size === 0 && this.#unhealed === 0;
+    return this.#active.size === 0 && this.#unhealed.length === 0;
+  }
+
+  /** The same, except that the system may have failed to take members in again. */
+  get isHealedButForMembers(): boolean {
+    return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
   }
 
   begin(): void {
@@ -102,15 +109,16 @@ export class Breaking {
     const { kind } = fault;
     if (change === 'end') return this.#plan.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
-    if (change === 'ended' && record.healed?.ok !== true) this.#unhealed++;
+    if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
     this.#plan.mark({ mark: change, id, kind, ...words(change === 'begun' ? record.proof : record.healed) });
   }
 }
 
-function servedBy({ call, outcome }: EndedOperation): Served {
-  const { f } = call;
-  if (outcome.type !== 'ok' || isRefused({ f, type: 'ok', output: outcome.value })) return { f, result: 'none' };
-  return { f, result: changesNothing(call) ? 'seen' : 'changed' };
+function servedBy({ call, outcome, node }: EndedOperation): Served {
+  const { f, key } = call;
+  const isDone = outcome.type === 'ok' && !isRefused({ f, type: 'ok', output: outcome.value });
+  if (changesNothing(call)) return { f, key, node, result: isDone ? 'seen' : 'unread' };
+  return { f, key, node, result: isDone ? 'changed' : 'unwritten' };
 }
 
 const words = (answer: Answer<string> | null): { readonly held: boolean; readonly text: string } =>

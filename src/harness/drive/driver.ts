@@ -23,8 +23,9 @@ import { type Operations, operationsOf } from './operations.ts';
 import { inspectsIn, finalLimit, healLimit, quiesceLimit, setupLimit, tick, tickIn } from './pace.ts';
 import { type Test, canPeek } from '../plan/plan.ts';
 import type { Phase, Progress } from './progress.ts';
-import { recoversWithin } from './recovery.ts';
+import { dutyToServe, recoversWithin } from './recovery.ts';
 import { scheduleOf } from './schedule-of.ts';
+import { overrun } from './step-budget.ts';
 import { Standstill } from './standstill.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 
@@ -76,10 +77,15 @@ export class Driver {
       this.#mark({ mark: 'leader', node, term }),
     );
     this.#operations = this.#makeOperations();
-    const schedule = scheduleOf(test, cluster.nodes);
-    const lull = (until: Instant): void => this.#operations.lull(until);
-    const finished = (): void => this.#endMainAfter(seconds(0));
-    this.#breaking = new Breaking({ schedule, world, faults, lull, finished, mark: (mark) => this.#mark(mark) });
+    this.#breaking = new Breaking({
+      schedule: scheduleOf(test, cluster.nodes),
+      world,
+      faults,
+      lull: (until) => this.#operations.lull(until),
+      summon: (home, purpose, key) => this.#operations.summon(home, purpose, key),
+      finished: () => this.#endMainAfter(seconds(0)),
+      mark: (mark) => this.#mark(mark),
+    });
   }
 
   begin(): void {
@@ -158,6 +164,10 @@ export class Driver {
   }
 
   #advance(): void {
+    const { ok, fail, info } = this.#operations.counts;
+    const excess = overrun(this.#test.plan, ok + fail + info, () => this.#cluster.trace()?.events ?? 0);
+    // Replicas are compared for as long as was promised, or they could be taken for diverged.
+    if (excess !== null && this.#phase !== 'converge') return this.#giveUp(excess);
     const late = this.#world.now() >= this.#deadline;
     switch (this.#phase) {
       case 'setup':
@@ -250,7 +260,7 @@ export class Driver {
 
   #readFinally(): void {
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
-    const rest = { mustServe: this.#mustRecover, done: () => this.#converge() };
+    const rest = { duty: dutyToServe(test, cluster, this.#breaking), done: () => this.#converge() };
     this.#final = new FinalPhase({ test, cluster, world, operations, ...rest });
     this.#enter('final', this.#final.limit);
     this.#final.begin();

@@ -10,15 +10,14 @@ import type { Call } from '../../protocol/client.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import { finalLimit } from './pace.ts';
-import { recoversWithin } from './recovery.ts';
+import { type Duty, recoversWithin } from './recovery.ts';
 
 export interface FinalPlan {
   readonly test: Test;
   readonly cluster: Pick<Cluster, 'trace'>;
   readonly world: Pick<World, 'after'>;
   readonly operations: Pick<Operations, 'final' | 'more'>;
-  /** Whether every fault has healed, so that what the claims promise applies. */
-  readonly mustServe: boolean;
+  readonly duty: Duty;
   readonly done: () => void;
 }
 
@@ -37,8 +36,8 @@ export class FinalPhase {
 
   /** How long it may take. */
   get limit(): Duration {
-    const { test, cluster, mustServe } = this.#plan;
-    const promised = mustServe ? (recoversWithin(test, cluster) ?? 0) : 0;
+    const { test, cluster, duty } = this.#plan;
+    const promised = duty === null ? 0 : (recoversWithin(test, cluster) ?? 0);
     return Math.max(finalLimit, promised + 2 * test.plan.operationTimeout) as Duration;
   }
 
@@ -57,11 +56,15 @@ export class FinalPhase {
 
   /** What broke the promise when the time is over, for people. Null if every key was served. */
   complaint(): string | null {
-    const [first, ...others] = this.#plan.mustServe ? this.#failed : [];
+    const [first, ...others] = this.#plan.duty === null ? [] : this.#failed;
     if (first === undefined) return null;
     const [key, { error }] = first;
     const names = others.length === 0 ? key : `${key} and ${others.length} more`;
-    const time = `For ${inSeconds(this.limit)} s after all faults had healed`;
+    const after =
+      this.#plan.duty === 'healed'
+        ? 'all faults had healed'
+        : 'all nodes were up and connected, and had failed to restore their members';
+    const time = `For ${inSeconds(this.limit)} s after ${after}`;
     return `${time}, no read of ${names} succeeded. The last error: ${error.replace(/\.$/, '')}.`;
   }
 
@@ -71,9 +74,9 @@ export class FinalPhase {
   }
 
   #askAgain(): void {
-    const { operations, world, mustServe, done } = this.#plan;
+    const { operations, world, duty, done } = this.#plan;
     const calls = [...this.#failed.values()].map(({ call }) => call);
-    if (this.#stopped || !mustServe || calls.length === 0) return done();
+    if (this.#stopped || duty === null || calls.length === 0) return done();
     this.#cancel = world.after(pause, () => operations.more(readEverywhere(calls, 0), () => this.#askAgain()));
   }
 }

@@ -42,6 +42,7 @@ export const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
     inspect: (node, done) => faults.inspect(node, answer(done)),
     peek: (node, key, done) => faults.peek(node, key, answer(done)),
     awaitMoment: (random, done) => faults.awaitMoment?.(random, safe(done)),
-    awaitCue: (cue, done) => faults.awaitCue?.(cue, safe(done)),
+    watchCues: (favoured, done) => faults.watchCues?.(favoured, safe(done)),
+    countSteps: (countdown) => faults.countSteps?.(countdown),
   };
 };

@@ -13,6 +13,7 @@ import type { Generator } from '../../generators/generator.ts';
 import { rate } from '../../generators/rate.ts';
 import type { Call, ClientContext, ClientMachine } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
+import { changesNothing } from '../../protocol/key-value.ts';
 import { ClientProcess } from './client-process.ts';
 import type { JournalEntry } from '../store/journal.ts';
 import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
@@ -36,6 +37,8 @@ export interface EndedOperation {
   readonly call: Call;
   readonly invokedAt: Instant;
   readonly outcome: Outcome;
+  /** The node that has answered, if one has. */
+  readonly node?: NodeId | undefined;
 }
 
 interface Open {
@@ -123,6 +126,13 @@ export class Operations {
     this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'lull', until }, this.#effects);
   }
 
+  /** See `ScheduleEffects`. */
+  summon(home: NodeId, purpose: 'change' | 'look', key?: string): void {
+    const accepts = (call: Call): boolean =>
+      changesNothing(call) === (purpose === 'look') && (key === undefined || key === call.key);
+    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'summon', home, accepts }, this.#effects);
+  }
+
   /** Begins the final phase. */
   final(done: () => void): void {
     this.#done = done;
@@ -195,7 +205,7 @@ export class Operations {
     const answered = node === undefined ? {} : { node };
     this.#plan.append({ time: now, process, type: outcome.type, f, key: recorded(key), ...ended, ...answered });
     const home = homeOf(process, this.#plan.shared.nodes);
-    this.#plan.ended({ home, call: open.call, invokedAt: open.invokedAt, outcome });
+    this.#plan.ended({ home, call: open.call, invokedAt: open.invokedAt, outcome, node: node as NodeId | undefined });
     if (outcome.type === 'info') {
       this.#clients.get(process)?.close();
       this.#clients.delete(process);

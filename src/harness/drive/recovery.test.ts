@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
-import { recoversWithin, recoveryOf } from './recovery.ts';
+import { dutyToServe, recoversWithin, recoveryOf } from './recovery.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
 const simulated = { trace: () => ({ events: 0, hash: '' }) };
@@ -24,4 +24,17 @@ test('a promised recovery time holds in virtual time only, and only if the netwo
     { kind: 'unpromised', why: 'no recovery time is promised with so bad a network (--weather)' },
     { kind: 'unpromised', why: 'ledger promises no recovery time with these options' },
   ]);
+});
+
+test('a system that cannot restore its members must serve all the same, if it had twice its promised time for that', () => {
+  const dutyOf = (within: number, isHealed: boolean, isHealedButForMembers: boolean) => {
+    const { system, ...rest } = fakeTest({});
+    const claims = (): ReturnType<typeof system.claims> =>
+      system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(within) }));
+    return dutyToServe({ ...rest, system: { ...system, claims } }, simulated, { isHealed, isHealedButForMembers });
+  };
+  expect(dutyOf(30, true, true)).toBe('healed');
+  expect(dutyOf(10, false, true)).toBe('members');
+  expect(dutyOf(11, false, true)).toBeNull();
+  expect(dutyOf(10, false, false)).toBeNull();
 });

@@ -1,5 +1,5 @@
 /** How soon a system must serve again after all faults have healed, if it promises that in this run. */
-import type { Duration } from '../../core/time.ts';
+import { type Duration, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { noticeLimit } from './pace.ts';
@@ -29,4 +29,24 @@ export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dur
   const recovery = recoveryOf(test);
   if (cluster.trace() === null || recovery.kind === 'unpromised') return null;
   return Math.max(recovery.within, noticeLimit) as Duration;
+}
+
+/**
+ * Why every key must be served at the end. `healed`: all faults have healed. `members`: all but changes of members have, which
+ * only the system itself can undo. Null: nothing is promised.
+ */
+export type Duty = 'healed' | 'members' | null;
+
+/** Half of the time for which an operator asks a system to take a member in again. */
+const longestForMembers = seconds(10);
+
+export function dutyToServe(
+  test: Test,
+  cluster: Pick<Cluster, 'trace'>,
+  faults: { readonly isHealed: boolean; readonly isHealedButForMembers: boolean },
+): Duty {
+  const promised = recoversWithin(test, cluster);
+  if (promised === null) return null;
+  if (faults.isHealed) return 'healed';
+  return faults.isHealedButForMembers && promised <= longestForMembers ? 'members' : null;
 }

@@ -4,6 +4,7 @@ import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import { Schedule, type Strikes } from '../../nemesis/schedule.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
+import type { Shifts } from '../../nemesis/shift-lane.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 
 export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
@@ -20,11 +21,18 @@ export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
 /** In multiples of the pace: at the end of the main phase, operations must be able to succeed without a fault. */
 const quiet = 4;
 
-function strikesOf({ plan, workload }: Test): Strikes | undefined {
+function strikesOf({ plan, system, workload }: Test): Strikes | undefined {
   const { strikes: pace, shifts: moves, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
   // Shifts have their quiet time at the beginning.
-  if (moves !== undefined)
-    return { pace, within: timeLimit, shifts: { moves, functions: workload.functions(workloadOptions) } };
+  const shifts = { functions: workload.functions(workloadOptions), membership: membershipOf(system, plan.nodes) };
+  if (moves !== undefined) return { pace, within: timeLimit, shifts: { moves, ...shifts } };
   return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * pace)) };
+}
+
+function membershipOf(system: Test['system'], nodes: readonly NodeId[]): Shifts['membership'] {
+  const able = system.kind === 'protocol' ? system.membership : undefined;
+  return (
+    able && { members: (inspection) => able.members(inspection), fewest: able.fewest ?? Math.ceil(nodes.length / 2) }
+  );
 }

@@ -93,14 +93,15 @@ const trouble = v.variant('type', [
   v.object({ type: v.picklist(['torn', 'sync-error', 'full']) }),
   v.object({ type: v.literal('slow'), sync: number }),
 ]);
+const flag = v.optional(v.literal(true));
 const faultSchema = v.variant('kind', [
-  v.object({ kind: v.literal('partition'), cut: links }),
-  v.object({ kind: v.literal('kill'), nodes: nodeNames, power: v.optional(v.literal(true)) }),
-  v.object({ kind: v.literal('pause'), nodes: nodeNames }),
+  v.object({ kind: v.literal('partition'), cut: links, severs: flag }),
+  v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag }),
+  v.object({ kind: v.literal('pause'), nodes: nodeNames, shuffles: flag }),
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
   v.object({ kind: v.literal('packets'), links, weather }),
   v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble }),
-  v.object({ kind: v.literal('membership'), node: text, leads: v.optional(v.literal(true)), rest: v.optional(number) }),
+  v.object({ kind: v.literal('membership'), node: text, leads: flag, hasty: flag, adds: flag }),
 ]);
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));

@@ -1,6 +1,6 @@
 /** Runs a schedule of test nemeses on virtual time, in an environment that answers as the test specifies. */
 import { Heap } from '../../core/heap.ts';
-import { nodeNames } from '../../core/ids.ts';
+import { type NodeId, nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { instant, milliseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
 import type { Answer, FaultId } from '../../environments/faults.ts';
@@ -28,7 +28,7 @@ interface Run extends Environment, Pick<SchedulePlan, 'strikes' | 'script' | 'as
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;
-  /** Operations of clients. Those in a lull are left out. */
+  /** Operations of clients that end. */
   readonly served?: readonly (Served & { readonly at: Duration })[];
 }
 
@@ -42,6 +42,7 @@ export interface Played {
   readonly changes: readonly Change[];
   /** The requests to the environment, in order, for example `begin 1`. */
   readonly asked: readonly string[];
+  readonly summoned: readonly { readonly at: Instant; readonly node: NodeId; readonly purpose: string }[];
   readonly doneAt: Instant | null;
   readonly finishedAt: Instant | null;
   /** The end of the last lull. */
@@ -59,6 +60,7 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, served = [], ..
   const queue = new Heap<() => unknown>();
   const changes: Change[] = [];
   const asked: string[] = [];
+  const summoned: Played['summoned'][number][] = [];
   const faults = new Map<FaultId, FaultRecord>();
   let now = instant(0);
   let doneAt: Instant | null = null;
@@ -82,7 +84,9 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, served = [], ..
     },
     inspect: (round, node) => later(inspect, { kind: 'inspected', round, node, answer: { ok: true, value: follower } }),
     awaitMoment: (round) => later(moment, { kind: 'moment', round, nodes: nodes.slice(0, 1) }),
-    awaitCue: (round) => later(moment, { kind: 'moment', round, nodes: nodes.slice(0, 1) }),
+    watchCues: () => {},
+    countSteps: () => later(moment, { kind: 'cued', cue: { kind: 'counted', nodes: nodes.slice(0, 1) } }),
+    summon: (node, purpose) => void summoned.push({ at: now, node, purpose }),
     lull: (until) => void (silentUntil = until),
     finished: () => void (finishedAt = now),
     wakeAt(at) {
@@ -100,14 +104,23 @@ export function run({ nemeses, seed = 1, stopAt, answer = proof, served = [], ..
   };
   queue.push(stopAt, () => step({ kind: 'stop' }));
   step({ kind: 'tick' });
-  for (const { at, ...operation } of served)
-    queue.push(at, () => now >= silentUntil && step({ kind: 'served', ...operation }));
+  for (const { at, ...operation } of served) queue.push(at, () => step({ kind: 'served', ...operation }));
   for (let turn = 0; queue.size > 0; turn++) {
     if (turn > 100_000) throw new Error('The schedule does not end');
     now = instant(queue.nextAt);
     queue.pop()?.();
   }
-  return { changes, asked, doneAt, finishedAt, silentUntil, doneTimes, faults: [...faults.values()], schedule };
+  return {
+    changes,
+    asked,
+    summoned,
+    doneAt,
+    finishedAt,
+    silentUntil,
+    doneTimes,
+    faults: [...faults.values()],
+    schedule,
+  };
 }
 
 export const paused: PlannedFault = {

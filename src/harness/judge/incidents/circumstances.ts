@@ -55,6 +55,8 @@ export function circumstance(fault: LoggedFault, at: number): string {
     case 'membership':
       break;
   }
+  if (begin.fault.hasty === true && begin.fault.leads !== true)
+    return `after a request to ${begin.fault.adds === true ? 'add' : 'remove'} ${nodes}`;
   return begin.fault.leads === true ? `after ${nodes} had been made leader` : removed(nodes, over);
 }
 

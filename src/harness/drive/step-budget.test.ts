@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { fakeTest } from '../testing/fake-test.ts';
+import { overrun } from './step-budget.ts';
+
+const { plan } = fakeTest();
+const shifted = { ...plan, shifts: 60 };
+
+test('a run with shifts is ended after far more steps than its moves explain, and no other run is', () => {
+  expect(overrun(shifted, 0, () => 280_000)).toBeNull();
+  expect(overrun(shifted, 0, () => 280_001)).toBe(
+    'The run was ended after more than 280,000 steps, far more than its faults and operations explain. The node logs may show messages that go back and forth',
+  );
+  expect(overrun(plan, 0, () => 1e9)).toBeNull();
+});
+
+test('operations raise the budget', () => {
+  expect(overrun(shifted, 10_000, () => 1_000_000)).toBeNull();
+});

@@ -1,0 +1,17 @@
+/**
+ * Limits the steps of a run with shifts. Its network is fast, so nodes that pass a message back and forth without end take
+ * minutes of processor time to reach a deadline, long before they make a storm. Many steps break no promise, so what was
+ * recorded is judged, and nothing else is held against the system.
+ */
+import type { RunPlan } from '../plan/plan.ts';
+
+/** An ordinary run takes about 100 steps for each move and each three nodes, operations included. */
+const steps = { base: 100_000, perMove: 1000, perOperation: 50 };
+
+/** Says why the run must end, for people. Null while it is within its budget. */
+export function overrun({ shifts, nodes }: RunPlan, operations: number, taken: () => number): string | null {
+  if (shifts === undefined) return null;
+  const budget = steps.base + nodes.length * (steps.perMove * shifts + steps.perOperation * operations);
+  if (taken() <= budget) return null;
+  return `The run was ended after more than ${budget.toLocaleString('en')} steps, far more than its faults and operations explain. The node logs may show messages that go back and forth`;
+}
