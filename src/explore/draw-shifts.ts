@@ -5,7 +5,7 @@
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { longestTimeout, timesIn } from '../harness/plan/pace.ts';
-import type { Test } from '../harness/plan/plan.ts';
+import { type Test, claimsOf } from '../harness/plan/plan.ts';
 import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
 
 /** The share of runs with a nemesis, by its name. */
@@ -110,10 +110,12 @@ function drawClients(
  * A write makes replicas equal again, and so erases the traces of a mistake. A cas that fails at one replica keeps it apart for
  * good. So most runs use hardly anything else, and the others soon give their keys up.
  */
-function drawKeys({ plan }: Test, random: Random): ReadonlyMap<string, number> {
-  const swaps = Number(plan.workloadOptions['cas']) > 0 && random.chance(0.8);
+function drawKeys(test: Test, random: Random): ReadonlyMap<string, number> {
+  // Only the last write of each key can show that replicas do not converge.
+  const onlyConverges = claimsOf(test).every(({ model }) => model === 'eventual');
+  const swaps = Number(test.plan.workloadOptions['cas']) > 0 && random.chance(0.8);
   return new Map([
-    ['keys', random.pick([1, 1, 1, 2, 5])],
+    ['keys', random.pick(onlyConverges ? [2, 15, 40, 40] : [1, 1, 1, 2, 5])],
     ['operations-per-key', Math.round(swaps ? between(15, 300, random) : between(5, 100, random))],
     ['read', 30],
     ['write', swaps ? 3 : 100],

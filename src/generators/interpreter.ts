@@ -31,7 +31,7 @@ export type InterpreterInput =
   | { readonly kind: 'completed'; readonly process: ProcessId; readonly outcome: Outcome }
   /** No calls before that instant. Replaces the previous lull. */
   | { readonly kind: 'lull'; readonly until: Instant }
-  /** One call right now, also in a lull, by a process of this node. Nothing happens if all of them are busy. */
+  /** One call right now, also in a lull, by a process of this node, or any if it has none. Not if all are busy. */
   | { readonly kind: 'summon'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
   /** Ends the phase: no more calls, and `done` when the operations in flight have completed. */
   | { readonly kind: 'stop' }
@@ -189,7 +189,8 @@ export class Interpreter {
    */
   #summon(now: Instant, { home, accepts }: Summons, effects: InterpreterEffects): void {
     let step: GeneratorStep | null = null;
-    const able = this.#threads.filter((thread) => thread.home === home && this.#place[thread.index] !== -1);
+    const local = this.#threads.filter((thread) => thread.home === home);
+    const able = (local.length > 0 ? local : this.#threads).filter(({ index }) => this.#place[index] !== -1);
     for (let draw = 0; draw < drawsPerThread * able.length; draw++) {
       const free = able.slice(Math.floor(draw / drawsPerThread)).slice(0, 1);
       const drawn = this.#generator.next({ now, free, threads: this.#threads, random: this.#random, isUrgent: true });

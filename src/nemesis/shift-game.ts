@@ -38,6 +38,8 @@ const takes = {
   /** Until what a step has sent leaves its node. */
   sync: microseconds(1000),
 };
+/** Without a write for so many times the pace, or for so many moves, the cluster is left time to recover. */
+const stuck = { times: 8, moves: 6 };
 const atOnce = nanoseconds(0);
 
 export class ShiftGame {
@@ -59,7 +61,8 @@ export class ShiftGame {
   #prodAt: Instant | null = null;
   #made = 0;
   #movedAt: Instant;
-  #changedAt: Instant;
+  /** When the last write succeeded, and after how many moves. */
+  #changed: { readonly at: Instant; readonly made: number };
   #members: readonly NodeId[];
   /** Whether the last move was only a request of an operator. */
   #hasAsked = false;
@@ -73,7 +76,8 @@ export class ShiftGame {
     const kind = !sightings.hasLeaders ? 'leaderless' : isChanging ? 'changing' : 'led';
     this.#style = this.#usual = drawShiftStyle(kind, random.fork('style'));
     this.#clients = new ShiftClients(sightings, () => faults.away, this.#style, random);
-    this.#due = this.#movedAt = this.#changedAt = now;
+    this.#due = this.#movedAt = now;
+    this.#changed = { at: now, made: 0 };
     this.#members = sightings.nodes;
   }
 
@@ -131,6 +135,7 @@ export class ShiftGame {
   cued(now: Instant, cue: Cue, effects: ScheduleEffects): void {
     const [awaited, random] = [this.#awaited, this.#random];
     const soon = (): Duration => (random.chance(0.5) ? atOnce : takes.sync);
+    if ((cue.kind === 'setback' || cue.kind === 'rarity') && this.#isStuck(now)) return;
     switch (cue.kind) {
       case 'turn': {
         const { node, before, after } = cue;
@@ -155,7 +160,7 @@ export class ShiftGame {
     if (served.result === 'seen') clients.confirm(effects, served);
     if (served.result === 'seen' || served.result === 'unread') return;
     if (served.result === 'changed') {
-      this.#changedAt = now;
+      this.#changed = { at: now, made: this.#made };
       // A frozen node wakes up with the read waiting, and before it can hear of the write.
       if (clients.witness(effects, served))
         this.#agenda.add(plus(now, takes.request), (at, next) => this.#faults.replace(at, 'freeze', null, next));
@@ -176,17 +181,21 @@ export class ShiftGame {
   #position(now: Instant, inspections: NemesisView['inspections']): Position {
     const means = this.#faults.means(inspections);
     this.#members = this.#membersIn(means);
-    const isFruitless = this.#changedAt < this.#movedAt && now >= this.#after(this.#movedAt, patience);
+    const isFruitless = this.#changed.made < this.#made && now >= this.#after(this.#movedAt, patience);
     return {
       ...means,
       style: this.#style,
       made: this.#made,
       overdue: 2 * (this.#made + 1) < this.#plan.moves ? [] : this.#faults.unused,
-      progress: now > this.#after(this.#changedAt, 8) ? 'stuck' : isFruitless ? 'fruitless' : 'fine',
+      progress: this.#isStuck(now) ? 'stuck' : isFruitless ? 'fruitless' : 'fine',
       away: this.#faults.away,
       members: this.#members,
       cued: this.#cued,
     };
+  }
+
+  #isStuck(now: Instant): boolean {
+    return now > this.#after(this.#changed.at, stuck.times) || this.#made - this.#changed.made > stuck.moves;
   }
 
   /** As the leader shows them, or else the last one did. */

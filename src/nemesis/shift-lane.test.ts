@@ -70,10 +70,11 @@ test('clients work at their own rate before the first move, and are called until
   }
 });
 
-test('nothing is broken before every function has succeeded', () => {
-  const served = [...writes, { at: seconds(9), f: 'cas', key: 'k', result: 'changed' } as const];
-  const firsts = seeds.map((seed) => shifted(seed, { served }, ['write', 'cas']).faults[0]?.beginAt ?? 0);
-  expect(Math.min(...firsts) / 1e9).toBeCloseTo(9);
+test('the first move waits for every function, but not for one that never comes', () => {
+  const firstWith = (served: NonNullable<Parameters<typeof run>[0]['served']>): number =>
+    Math.min(...seeds.map((seed) => shifted(seed, { served }, ['write', 'cas']).faults[0]?.beginAt ?? 0)) / 1e9;
+  expect(firstWith([...writes, { at: milliseconds(510), f: 'cas', key: 'k', result: 'changed' }])).toBeCloseTo(0.51);
+  expect(firstWith(writes)).toBeCloseTo(0.78);
 });
 
 test('no more nodes are away than the claims assume', () => {

@@ -32,8 +32,11 @@ type Stage =
   | { readonly kind: 'playing'; readonly game: ShiftGame }
   | { readonly kind: 'over' };
 
-/** The first move comes after so many writes, or after so many times the pace. */
-const opening = { writes: 6, within: 15 };
+/**
+ * The first move comes after so many writes if every function has succeeded, and after `mostWrites` anyway, because some
+ * functions belong to the final phase. It comes after `within` times the pace at the latest.
+ */
+const opening = { writes: 6, mostWrites: 40, within: 15 };
 
 export class ShiftLane implements FaultLane {
   readonly #plan: StrikePlan & Shifts;
@@ -102,7 +105,8 @@ export class ShiftLane implements FaultLane {
     if (this.#stage.kind !== 'opening') return;
     if (result === 'changed') this.#writes++;
     if (result === 'changed' || result === 'seen') this.#unserved.delete(f);
-    if (this.#writes >= opening.writes && this.#unserved.size === 0) this.#inspect(now, null, effects);
+    if (this.#writes >= (this.#unserved.size === 0 ? opening.writes : opening.mostWrites))
+      this.#inspect(now, null, effects);
   }
 
   /** Nodes that are well answer at once; the others must not hold up the move. */

@@ -167,7 +167,7 @@ export type ClusterKind = 'leaderless' | 'led' | 'changing';
 
 const suited: { readonly [Kind in ClusterKind]: readonly (keyof typeof themes)[] } = {
   leaderless: ['crowds', 'crowds', 'orphans'],
-  led: ['elections', 'elections', 'logs', 'reads', 'reads', 'backlog', 'crowds'],
+  led: ['elections', 'elections', 'logs', 'logs', 'reads', 'reads', 'backlog', 'crowds'],
   changing: ['members', 'members', 'members', 'members', 'members', 'reads', 'backlog', 'crowds'],
 };
 

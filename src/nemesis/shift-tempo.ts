@@ -40,7 +40,7 @@ export function drawTempo(move: Move, isStuck: boolean, style: ShiftStyle, rando
     return { ...rest, within: 1 + random.unit() / 3, callsAfter: null };
   return {
     ...rest,
-    within: stalled + (random.chance(style.haste) ? 1.5 * random.unit() ** 2 : patience),
+    within: stalled + (!isStuck && random.chance(style.haste) ? 1.5 * random.unit() ** 2 : patience),
     callsAfter: stalled + (move.leader === 'goes' ? 1.2 : 0.02 + 0.1 * random.unit()),
   };
 }

@@ -84,3 +84,12 @@ it('a run says if its time limit cut the shifts short', async () => {
   );
   expect(out).toContain('The time limit ended the shifts before their 900 moves were over. Raise --time-limit.');
 });
+
+it('shifts during which nothing was written prove too little, although clients were served before and after', async () => {
+  using place = new Workplace();
+  const words =
+    '--env sim --system two-phase-commit --nemesis partition --node-count 3 --strikes 1 --shifts 1 --seed 1';
+  const { code, out } = await place.harness('test', ...words.split(' '));
+  expect(code).toBe(2);
+  expect(out).toContain('No write succeeded during the shifts. Raise --shifts, or check the node logs.');
+});

@@ -1,8 +1,8 @@
 /**
  * Echoes: old copies of frames that arrive when they are most easily mistaken for new ones. The first frames that a node gets
- * after a start, or in a new role or term, mostly answer what it has just asked. They are kept, and so are the last ones, and come again when the node is
- * next in that situation: the votes of one election in another, the answers to one life in a later one. Any network that
- * duplicates and delays frames can do this, but hardly does by chance.
+ * after a start, or in a new role or term, mostly answer what it has just asked; the last ones say how far it had come. Both
+ * are kept, and come again when the node is next in that situation: the votes of one election in another, the answers to one
+ * life in a later one. Any network that duplicates and delays frames can do this, but hardly does by chance.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';

@@ -8,7 +8,7 @@ const shifted = { ...plan, shifts: 60 };
 test('a run with shifts is ended after far more steps than its moves explain, and no other run is', () => {
   expect(overrun(shifted, 0, () => 280_000)).toBeNull();
   expect(overrun(shifted, 0, () => 280_001)).toBe(
-    'The run was ended after more than 280,000 steps, far more than its faults and operations explain. The node logs may show messages that go back and forth',
+    'The run was ended after more than 280,000 steps, far more than its moves and operations explain. If the nodes are right to exchange so many messages, raise --shifts',
   );
   expect(overrun(plan, 0, () => 1e9)).toBeNull();
 });

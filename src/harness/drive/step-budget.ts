@@ -1,7 +1,7 @@
 /**
  * Limits the steps of a run with shifts. Its network is fast, so nodes that pass a message back and forth without end take
  * minutes of processor time to reach a deadline, long before they make a storm. Many steps break no promise, so what was
- * recorded is judged, and nothing else is held against the system.
+ * recorded is judged, and nothing else is held against the system. Seeds with a slower network reach the deadline.
  */
 import type { RunPlan } from '../plan/plan.ts';
 
@@ -13,5 +13,5 @@ export function overrun({ shifts, nodes }: RunPlan, operations: number, taken: (
   if (shifts === undefined) return null;
   const budget = steps.base + nodes.length * (steps.perMove * shifts + steps.perOperation * operations);
   if (taken() <= budget) return null;
-  return `The run was ended after more than ${budget.toLocaleString('en')} steps, far more than its faults and operations explain. The node logs may show messages that go back and forth`;
+  return `The run was ended after more than ${budget.toLocaleString('en')} steps, far more than its moves and operations explain. If the nodes are right to exchange so many messages, raise --shifts`;
 }

@@ -22,6 +22,8 @@ export interface CoverageInput {
   readonly shortcomings: readonly string[];
   /** The index in the history at which the final reads began. */
   readonly finalFrom: number;
+  /** When the shifts were over. Default: the run had none. */
+  readonly shiftedUntil?: number | undefined;
 }
 
 /** A store that refuses most operations without any fault was hardly tested, even if all its answers were right. */
@@ -46,6 +48,7 @@ export function coverageOf(input: CoverageInput): readonly CoverageItem[] {
     ...(functions.includes('acquire') ? [locksChanged(of('acquire'), of('release'))] : []),
     servedAfterHealing(tallies),
     ...(nemeses.length > 0 ? [faultsHappened(input), faultsProven(input), faultsHealed(input)] : []),
+    ...(input.shiftedUntil === undefined ? [] : [wroteDuringShifts(input, input.shiftedUntil)]),
   ];
 }
 
@@ -83,6 +86,17 @@ function servedAfterHealing({ final }: Tallies): CoverageItem {
     return { name, met: true, text: `${share} operations succeeded after all faults had healed.` };
   const text = `Only ${share} operations succeeded after all faults had healed. Check the node logs.`;
   return { name, met: false, text: final.all === 0 ? 'The run never came to its final reads. Run it again.' : text };
+}
+
+/** The operations before the first move and after the last one would meet all other items by themselves. */
+function wroteDuringShifts({ operations, faults: [first] }: CoverageInput, until: number): CoverageItem {
+  const name = 'writes during shifts';
+  const from = first?.active.from ?? until;
+  let ok = 0;
+  for (const { f, type, completedAt } of operations)
+    if (type === 'ok' && completedAt > from && completedAt < until && !['read', 'elements', 'count'].includes(f)) ok++;
+  if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during the shifts.` };
+  return { name, met: false, text: 'No write succeeded during the shifts. Raise --shifts, or check the node logs.' };
 }
 
 function casSwapped({ accepted: swapped }: FunctionTally): CoverageItem {

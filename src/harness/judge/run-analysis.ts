@@ -74,6 +74,7 @@ export async function analyse(
     interrupted: end?.interrupted === true,
     shortcomings: marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : [])),
     finalFrom,
+    shiftedUntil: plan.shifts === undefined ? undefined : (mainPhase(marks)?.to ?? Infinity),
   });
   const notes = notesOf(recording, { operations, marks, faults, finalFrom });
   const decidable = anyConsistencyModels.filter(
@@ -186,8 +187,14 @@ const neverMet = ({ nemeses, strikes }: RunPlan, faults: readonly LoggedFault[])
 
 /** Shifts that have made all their moves end the main phase before its time limit. */
 function lacksMoves({ shifts, timeLimit }: RunPlan, marks: readonly MarkEvent[]): boolean {
+  const main = mainPhase(marks);
+  return shifts !== undefined && main !== null && main.to - main.from >= timeLimit;
+}
+
+/** Null if it has not begun, or not ended. */
+function mainPhase(marks: readonly MarkEvent[]): { readonly from: number; readonly to: number } | null {
   const [main, next] = marks.filter(({ mark }) => mark.mark === 'phase');
-  return shifts !== undefined && main !== undefined && next !== undefined && next.at - main.at >= timeLimit;
+  return main === undefined || next === undefined ? null : { from: main.at, to: next.at };
 }
 
 /** Why the main phase was shorter than planned. */
