@@ -23,6 +23,9 @@ const nodeCounts = { fixed: [3, 3, 3, 5], changing: [3, 3, 4, 4, 4, 4, 5] };
 /** Seconds. A change of members has a fixed deadline, within which several moves must fit. */
 const paces = { least: 0.05, changing: 1, most: 60 };
 
+/** Seconds, of a simulated disk. */
+const longestSync = 0.001;
+
 /** Null if the seed gets a run without shifts, or if the request does not allow them. */
 export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('shifts');
@@ -54,9 +57,11 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
   const timeLimit = base.timeLimit ?? rounded((20 + 5 * shifts) * pace);
   if (pace < paces.least || pace > (isChanging ? paces.changing : paces.most) || timeLimit < (15 + shifts) * pace)
     return null;
+  /** The longest ordinary delay of a frame, in multiples of the pace. */
+  const delay = between(0.002, 0.038, random.fork('delay'));
   return {
     ...base,
-    ...drawClients(base, pace, random.fork('clients')),
+    ...drawClients(base, { pace, delay, nodeCount }, random.fork('clients')),
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
@@ -64,7 +69,7 @@ export function drawShifts(base: PlanRequest, widest: Test, seed: number): PlanR
     shifts,
     timeLimit,
     liveness: base.liveness === true && random.chance(0.3),
-    weather: base.weather ?? drawWeather(nemeses, pace, random.fork('weather')),
+    weather: base.weather ?? drawWeather(nemeses, pace, delay, random.fork('weather')),
     set: [
       ...(base.set ?? []),
       ...drawWorkload(given.workload, widest, drawKeys(widest, random.fork('keys')), random.fork('knobs')),
@@ -92,15 +97,19 @@ function drawScale({ system }: Test, random: Random): { scaled: (time: number) =
 /** Most clients are idle, so that one is free wherever it is called. The rate matters only before and after the shifts. */
 function drawClients(
   base: PlanRequest,
-  pace: number,
+  { pace, delay, nodeCount }: { readonly pace: number; readonly delay: number; readonly nodeCount: number },
   random: Random,
 ): Pick<PlanRequest, 'rate' | 'concurrency' | 'attemptTimeout' | 'operationTimeout'> {
-  const drawn = rounded(Math.max(0.01, pace * between(0.13, 5, random)));
+  const perNode = random.pick([3, 4]);
+  // A system may take a round trip and a sync for each request. Clients that all retry sooner than it can serve them keep it
+  // overloaded for good, which no claim has to withstand.
+  const bearable = 1.5 * perNode * nodeCount * (delay * Math.min(1, pace) + longestSync);
+  const drawn = rounded(Math.max(bearable, pace * between(0.13, 5, random)));
   const attemptTimeout = base.attemptTimeout ?? Math.min(drawn, base.operationTimeout ?? Infinity);
   const longer = rounded(Math.min(3600, Math.max(0.15, 1.5 * pace, attemptTimeout) * between(1.5, 15, random)));
   return {
     rate: base.rate ?? rounded(20 / pace),
-    concurrency: base.concurrency ?? random.pick(['3n', '4n']),
+    concurrency: base.concurrency ?? `${perNode}n`,
     attemptTimeout,
     operationTimeout: base.operationTimeout ?? longer,
   };
@@ -124,9 +133,8 @@ function drawKeys(test: Test, random: Random): ReadonlyMap<string, number> {
 }
 
 /** Good enough for what systems promise about recovery. Echoes, copies and late requests are drawn only with `packets`. */
-function drawWeather(nemeses: readonly string[], pace: number, random: Random): string {
+function drawWeather(nemeses: readonly string[], pace: number, delay: number, random: Random): string {
   const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
-  const delay = between(0.002, 0.038, random);
   const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slowest=${times(0.1)}`];
   if (!nemeses.includes('packets')) return words.join(',');
   if (random.chance(0.65)) words.push(`echo=${random.pick([0.4, 0.9])},echoing=${times(15)}`);

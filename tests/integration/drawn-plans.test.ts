@@ -73,3 +73,8 @@ it.each([
     message,
   );
 });
+
+it('clients of shifts retry no faster than a system serves that takes a round trip for each request', () => {
+  for (const { plan } of drawn({}).filter((test) => test.plan.shifts !== undefined))
+    expect(plan.attemptTimeout).toBeGreaterThan(plan.concurrency * ((plan.weather.delay?.[1] ?? 0) + 1e6));
+});
