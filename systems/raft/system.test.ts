@@ -60,6 +60,14 @@ test('how soon it serves again follows from the timeouts, and nothing is said wh
   for (const { options } of raft.bugs) expect(within(options)[0]).toBeGreaterThan(5);
 });
 
+test('replicas get the time to receive two snapshots, however many parts those have', () => {
+  const agreeing = (values: SystemOptions['values'], keys: number): number =>
+    (raft.claims(given(values), nodes)[0]?.agreesWithin?.(keys) ?? Number.NaN) / 1e9;
+
+  expect(agreeing({}, 76)).toBe(30);
+  expect(agreeing({ snapshotChunk: 1 }, 76)).toBe(220);
+});
+
 test('writes are promised only where there is room for the sessions of many clients', () => {
   const live = (maxSessions: number) => raft.claims(given({ maxSessions }), nodes)[0]?.live(nodes.slice(0, 3), nodes);
 
