@@ -6,7 +6,7 @@ import { narrowedTo } from '../engines/projection/projections.ts';
 import type { Violation } from '../engines/judgement.ts';
 import { explainFirst } from '../explain/accuse.ts';
 import { firstImpossible } from '../explain/first-impossible.ts';
-import type { Operation, Value } from '../history/operation.ts';
+import type { Value } from '../history/operation.ts';
 import type { JudgedLists } from '../transactions/isolation/check-lists.ts';
 import { Accusing, type Accusation } from '../transactions/isolation/first-impossible.ts';
 import type { ListHistory } from '../transactions/isolation/list-history.ts';
@@ -40,7 +40,10 @@ export class ListViolation implements Violation {
     if (this.#isUnclear) yield* this.#searchEarlier(impossible);
     if (key === undefined || this.#other !== undefined) return;
     const name = this.#history.lists.columns.keys[key] as Value;
-    const operations = this.#operationsOn(key).map((one) => narrowedTo(name, one.f === 'txn' ? readTxn(one) : one));
+    const operations = this.#history.lists.columns
+      .touching([key])
+      .map((one) => this.#history.operation(one))
+      .map((one) => narrowedTo(name, one.f === 'txn' ? readTxn(one) : one));
     const refutation = yield* refuteByKey(this.#dataType, null, { key: name, operations });
     if (refutation === undefined) return;
     yield* refutation.search();
@@ -50,8 +53,9 @@ export class ListViolation implements Violation {
 
   /** Lists with equal elements were not judged, and may have been violated before. */
   *#searchEarlier(impossible: number): Generator<void> {
-    const { lists, operation } = this.#history;
-    const all = Array.from({ length: lists.columns.size }, (_, number) => operation(number));
+    const { lists, positions, operation } = this.#history;
+    const numbers = Array.from({ length: lists.columns.size }, (_, number) => number);
+    const all = numbers.filter((one) => positions.isJudged?.[one] !== 0).map((one) => operation(one));
     const { operations } = interpretOperations(this.#dataType, all);
     const to = operations.find(({ id }) => id === impossible);
     const last = yield* firstImpossible(this.#dataType, operations, { to });
@@ -61,14 +65,6 @@ export class ListViolation implements Violation {
 
   explain(): Counterexample {
     return this.#other ?? asCounterexample(this.#key, this.#accusing.accuse());
-  }
-
-  #operationsOn(key: number): readonly Operation[] {
-    const { columns } = this.#history.lists;
-    const found = new Set<number>();
-    for (let part = 0; part < columns.key.length; part++)
-      if (columns.key.cells[part] === key) found.add(columns.owner.cells[part] as number);
-    return Array.from(found, (transaction) => this.#history.operation(transaction));
   }
 }
 

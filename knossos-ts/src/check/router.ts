@@ -18,7 +18,7 @@ import type { Timing } from '../intake/event-columns.ts';
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, type Part } from '../data-types/parts.ts';
-import { listsOf, streamedLists } from '../transactions/isolation/list-history.ts';
+import { type ListHistory, listsOf, partOfLists, streamedLists } from '../transactions/isolation/list-history.ts';
 import { ListTransactions } from '../transactions/isolation/list-transactions.ts';
 import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
 import { partsOfTransactions, type TransactionPart } from '../transactions/isolation/transaction-parts.ts';
@@ -140,18 +140,26 @@ export class Router {
     if (history.lists.obstacle !== undefined) return false;
     const parts = partsOfTransactions(history.lists.columns);
     const [only] = parts;
-    const whole = yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
+    const largest = parts.reduce((most, { transactions: { length } }) => Math.max(most, length), 0);
+    // Judging the whole first pays only if that may spare much work on small parts.
+    const isApart = parts.length > 1 && largest > 0.99 * columns.size;
+    const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
     this.#keys = parts.map((part) => inColumns(columns, part));
-    const isTogether = parts.length === 1 || (whole.kind === 'legal' && !wantsWitness);
+    const shared = parts.length === 1 || (whole?.kind === 'legal' && !wantsWitness) ? whole : undefined;
     for (const [number, part] of parts.entries()) {
-      yield* this.#decide(number, 'list-append', isTogether ? whole : this.#judgePart(part));
+      yield* this.#decide(number, 'list-append', shared ?? this.#judgePart(part, history));
       if (this.decisions[number] === undefined && part.transactions.length <= this.#most)
         yield* this.#refutePart(number, { key: part.key, operations: operationsOf(this.#keys[number] as KeyHistory) });
     }
     return true;
   }
 
-  *#judgePart({ key, transactions }: TransactionPart): Generator<void, Judgement> {
+  /** A large part is judged in the columns of the whole, unless equal elements in any part leave that undecided. */
+  *#judgePart({ key, transactions }: TransactionPart, whole: ListHistory): Generator<void, Judgement> {
+    if (4 * transactions.length > whole.lists.columns.size) {
+      const found = yield* judgeListTransactions(this.dataType, key, partOfLists(whole, transactions));
+      if (found.kind !== 'undecided') return found;
+    }
     const operations = Array.from(transactions, (number) => this.reading.columns.operation(number));
     const judgement = yield* judgeListTransactions(this.dataType, key, listsOf(operations));
     if (judgement.kind !== 'legal') return judgement;

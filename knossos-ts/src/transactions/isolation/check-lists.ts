@@ -2,7 +2,6 @@
  * Checks transactions over lists: which isolation levels they satisfy, and what rules out the others. Every proof is
  * verified again from the operations alone.
  */
-import type { Operation } from '../../history/operation.ts';
 import { isCycle } from './cycle-name.ts';
 import type { IsolationAnalysis, IsolationAnomaly } from './isolation-analysis.ts';
 import { judgeLevels, weakestRuledOut } from './judge-levels.ts';
@@ -55,11 +54,13 @@ export const isolationAnalysis = (history: ListHistory, { levels, proofs }: Judg
 /** Verifies proofs, in the same order. */
 export function verified({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
   if (proofs.length === 0) return [];
-  const all = function* (): Generator<Operation> {
-    for (let one = 0; one < lists.columns.size; one++) yield operation(one);
-  };
+  const shown = proofs.flatMap(({ transactions }) => transactions);
+  const related = new Set([...lists.columns.touching(shown.flatMap((one) => lists.columns.keysOf(one))), ...shown]);
   const ids = proofs.map(({ transactions }) => transactions.map((one) => operation(one).id));
-  const evidence = new ListEvidence(all, new Set(ids.flat()));
+  const evidence = new ListEvidence(
+    Array.from(related, (one) => operation(one)),
+    new Set(ids.flat()),
+  );
   return proofs.map(({ anomaly, level, sentence, cycle, transactions, finding }, place) => ({
     anomaly,
     level,

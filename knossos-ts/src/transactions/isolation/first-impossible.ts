@@ -85,6 +85,7 @@ function byReturn({ lists, positions }: ListHistory): Int32Array {
   const keys = new Float64Array(size);
   let count = 0;
   for (let one = 0; one < size; one++)
-    if (outcome.cells[one] === Outcome.ok) keys[count++] = positions.returned[one]! * size + one;
+    if (outcome.cells[one] === Outcome.ok && positions.isJudged?.[one] !== 0)
+      keys[count++] = positions.returned[one]! * size + one;
   return Int32Array.from(keys.subarray(0, count).toSorted(), (key) => key % size);
 }

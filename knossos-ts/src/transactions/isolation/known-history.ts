@@ -11,6 +11,8 @@ import { never } from './version-graph.ts';
 export interface Positions {
   readonly called: Int32Array;
   readonly returned: Int32Array;
+  /** By transaction: 1 if it is judged. The others must share no key with these. Default: all are judged. */
+  readonly isJudged?: Uint8Array;
 }
 
 /** Lets a reader see operations as if their events came. `operations`: ordered by invocation. */
@@ -34,14 +36,14 @@ export interface KnownHistory {
 /** `last`: the transaction whose return ends the history. Default: nothing is left out. */
 export function knownHistory(
   { size, outcome }: TransactionColumns,
-  { called, returned }: Positions,
+  { called, returned, isJudged }: Positions,
   last: number = missing,
 ): KnownHistory {
   const end = last < 0 ? never : returned[last]!;
   const isOk = new Uint8Array(size);
   const until = new Int32Array(size).fill(never);
   for (let one = 0; one < size; one++) {
-    if (outcome.cells[one] !== Outcome.ok) continue;
+    if (outcome.cells[one] !== Outcome.ok || isJudged?.[one] === 0) continue;
     const at = returned[one]!;
     if (at > end || (at === end && one > last)) continue;
     isOk[one] = 1;

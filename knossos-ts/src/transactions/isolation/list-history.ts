@@ -24,3 +24,10 @@ export function listsOf(operations: readonly Operation[]): ListHistory {
   const positions = replay(operations, lists);
   return { lists, positions, operation: (transaction) => operations[transaction]! };
 }
+
+/** The history with only these transactions, which keep their numbers. They must share no key with the others. */
+export function partOfLists(history: ListHistory, transactions: Int32Array): ListHistory {
+  const isJudged = new Uint8Array(history.lists.columns.size);
+  for (const one of transactions) isJudged[one] = 1;
+  return { ...history, positions: { ...history.positions, isJudged } };
+}

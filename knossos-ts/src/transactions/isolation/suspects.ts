@@ -9,12 +9,24 @@ import type { Selection } from './topological-pass.ts';
 import { missing } from './transaction-columns.ts';
 import { Dependency, never } from './version-graph.ts';
 
+/** The strongly connected components of some vertices. Real time adds no edges to them. */
+export interface Condensed extends ReturnType<typeof componentsOf> {
+  readonly chosen: Int32Array;
+  readonly successors: Successors;
+}
+
 /** `among`: the only vertices to look at, in ascending order. Default: all. */
-export function suspects(graph: DependencyGraph, kinds: number, among?: Int32Array): Selection {
-  const chosen = (among ?? numbered(graph.vertices)).filter((vertex) => graph.isVertex(vertex));
+export function condensed(graph: DependencyGraph, kinds: number, among?: Int32Array): Condensed {
+  const chosen = verticesOf(graph, among);
   const successors = successorsIn(graph, kinds, chosen);
-  const { of, sizes } = componentsOf(chosen.length, successors);
-  const isSuspect = Uint8Array.from(sizes, (size) => (size > 1 ? 1 : 0));
+  return { chosen, successors, ...componentsOf(chosen.length, successors) };
+}
+
+/** `found`: by the same kinds, with or without real time. */
+export function suspects(graph: DependencyGraph, kinds: number, found: Condensed = condensed(graph, kinds)): Selection {
+  const { chosen, successors, of, sizes } = found;
+  const isSuspect = new Uint8Array(sizes.length);
+  for (let one = 0; one < sizes.length; one++) if (sizes[one]! > 1) isSuspect[one] = 1;
   if ((kinds & Dependency.realtime) !== 0) markBackwards(graph, chosen, successors, of, isSuspect);
   const isInside = new Uint8Array(graph.vertices);
   const vertices: number[] = [];
@@ -27,10 +39,15 @@ export function suspects(graph: DependencyGraph, kinds: number, among?: Int32Arr
   return { vertices, isInside };
 }
 
-function numbered(count: number): Int32Array {
-  const all = new Int32Array(count);
-  for (let one = 0; one < count; one++) all[one] = one;
-  return all;
+/** A plain loop, because `filter` of a typed array takes as long as finding the components. */
+function verticesOf(graph: DependencyGraph, among: Int32Array | undefined): Int32Array {
+  const vertices = new Int32Array(among?.length ?? graph.vertices);
+  let count = 0;
+  for (let place = 0; place < vertices.length; place++) {
+    const vertex = among === undefined ? place : among[place]!;
+    if (graph.isVertex(vertex)) vertices[count++] = vertex;
+  }
+  return vertices.subarray(0, count);
 }
 
 /** By place among the chosen vertices. */

@@ -91,6 +91,21 @@ export class TransactionColumns {
     return transaction + 1 < this.size ? (this.begin.cells[transaction + 1] as number) : this.key.length;
   }
 
+  /** The transactions with a part on one of these keys, which are given by number. In ascending order. */
+  touching(keys: Iterable<number>): readonly number[] {
+    const isWanted = new Uint8Array(this.keys.length);
+    for (const key of keys) isWanted[key] = 1;
+    const found = new Set<number>();
+    for (let part = 0; part < this.key.length; part++)
+      if (isWanted[this.key.cells[part] as number] === 1) found.add(this.owner.cells[part] as number);
+    return [...found];
+  }
+
+  /** The numbers of the keys of its parts. */
+  keysOf(transaction: number): readonly number[] {
+    return [...this.key.cells.subarray(this.begin.cells[transaction], this.endOf(transaction))];
+  }
+
   #numberOf(key: Value): number {
     const number = this.#keyNumbers.numberOf(this.#keyCodes.codeOf(key));
     if (number === this.keys.length) {

@@ -26,11 +26,11 @@ export class ListEvidence {
   /** By key: who appended what, for the keys of these operations. */
   readonly #appends = new Map<ValueKey, Append[]>();
 
-  /** `history` is read twice. `ids`: the operations to which the evidence refers. */
-  constructor(history: () => Iterable<Operation>, ids: ReadonlySet<number>) {
-    for (const operation of history()) if (ids.has(operation.id)) this.#shown.set(operation.id, operation);
+  /** `ids`: the operations to which the evidence refers. `history` has at least these, and all others on their keys. */
+  constructor(history: readonly Operation[], ids: ReadonlySet<number>) {
+    for (const operation of history) if (ids.has(operation.id)) this.#shown.set(operation.id, operation);
     for (const operation of this.#shown.values()) for (const { key } of partsOf(operation)) this.#appends.set(key, []);
-    for (const by of history())
+    for (const by of history)
       for (const { isRead, key, value } of partsOf(by))
         if (!isRead) this.#appends.get(key)?.push({ element: value, by });
   }

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import type { Operation, Value } from '../../history/operation.ts';
+import { isolationAnalysis, judgeLists } from './check-lists.ts';
+import { listsOf, partOfLists } from './list-history.ts';
+
+const transaction = (id: number, parts: Value, [called, returned] = [2 * id, 2 * id + 1]): Operation =>
+  ({ id, process: id, f: 'txn', key: null, type: 'ok', input: parts, output: parts, called, returned }) as Operation;
+
+/** A write skew on x and y, and then a hundred appends to z. */
+const operations = [
+  transaction(
+    0,
+    [
+      ['r', 'x', []],
+      ['append', 'y', 1],
+    ],
+    [0, 2],
+  ),
+  transaction(
+    1,
+    [
+      ['r', 'y', []],
+      ['append', 'x', 1],
+    ],
+    [1, 3],
+  ),
+  ...Array.from({ length: 100 }, (_, count) => transaction(2 + count, [['append', 'z', count]])),
+];
+
+test('a part is judged without the transactions on other keys', () => {
+  const holds = (numbers: readonly number[]): unknown =>
+    judgeLists(partOfLists(listsOf(operations), Int32Array.from(numbers)), () => false).levels.get('serializable');
+  expect(holds([0, 1])).toBe(false);
+  expect(holds([...operations.keys()].slice(2))).toBe(true);
+});
+
+test('a proof is verified from the operations on its keys, and no others become objects', () => {
+  const asked = new Set<number>();
+  const whole = listsOf(operations);
+  const history = { ...whole, operation: (one: number) => (asked.add(one), whole.operation(one)) };
+  const { anomalies } = isolationAnalysis(
+    history,
+    judgeLists(history, () => false),
+  );
+  expect(anomalies).toMatchObject([{ anomaly: 'G2-item', verified: true }]);
+  expect(asked).toEqual(new Set([0, 1]));
+});
