@@ -16,9 +16,10 @@ import { ShiftClients } from './shift-clients.ts';
 import type { ShiftFaults } from './shift-faults.ts';
 import { type Gambit, coup, rematch, restoration, schism } from './shift-gambits.ts';
 import { type Means, type Move, type Position, drawMove, faultOf, truce } from './shift-moves.ts';
+import { ShiftProgress } from './shift-progress.ts';
 import type { Sightings } from './shift-sightings.ts';
 import { type ShiftStyle, drawShiftStyle } from './shift-style.ts';
-import { type Tempo, drawTempo, patience } from './shift-tempo.ts';
+import { type Tempo, drawTempo } from './shift-tempo.ts';
 import type { StrikePlan } from './strike-lane.ts';
 import { primary } from './targets.ts';
 
@@ -38,8 +39,6 @@ const takes = {
   /** Until what a step has sent leaves its node. */
   sync: microseconds(1000),
 };
-/** Without a write for so many times the pace, or for so many moves, the cluster is left time to recover. */
-const stuck = { times: 8, moves: 6 };
 const atOnce = nanoseconds(0);
 
 export class ShiftGame {
@@ -54,15 +53,12 @@ export class ShiftGame {
   /** What is left of it for the next moves. */
   #gambit: Gambit = [];
   readonly #clients: ShiftClients;
+  readonly #progress: ShiftProgress;
   readonly #agenda = new Agenda();
   #awaited: Awaited = { kind: 'nothing' };
   #due: Instant;
   #cued: readonly NodeId[] = [];
   #prodAt: Instant | null = null;
-  #made = 0;
-  #movedAt: Instant;
-  /** When the last write succeeded, and after how many moves. */
-  #changed: { readonly at: Instant; readonly made: number };
   #members: readonly NodeId[];
   /** Whether the last move was only a request of an operator. */
   #hasAsked = false;
@@ -76,14 +72,14 @@ export class ShiftGame {
     const kind = !sightings.hasLeaders ? 'leaderless' : isChanging ? 'changing' : 'led';
     this.#style = this.#usual = drawShiftStyle(kind, random.fork('style'));
     this.#clients = new ShiftClients(sightings, () => faults.away, this.#style, random);
-    this.#due = this.#movedAt = now;
-    this.#changed = { at: now, made: 0 };
+    this.#progress = new ShiftProgress(now, plan.pace);
+    this.#due = now;
     this.#members = sightings.nodes;
   }
 
   /** The number of moves so far. */
   get made(): number {
-    return this.#made;
+    return this.#progress.made;
   }
 
   /** When the next move is due. */
@@ -114,8 +110,7 @@ export class ShiftGame {
     this.#follow(this.#gambit);
     const position = this.#position(now, inspections);
     const leader = primary(position.view);
-    this.#made++;
-    this.#movedAt = now;
+    this.#progress.noteMove(now);
     this.#cued = [];
     const frozen = faults.vacate('freeze');
     if (frozen !== null) this.#agenda.add(plus(now, takes.move), (at, next) => faults.hits.release(at, frozen, next));
@@ -135,7 +130,7 @@ export class ShiftGame {
   cued(now: Instant, cue: Cue, effects: ScheduleEffects): void {
     const [awaited, random] = [this.#awaited, this.#random];
     const soon = (): Duration => (random.chance(0.5) ? atOnce : takes.sync);
-    if ((cue.kind === 'setback' || cue.kind === 'rarity') && this.#isStuck(now)) return;
+    if ((cue.kind === 'setback' || cue.kind === 'rarity') && this.#progress.at(now) === 'stuck') return;
     switch (cue.kind) {
       case 'turn': {
         const { node, before, after } = cue;
@@ -160,7 +155,7 @@ export class ShiftGame {
     if (served.result === 'seen') clients.confirm(effects, served);
     if (served.result === 'seen' || served.result === 'unread') return;
     if (served.result === 'changed') {
-      this.#changed = { at: now, made: this.#made };
+      this.#progress.noteWrite(now);
       // A frozen node wakes up with the read waiting, and before it can hear of the write.
       if (clients.witness(effects, served))
         this.#agenda.add(plus(now, takes.request), (at, next) => this.#faults.replace(at, 'freeze', null, next));
@@ -181,21 +176,16 @@ export class ShiftGame {
   #position(now: Instant, inspections: NemesisView['inspections']): Position {
     const means = this.#faults.means(inspections);
     this.#members = this.#membersIn(means);
-    const isFruitless = this.#changed.made < this.#made && now >= this.#after(this.#movedAt, patience);
     return {
       ...means,
       style: this.#style,
-      made: this.#made,
-      overdue: 2 * (this.#made + 1) < this.#plan.moves ? [] : this.#faults.unused,
-      progress: this.#isStuck(now) ? 'stuck' : isFruitless ? 'fruitless' : 'fine',
+      made: this.made,
+      overdue: 2 * (this.made + 1) < this.#plan.moves ? [] : this.#faults.unused,
+      progress: this.#progress.at(now),
       away: this.#faults.away,
       members: this.#members,
       cued: this.#cued,
     };
-  }
-
-  #isStuck(now: Instant): boolean {
-    return now > this.#after(this.#changed.at, stuck.times) || this.#made - this.#changed.made > stuck.moves;
   }
 
   /** As the leader shows them, or else the last one did. */

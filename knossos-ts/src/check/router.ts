@@ -18,12 +18,12 @@ import type { Timing } from '../intake/event-columns.ts';
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, type Part } from '../data-types/parts.ts';
-import { type ListHistory, listsOf, partOfLists, streamedLists } from '../transactions/isolation/list-history.ts';
+import { listsOf, streamedLists } from '../transactions/isolation/list-history.ts';
 import { ListTransactions } from '../transactions/isolation/list-transactions.ts';
 import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
-import { partsOfTransactions, type TransactionPart } from '../transactions/isolation/transaction-parts.ts';
+import { partsOfTransactions } from '../transactions/isolation/transaction-parts.ts';
 import type { EngineName, Verdict } from '../verdict.ts';
-import { judgeListTransactions } from './judge-list-transactions.ts';
+import { judgeListPart, judgeListTransactions } from './judge-list-transactions.ts';
 import { judgeMaps } from './judge-maps.ts';
 import { isForAllKeys, judgeRegisterTransactions } from './judge-register-transactions.ts';
 import { finished } from './finished.ts';
@@ -147,23 +147,11 @@ export class Router {
     this.#keys = parts.map((part) => inColumns(columns, part));
     const shared = parts.length === 1 || (whole?.kind === 'legal' && !wantsWitness) ? whole : undefined;
     for (const [number, part] of parts.entries()) {
-      yield* this.#decide(number, 'list-append', shared ?? this.#judgePart(part, history));
+      yield* this.#decide(number, 'list-append', shared ?? judgeListPart(this.dataType, part, history));
       if (this.decisions[number] === undefined && part.transactions.length <= this.#most)
         yield* this.#refutePart(number, { key: part.key, operations: operationsOf(this.#keys[number] as KeyHistory) });
     }
     return true;
-  }
-
-  /** A large part is judged in the columns of the whole, unless equal elements in any part leave that undecided. */
-  *#judgePart({ key, transactions }: TransactionPart, whole: ListHistory): Generator<void, Judgement> {
-    if (4 * transactions.length > whole.lists.columns.size) {
-      const found = yield* judgeListTransactions(this.dataType, key, partOfLists(whole, transactions));
-      if (found.kind !== 'undecided') return found;
-    }
-    const operations = Array.from(transactions, (number) => this.reading.columns.operation(number));
-    const judgement = yield* judgeListTransactions(this.dataType, key, listsOf(operations));
-    if (judgement.kind !== 'legal') return judgement;
-    return { kind: 'legal', witness: () => judgement.witness().map((number) => transactions[number] as number) };
   }
 
   /** Judges transactions over registers, all together. Returns false if that does not decide them. */

@@ -11,7 +11,8 @@ import { isRefused } from '../judge/observed.ts';
 import type { Mark } from '../store/marks.ts';
 import type { EndedOperation } from './operations.ts';
 
-export interface BreakingPlan extends Pick<ScheduleEffects, 'lull' | 'summon' | 'finished'> {
+export interface BreakingPlan extends Pick<ScheduleEffects, 'finished'> {
+  readonly clients: Pick<ScheduleEffects, 'lull' | 'summon'>;
   readonly schedule: Schedule;
   readonly world: World;
   readonly faults: Faults;
@@ -29,7 +30,7 @@ export class Breaking {
 
   constructor(plan: BreakingPlan) {
     this.#plan = plan;
-    const { faults } = plan;
+    const { faults, clients } = plan;
     this.#effects = {
       begin: (id, fault) => faults.begin(id, fault, (answer) => this.#step({ kind: 'begun', id, answer })),
       end: (id) => faults.end(id, (answer) => this.#step({ kind: 'ended', id, answer })),
@@ -39,8 +40,8 @@ export class Breaking {
         faults.awaitMoment?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
       watchCues: (favoured) => faults.watchCues?.(favoured, (cue) => this.#step({ kind: 'cued', cue })),
       countSteps: (countdown) => faults.countSteps?.(countdown),
-      lull: plan.lull,
-      summon: plan.summon,
+      lull: (until) => clients.lull(until),
+      summon: (home, purpose, key) => clients.summon(home, purpose, key),
       finished: plan.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),

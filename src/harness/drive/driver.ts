@@ -4,8 +4,7 @@
  * clock of the cluster's world only, so the same code drives simulations and real processes. Every wait has a deadline;
  * missing one adds a note to the history.
  */
-import type { Cancel, Duration, Instant } from '../../core/time.ts';
-import { inSeconds, plus, seconds, since } from '../../core/time.ts';
+import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { Agreement } from './agreement.ts';
@@ -77,15 +76,9 @@ export class Driver {
       this.#mark({ mark: 'leader', node, term }),
     );
     this.#operations = this.#makeOperations();
-    this.#breaking = new Breaking({
-      schedule: scheduleOf(test, cluster.nodes),
-      world,
-      faults,
-      lull: (until) => this.#operations.lull(until),
-      summon: (home, purpose, key) => this.#operations.summon(home, purpose, key),
-      finished: () => this.#endMainAfter(seconds(0)),
-      mark: (mark) => this.#mark(mark),
-    });
+    const [schedule, clients] = [scheduleOf(test, cluster.nodes), this.#operations];
+    const finished = (): void => this.#endMainAfter(seconds(0));
+    this.#breaking = new Breaking({ schedule, world, faults, clients, finished, mark: (mark) => this.#mark(mark) });
   }
 
   begin(): void {
@@ -164,10 +157,8 @@ export class Driver {
   }
 
   #advance(): void {
-    const { ok, fail, info } = this.#operations.counts;
-    const excess = overrun(this.#test.plan, ok + fail + info, () => this.#cluster.trace()?.events ?? 0);
-    // Replicas are compared for as long as was promised, or they could be taken for diverged.
-    if (excess !== null && this.#phase !== 'converge') return this.#giveUp(excess);
+    const excess = overrun(this.#test.plan, this.#phase, this.#operations.counts, this.#cluster);
+    if (excess !== null) return this.#giveUp(excess);
     const late = this.#world.now() >= this.#deadline;
     switch (this.#phase) {
       case 'setup':
@@ -260,8 +251,8 @@ export class Driver {
 
   #readFinally(): void {
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
-    const rest = { duty: dutyToServe(test, cluster, this.#breaking), done: () => this.#converge() };
-    this.#final = new FinalPhase({ test, cluster, world, operations, ...rest });
+    const duty = dutyToServe(test, cluster, this.#breaking);
+    this.#final = new FinalPhase({ test, cluster, world, operations, duty, done: () => this.#converge() });
     this.#enter('final', this.#final.limit);
     this.#final.begin();
   }
