@@ -25,7 +25,7 @@ export function sendDigest({ peers, replica, settings }: QuorumNode, turn: Turn,
   const peer = peers[turn.peer % peers.length];
   if (peer === undefined) return;
   const { after } = turn;
-  const rest = replica.keys().filter((key) => after === null || key > after);
+  const rest = replica.keys(after, null, settings.batch + 1);
   const keys = rest.slice(0, settings.batch);
   const until = keys.length < rest.length ? (keys.at(-1) ?? null) : null;
   const held = keys.flatMap((key) => heldOf(replica.versionOf(key)));
@@ -42,8 +42,7 @@ export function onDigest(
 ): void {
   const theirs = new Map(held.map((one) => [one.key, one]));
   const versions = replica
-    .keys()
-    .filter((key) => (after === null || key > after) && (until === null || key <= until))
+    .keys(after, until)
     .flatMap((key) => replica.versionOf(key) ?? [])
     .filter((version) => isNewer(version, theirs.get(version.key) ?? null))
     .slice(0, settings.batch);

@@ -14,13 +14,17 @@ import type { Effects } from '../../src/protocol/protocol.ts';
 import type { Held, QuorumDialect, QuorumRecord, Version } from './dialect.ts';
 import { replacement, stampText } from './events.ts';
 import type { Settings } from './settings.ts';
+import { SortedKeys } from './sorted-keys.ts';
 import { compare, isNewer } from './stamps.ts';
 
 type Disk = Pick<Effects<QuorumDialect>, 'persist' | 'compact' | 'log'>;
 
+const manyKeys = 1_000;
+
 export class Replica {
   readonly #settings: Settings;
   readonly #versions = new Map<string, Version>();
+  readonly #keys: SortedKeys;
   /** By the node that they are for, then by key. */
   readonly #hints = new Map<NodeId, Map<string, Held>>();
   /** How many records the log holds. */
@@ -37,6 +41,7 @@ export class Replica {
         this.#versions.set(key, { key, stamp, value });
       }
     }
+    this.#keys = new SortedKeys(this.#versions.keys());
   }
 
   versionOf(key: string): Version | null {
@@ -47,9 +52,9 @@ export class Replica {
     return this.#versions.size;
   }
 
-  /** In the order of their names, so that replicas can compare what they hold range by range. */
-  keys(): readonly string[] {
-    return [...this.#versions.keys()].toSorted();
+  /** See `SortedKeys.between`. Default: all. */
+  keys(after: string | null = null, until: string | null = null, most: number = Infinity): readonly string[] {
+    return this.#keys.between(after, until, most);
   }
 
   get hintCount(): number {
@@ -98,6 +103,7 @@ export class Replica {
   }
 
   #replace(version: Version, disk: Disk): void {
+    if (!this.#versions.has(version.key)) this.#keys.add(version.key);
     disk.log?.(replacement(version, this.versionOf(version.key)));
     this.#versions.set(version.key, version);
     this.#write({ kind: 'version', ...version }, disk);
@@ -114,6 +120,8 @@ export class Replica {
     disk.persist(record);
     this.#records++;
     if (this.#records < this.keyCount + this.hintCount + this.#settings.compactEvery) return;
+    // A large log has to double first, or a long run would mostly rewrite it.
+    if (this.#records < 2 * this.keyCount - manyKeys) return;
     const versions = [...this.#versions.values()].map((version): QuorumRecord => ({ kind: 'version', ...version }));
     const hints = [...this.#hints].flatMap(([to, held]) =>
       [...held.values()].map(({ key, stamp }): QuorumRecord => ({ kind: 'hint', to, key, stamp })),
