@@ -2,7 +2,7 @@
 import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
 import { Evidence } from '../../explain/evidence.ts';
 import { forcedOrders } from '../../explain/forced.ts';
-import { knownTo, storyOf } from '../../explain/story.ts';
+import { excerptOf, isWhole, knownTo, storyOf } from '../../explain/story.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
 import { accusedRead } from './accused-read.ts';
@@ -23,8 +23,15 @@ export function explainFlaw(place: ListPlace, found: ListFlaw): Counterexample {
   const operations = [...byNumber.values()].toSorted((one, other) => one.called - other.called || one.id - other.id);
   const subject = byNumber.get(accused) as Operation;
   const proof = knownTo(place.dataType, operations, subject);
-  const { found: _, alternatives, ...story } = storyOf(place.dataType, proof, subject);
-  const isWhole = operations.length <= bruteForceLimit;
+  const isFew = operations.length <= bruteForceLimit;
+  // If appends are left out, another read may look impossible among these operations.
+  const {
+    found: _,
+    alternatives,
+    ...story
+  } = isFew && !isWhole(place.dataType, proof.known, subject)
+    ? excerptOf(place.dataType, operations, operations, subject)
+    : storyOf(place.dataType, proof, subject);
   return {
     key: place.key,
     sentence: sentenceOf(accusation, place.key),
@@ -32,7 +39,7 @@ export function explainFlaw(place: ListPlace, found: ListFlaw): Counterexample {
     ...story,
     forced: forcedIn(operations),
     alternatives: alternatives ?? [],
-    verified: flawHolds(place, accusation) && (!isWhole || !hasLegalOrder(place.dataType, proof.known)),
+    verified: flawHolds(place, accusation) && (!isFew || !hasLegalOrder(place.dataType, proof.known)),
   };
 }
 

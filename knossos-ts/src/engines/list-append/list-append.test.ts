@@ -115,3 +115,12 @@ test('appends of unknown outcome that have too many orders are left out of the p
     counterexample: { operations: [{ f: 'read' }, { f: 'read' }], verified: true },
   });
 });
+
+test('of two reads that differ, the later one is impossible, also if the appends that explain the first are left out', () => {
+  const script = new Script();
+  const elements = [1, 2, 3, 4, 5, 6];
+  for (const element of elements) script.invoke(element, 'append', element);
+  script.does(7, 'read', null, elements).does(8, 'read', null, [2]);
+
+  expect(judged(script.events)).toMatchObject({ valid: false, counterexample: { impossible: 8, verified: true } });
+});
