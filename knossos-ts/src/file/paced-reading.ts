@@ -29,19 +29,37 @@ export async function take(
   pace: Pace,
   keep: (event: HistoryEvent) => void,
 ): Promise<Taken> {
-  let [events, operations, rested] = [0, 0, performance.now()];
-  for (const event of reading) {
-    events++;
-    if (event.type === 'invoke' && event.process !== 'nemesis') operations++;
-    keep(event);
-    if (events % eventsPerLook !== 0) continue;
-    const now = performance.now();
-    if (pace.signal?.aborted === true) return { events, operations, stopped: 'aborted' };
-    if (pace.mostHeap !== undefined && usedHeap() > pace.mostHeap) return { events, operations, stopped: 'memory' };
-    if (now >= pace.deadline) return { events, operations, stopped: 'time' };
-    if (now - rested < breath) continue;
-    await breathe();
-    rested = performance.now();
+  const events = reading[Symbol.iterator]();
+  const taken = { events: 0, operations: 0 };
+  try {
+    for (let rested = performance.now(); takeSome(events, taken, keep);) {
+      const now = performance.now();
+      if (pace.signal?.aborted === true) return { ...taken, stopped: 'aborted' };
+      if (pace.mostHeap !== undefined && usedHeap() > pace.mostHeap) return { ...taken, stopped: 'memory' };
+      if (now >= pace.deadline) return { ...taken, stopped: 'time' };
+      if (now - rested < breath) continue;
+      await breathe();
+      rested = performance.now();
+    }
+    return taken;
+  } finally {
+    events.return?.();
   }
-  return { events, operations };
+}
+
+/** Returns whether there may be more. The same loop is slower inside of an async function. */
+function takeSome(
+  events: Iterator<HistoryEvent>,
+  taken: { events: number; operations: number },
+  keep: (event: HistoryEvent) => void,
+): boolean {
+  for (let count = 0; count < eventsPerLook; count++) {
+    const next = events.next();
+    if (next.done === true) return false;
+    const event = next.value;
+    taken.events++;
+    if (event.type === 'invoke' && event.process !== 'nemesis') taken.operations++;
+    keep(event);
+  }
+  return true;
 }

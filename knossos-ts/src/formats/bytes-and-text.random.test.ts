@@ -25,7 +25,7 @@ const notations: { readonly [name in FormatName]?: Notation } = {
   jsonl: {
     fields: {
       index: numbers,
-      time: [...numbers, '1766000000000000001', '"12"', 'null'],
+      time: [...numbers, '1766000000000000001', '1766000000000001', '1766000000000000.5', '"12"', 'null'],
       process: ['0', '3', '"nemesis"', '"1"', '1.0', '-2', 'null'],
       type: ['"invoke"', '"ok"', '"fail"', '"info"', '"oK"', '"inv\\u006fke"', 'null'],
       f: ['"read"', '"write"', '"cas"', '"txn"', '""', '"wr\\u0069te"', '3', 'null'],
@@ -124,7 +124,14 @@ const notations: { readonly [name in FormatName]?: Notation } = {
 
 function lineOf({ fields, write, noise }: Notation, index: number, random: Random): string {
   const isOdd = (): boolean => random() < 0.1;
-  const optional = new Set(['error', 'node', 'a b', 'key', 'result', 'other']);
+  const optional = new Set([
+    'error',
+    'node',
+    'a b',
+    'result',
+    'other',
+    ...(isOdd() || 'result' in fields ? ['key'] : []),
+  ]);
   const chosen = Object.entries(fields).flatMap(([name, values]): [string, string][] => {
     if (random() < (optional.has(name) ? 0.9 : 0.01)) return [];
     return [[name, name === 'index' && !isOdd() ? String(index) : pick(random, isOdd() ? values : values.slice(0, 4))]];
@@ -156,7 +163,7 @@ function read(format: FormatName, pieces: readonly Piece[], options: ReaderOptio
   return [...found, reader.torn, reader.line];
 }
 
-for (const [name, notation] of Object.entries(notations)) {
+for (const [name, notation] of Object.entries({ ...notations, json: notations.jsonl! })) {
   const format = name as FormatName;
   test(`${format}: bytes are read as their text is`, () => {
     const random = seeded(Number(process.env['SEED'] ?? 1));

@@ -8,6 +8,7 @@ import { readEdn } from './edn-text.ts';
 import { valueOf } from './edn-values.ts';
 import type { JepsenMap } from './jepsen-events.ts';
 import { KnownValues } from './known-values.ts';
+import { Field, MapFields } from './map-fields.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { mayBeIncomplete } from './unprinted.ts';
 import { word } from './word.ts';
@@ -16,17 +17,14 @@ const [lineEnd, carriageReturn, space, quote, hash, comma, semicolon] = [10, 13,
 const [openList, backslash, closeList, caret, openRecord, closeRecord] = [91, 92, 93, 94, 123, 125] as const;
 const [openSequence, closeSequence] = [40, 41] as const;
 
-const fields = ['index', 'time', 'process', 'type', 'f', 'value', 'key', 'error', 'node', 'result'] as const;
-/** The name of a function is a keyword, whose colon belongs to this word. */
-const functionName = ':f :';
-const names = fields.map((name) => word(name === 'f' ? functionName : `:${name} `));
-const [index, time, process, type, f] = [0, 1, 2, 3, 4] as const;
-/** Process, type, f and value. */
-const required = 0b111100;
-const types = [':invoke', ':ok ', ':ok,', ':ok}', ':info', ':fail'].map((text) => ({
-  written: word(text),
-  type: text.replace(/\W$/, ''),
-}));
+const types = [
+  { written: word(':invoke'), name: 'invoke' },
+  { written: word(':ok,'), name: 'ok' },
+  { written: word(':ok '), name: 'ok' },
+  { written: word(':ok}'), name: 'ok' },
+  { written: word(':fail'), name: 'fail' },
+  { written: word(':info'), name: 'info' },
+] as const;
 const operation = [word('#jepsen.hist'), word('ory.Op')] as const;
 const nemesis = word(':nemesis');
 /** The bytes of `nil`, and those to compare with it. */
@@ -35,64 +33,55 @@ const [nil, three] = [0x6c696e, 0xffffff] as const;
 /** Deeper values are left to the ordinary reader. */
 const deepest = 16;
 
-type Fields = { [name in (typeof fields)[number]]?: Value };
+/** Returns undefined unless the text is exactly one form. */
+function formIn(text: string): Value | undefined {
+  if (mayBeIncomplete(text)) return undefined;
+  try {
+    const [form, ...more] = readEdn(text);
+    return form === undefined || more.length > 0 ? undefined : valueOf(form);
+  } catch {
+    return undefined;
+  }
+}
 
+/** `JSON.parse` returns the one string that all equal short names share, which is compared by its address. */
+const shared = (name: string): string => JSON.parse(`"${name}"`) as string;
+
+/** Types and functions are returned without their colons, so that no string has to be cut for each event. */
 export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
-  /** The field at each place of the line before. */
-  readonly #order: number[] = [];
-  readonly #known = new KnownValues((text) => {
-    if (mayBeIncomplete(text)) return undefined;
-    try {
-      const [form, ...more] = readEdn(text);
-      return form === undefined || more.length > 0 ? undefined : valueOf(form);
-    } catch {
-      return undefined;
-    }
-  });
+  // The name of a function is a keyword, whose colon makes this word long enough.
+  readonly #fields = new MapFields((name) => (name === 'f' ? ':f :' : `:${name} `));
+  readonly #known = new KnownValues(formIn);
+  readonly #functions = new KnownValues((text) => (/^[a-z][\w-]*$/i.test(text) ? shared(text) : undefined));
 
-  /** The caller sets `line`. */
   scan(from: number): JepsenMap | undefined {
     this.at = from;
     if (this.take(operation[0]) && !this.take(operation[1])) return undefined;
     if (!this.takeByte(openRecord)) return undefined;
-    const map: JepsenMap & Fields = { line: 0, process: 0, type: '', f: '', value: null };
-    let seen = 0;
-    for (let place = 0; !this.takeByte(closeRecord); place++) {
-      const field = this.#field(place);
-      if (field < 0 || (seen & (1 << field)) !== 0) return undefined;
-      seen |= 1 << field;
-      const value = this.#valueOf(field);
+    let place = 0;
+    do {
+      const field = this.#fields.takeName(this, place++);
+      const value = field < 0 ? undefined : this.#valueOf(field);
       if (value === undefined) return undefined;
-      map[fields[field] as (typeof fields)[number]] = value;
+      this.#fields.set(field, value);
       this.#skipSpace();
-    }
+    } while (!this.takeByte(closeRecord));
     this.takeByte(carriageReturn);
-    return (seen & required) === required && this.takeByte(lineEnd) ? map : undefined;
-  }
-
-  /** Most likely it is the one that stood here in the line before. */
-  #field(place: number): number {
-    const guess = this.#order[place];
-    if (guess !== undefined && this.take(names[guess] as (typeof names)[number])) return guess;
-    const field = names.findIndex((name) => this.take(name));
-    if (field >= 0) this.#order[place] = field;
-    return field;
+    return this.takeByte(lineEnd) ? this.#fields.map() : undefined;
   }
 
   #valueOf(field: number): Value | undefined {
-    if (field === index || field === time) return this.#number();
-    if (field === process) return this.take(nemesis) ? ':nemesis' : this.#number();
-    if (field === type) return this.#type();
-    if (field !== f) return this.#value(deepest);
-    this.at--;
-    return this.#other();
+    if (field === Field.index || field === Field.time) return this.#number();
+    if (field === Field.process) return this.take(nemesis) ? ':nemesis' : this.#number();
+    if (field === Field.type) return this.#type();
+    return field === Field.f ? this.#other(this.#functions) : this.takeValue(deepest);
   }
 
   #type(): Value | undefined {
     const from = this.at;
-    for (const { written, type: name } of types) {
+    for (const { written, name } of types) {
       if (!this.take(written)) continue;
-      this.at = from + name.length;
+      this.at = from + 1 + name.length;
       return this.#isAtEnd() ? name : undefined;
     }
     return undefined;
@@ -103,36 +92,26 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
     return number >= 0 && this.#isAtEnd() ? number : undefined;
   }
 
-  #value(left: number): Value | undefined {
+  protected override takeValue(left: number): Value | undefined {
     const from = this.at;
+    if (this.bytes[from] === openList && left > 0) return this.takeList(left);
     const number = this.#number();
     if (number !== undefined) return number;
+    this.at = from + 3;
+    if ((this.view.getInt32(from, true) & three) === nil && this.#isAtEnd()) return null;
     this.at = from;
-    if ((this.view.getInt32(from, true) & three) === nil) {
-      this.at = from + 3;
-      if (this.#isAtEnd()) return null;
-      this.at = from;
-    }
-    return this.bytes[from] === openList && left > 0 ? this.#list(left) : this.#other();
+    return this.#other(this.#known);
   }
 
-  #list(left: number): Value | undefined {
-    const items: Value[] = [];
-    this.at++;
+  protected override takeNextItem(left: number): Value | undefined {
     this.#skipSpace();
-    while (!this.takeByte(closeList)) {
-      const item = this.#value(left - 1);
-      if (item === undefined) return undefined;
-      items.push(item);
-      this.#skipSpace();
-    }
-    return items;
+    return this.takeValue(left);
   }
 
-  #other(): Value | undefined {
+  #other(known: KnownValues): Value | undefined {
     const from = this.at;
     this.at = endOf(this.bytes, from);
-    return this.at <= from ? undefined : this.#known.of(this.bytes, from, this.at);
+    return this.at <= from ? undefined : known.of(this.view, from, this.at);
   }
 
   #skipSpace(): void {

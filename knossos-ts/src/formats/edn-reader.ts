@@ -12,7 +12,7 @@ import { excerpt } from './excerpt.ts';
 import { JepsenEvents, jepsenFields, type JepsenMap } from './jepsen-events.ts';
 import type { LineOrder } from './line-order.ts';
 import { textOf, type Piece } from './piece.ts';
-import { ScannedLines } from './scanned-lines.ts';
+import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { tooLong } from './text-lines.ts';
 import { mayBeIncomplete, refuseUnprinted } from './unprinted.ts';
 
@@ -42,7 +42,7 @@ export function parseEdn(text: string, options: FormatOptions = {}): HistoryEven
   return events;
 }
 
-class EdnReader implements EventReader {
+class EdnReader implements EventReader, LineReader<JepsenMap> {
   readonly #cutter = new FormCutter({ hasComments: true });
   readonly #events: JepsenEvents;
   /** A form that cannot be read yet: after a discarded form, another one may still belong to it. */
@@ -63,31 +63,27 @@ class EdnReader implements EventReader {
     return this.#events.saysKeyless;
   }
 
-  *push(piece: Piece): Generator<HistoryEvent> {
-    if (typeof piece === 'string' || this.#events.isAsWritten) {
-      yield* this.#cut(textOf(piece));
-      return;
-    }
-    this.#scanner ??= new EdnLineScanner();
-    const lines = new ScannedLines(this.#scanner, piece);
-    for (;;) {
-      const next = lines.next(this.#pending !== undefined || !this.#cutter.isBetweenForms);
-      if (next === undefined) return;
-      if (typeof next === 'string') yield* this.#cut(next);
-      else {
-        next.line = this.line = this.#cutter.skipLine();
-        yield this.#events.event(next);
-      }
-    }
+  get isInside(): boolean {
+    return this.#pending !== undefined || !this.#cutter.isBetweenForms;
   }
 
-  *#cut(text: string): Generator<HistoryEvent> {
+  push(piece: Piece): Iterable<HistoryEvent> {
+    if (typeof piece === 'string' || this.#events.isAsWritten) return this.read(textOf(piece));
+    return new ScannedLines((this.#scanner ??= new EdnLineScanner()), this, piece);
+  }
+
+  scanned(map: JepsenMap): HistoryEvent {
+    map.line = this.line = this.#cutter.skipLine();
+    return this.#events.event(map);
+  }
+
+  *read(text: string): Generator<HistoryEvent> {
     for (const cut of this.#cutter.push(text)) {
       const whole = this.#pending === undefined ? cut : { ...this.#pending, text: this.#pending.text + cut.text };
       if (whole.text.length > longestEvent) throw tooLong(whole.line);
       const forms = this.#forms(whole);
       this.#pending = forms === undefined ? whole : undefined;
-      yield* this.#read(forms ?? [], cut);
+      yield* this.#eventsOf(forms ?? [], cut);
     }
   }
 
@@ -100,7 +96,7 @@ class EdnReader implements EventReader {
     const { line, isOpen } = cut;
     const rest = this.#pending === undefined ? cut : { ...this.#pending, text: this.#pending.text + cut.text };
     try {
-      yield* this.#read(readEdn(rest.text, rest.line), cut);
+      yield* this.#eventsOf(readEdn(rest.text, rest.line), cut);
       if (isOpen) throw new EndOfText(`Line ${line}: expected ] for the list, found the end of the text`, { line });
     } catch (error) {
       if (!(error instanceof HistoryError) || !isOpen || rest.text.trim().includes('\n')) throw error;
@@ -117,11 +113,11 @@ class EdnReader implements EventReader {
     }
   }
 
-  *#read(forms: readonly Edn[], cut: Cut): Generator<HistoryEvent> {
+  *#eventsOf(forms: readonly Edn[], cut: Cut): Generator<HistoryEvent> {
     for (const form of forms) {
       refuseMore(cut);
       const inner = withoutTag(form);
-      if (Array.isArray(inner)) yield* this.#read(inner as readonly Edn[], cut);
+      if (Array.isArray(inner)) yield* this.#eventsOf(inner as readonly Edn[], cut);
       else if (inner instanceof EdnMap) {
         this.line = inner.line;
         const event = this.#events.event(fieldsOf(inner));

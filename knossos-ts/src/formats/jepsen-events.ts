@@ -7,9 +7,9 @@
 import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue } from '../history/value.ts';
+import { ByProcess } from './by-process.ts';
 import { ExactTimes, withWrittenTime } from './exact-times.ts';
 import type { EventFields, ReaderOptions } from './format.ts';
-import { Invocations } from './invocations.ts';
 import { LineOrder } from './line-order.ts';
 import { observed } from './observations.ts';
 import { missingField } from './missing-field.ts';
@@ -24,16 +24,16 @@ import { uninvoked } from './well-formed.ts';
 /** The known fields of a map, as written. Names may still begin with the colon of a keyword. */
 export interface JepsenMap {
   line: number;
-  index?: Value;
-  time?: Value;
-  process?: Value;
-  type?: Value;
-  f?: Value;
-  value?: Value;
-  key?: Value;
-  error?: Value;
-  node?: Value;
-  result?: Value;
+  index?: Value | undefined;
+  time?: Value | undefined;
+  process?: Value | undefined;
+  type?: Value | undefined;
+  f?: Value | undefined;
+  value?: Value | undefined;
+  key?: Value | undefined;
+  error?: Value | undefined;
+  node?: Value | undefined;
+  result?: Value | undefined;
 }
 
 export const jepsenFields: ReadonlySet<string> = new Set([
@@ -62,7 +62,7 @@ const asWritten = (frame: Frame, map: JepsenMap): HistoryEvent => ({
 export class JepsenEvents {
   readonly #options: ReaderOptions;
   readonly #label: (field: string) => string;
-  readonly #inputs = new Invocations();
+  readonly #inputs = new ByProcess<HistoryEvent>();
   readonly #names = new TransactionNames();
   readonly #omitted = new OmittedInput();
   readonly #drains = new StepwiseDrains();
@@ -125,7 +125,7 @@ export class JepsenEvents {
     const told = type === 'invoke' || type === 'ok' ? value : null;
     const event = withRest({ index, time, process, type, f, key, value: told }, map);
     if (type !== 'invoke') return this.#completed(event, process, map);
-    this.#inputs.begin(process, event);
+    this.#inputs.set(process, event);
     return event;
   }
 
@@ -202,7 +202,7 @@ export class JepsenEvents {
 
   #completed(event: HistoryEvent, process: number, { result, error = null }: JepsenMap): HistoryEvent {
     const begun = this.#inputs.get(process);
-    this.#inputs.end(process);
+    this.#inputs.set(process, undefined);
     const isNothing = event.f === 'read' && event.type === 'ok' && event.value === null;
     if (isNothing && this.#options.nilReadsMatchAnything === true) {
       return { ...event, type: 'fail', error: { code: null, text: 'a read of nil matches anything' } };
@@ -265,7 +265,11 @@ export const isTransaction = (value: Value): value is readonly (readonly Value[]
  * contains them: `["append", ["a", 3], 1]`.
  */
 const plainly = (value: readonly (readonly Value[])[], within?: Value): Value =>
-  value.map(([f = null, key = null, ...rest]) => [nameOf(f) ?? f, within === undefined ? key : [within, key], ...rest]);
+  value.map((part) => {
+    const f = part[0] === ':r' ? 'r' : part[0] === ':append' ? 'append' : (nameOf(part[0]) ?? null);
+    const key = within === undefined ? (part[1] ?? null) : [within, part[1] ?? null];
+    return part.length === 3 ? [f, key, part[2] as Value] : [f, key, ...part.slice(2)];
+  });
 
 function withRest(event: HistoryEvent, { error: said = null, node }: JepsenMap): HistoryEvent {
   const error = errorOf(said);

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../history/operation.ts';
 import { formatJsonLine } from './json-lines.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
-import { ScannedLines } from './scanned-lines.ts';
+import { JsonMapScanner } from './json-map-scanner.ts';
+import type { LineScanner } from './scanned-lines.ts';
 
-/** Scanned lines need some text after them. */
-const rest = `\n${' '.repeat(40)}`;
-
-/** Returns the event, or the text that the scanner leaves to the ordinary reader. */
-const scanned = (line: string): HistoryEvent | string | undefined =>
-  new ScannedLines(new JsonLineScanner(), Buffer.from(line + rest)).next(false);
+/** Returns undefined for a line that the scanner leaves to the ordinary reader. Scanned lines need some text after them. */
+function scanned(line: string, scanner: LineScanner<object> = new JsonLineScanner()): object | undefined {
+  scanner.use(Buffer.from(`${line}\n${' '.repeat(40)}`));
+  return scanner.scan(0);
+}
 
 const event: HistoryEvent = { index: 12, time: 4e9, process: 3, type: 'ok', f: 'read', key: 'ä', value: 17 };
 
@@ -44,11 +44,24 @@ test('spaces after colons and commas are no matter', () => {
 test('a line that is not certain is left to the ordinary reader', () => {
   const line = formatJsonLine(event).replace('"index":12', '"index":1.2e1');
 
-  expect(scanned(line)).toBe(`${line}\n`);
+  expect(scanned(line)).toBeUndefined();
 });
 
 test('whole numbers are exact', () => {
   const line = formatJsonLine(event).replace('"value":17', '"value":9007199254740993');
 
   expect(scanned(line)).toEqual({ ...event, value: 9007199254740993n });
+});
+
+test('the lines of other programs are scanned with their fields in any order, and with long times', () => {
+  const line = '{"f": "cas", "value": [1, 2], "time": 1766000000000000001, "type": "invoke", "process": 0}';
+
+  expect(scanned(line, new JsonMapScanner())).toEqual({
+    line: 0,
+    process: 0,
+    type: 'invoke',
+    f: 'cas',
+    value: [1, 2],
+    time: 1766000000000000001n,
+  });
 });

@@ -13,7 +13,7 @@ import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects } from './json-objects.ts';
 import { isTooDeep, readLooseJson, writeJson, writtenNumber } from './json-text.ts';
 import { textOf, type Piece } from './piece.ts';
-import { ScannedLines } from './scanned-lines.ts';
+import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { TextLines } from './text-lines.ts';
 
 export const jsonLines: Format = {
@@ -84,7 +84,7 @@ type Times = Pick<ExactTimes, 'of' | 'hasFractions'>;
 
 const plainTimes: Times = { of: Number, hasFractions: false };
 
-export class JsonLinesReader implements EventReader {
+export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
   readonly #lines = new TextLines();
   readonly #events: OwnEvents;
   #scanner: JsonLineScanner | undefined;
@@ -99,22 +99,18 @@ export class JsonLinesReader implements EventReader {
     return this.#lines.number;
   }
 
-  *push(piece: Piece): Generator<HistoryEvent> {
-    if (typeof piece === 'string' || this.#events.areAsWritten) {
-      yield* this.#read(textOf(piece));
-      return;
-    }
-    this.#scanner ??= new JsonLineScanner();
-    const lines = new ScannedLines(this.#scanner, piece);
-    for (;;) {
-      const next = lines.next(this.#lines.isInLine);
-      if (next === undefined) return;
-      if (typeof next === 'string') yield* this.#read(next);
-      else {
-        this.#lines.number++;
-        yield this.#events.timed(next);
-      }
-    }
+  get isInside(): boolean {
+    return this.#lines.isInLine;
+  }
+
+  push(piece: Piece): Iterable<HistoryEvent> {
+    if (typeof piece === 'string' || this.#events.areAsWritten) return this.read(textOf(piece));
+    return new ScannedLines((this.#scanner ??= new JsonLineScanner()), this, piece);
+  }
+
+  scanned(event: HistoryEvent): HistoryEvent {
+    this.#lines.number++;
+    return this.#events.timed(event);
   }
 
   *end(): Generator<HistoryEvent> {
@@ -124,7 +120,7 @@ export class JsonLinesReader implements EventReader {
     else yield this.#event(last);
   }
 
-  *#read(text: string): Generator<HistoryEvent> {
+  *read(text: string): Generator<HistoryEvent> {
     for (const line of this.#lines.push(text)) if (!isBlank(line)) yield this.#event(line);
   }
 

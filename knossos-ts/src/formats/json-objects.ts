@@ -20,19 +20,29 @@ export class JsonObjects implements EventReader {
     this.#eventOf = eventOf;
   }
 
+  /** Whether the last piece ended in the middle of an object. */
+  get isInside(): boolean {
+    return !this.#cutter.isBetweenForms;
+  }
+
+  push(piece: Piece): Iterable<HistoryEvent> {
+    return this.read(textOf(piece));
+  }
+
+  /** Counts a line with one object that was read in another way, and returns its number. */
+  protected skipLine(): number {
+    return (this.line = this.#cutter.skipLine());
+  }
+
   /** Most texts have one object on each line, which is read without counting brackets. */
-  *push(piece: Piece): Generator<HistoryEvent> {
-    const text = textOf(piece);
+  *read(text: string): Generator<HistoryEvent> {
     for (let start = 0; start < text.length;) {
       const end = text.indexOf('\n', start) + 1 || text.length;
       const line = text.slice(start, end);
       start = end;
       const record = this.#cutter.isBetweenForms ? recordIn(line) : undefined;
       if (record === undefined) for (const cut of this.#cutter.push(line)) yield this.#event(cut);
-      else {
-        this.line = this.#cutter.skipLine();
-        yield this.#eventOf(record, { text: line, line: this.line, isAfterAll: false });
-      }
+      else yield this.#eventOf(record, { text: line, line: this.skipLine(), isAfterAll: false });
     }
   }
 

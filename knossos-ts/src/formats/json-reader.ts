@@ -8,9 +8,12 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { JepsenEvents, nameOf, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
+import { JsonMapScanner } from './json-map-scanner.ts';
 import { JsonObjects } from './json-objects.ts';
 import type { LineOrder } from './line-order.ts';
 import { writeJson, writtenNumber } from './json-text.ts';
+import type { Piece } from './piece.ts';
+import { ScannedLines, type LineReader } from './scanned-lines.ts';
 
 export const json: Format = {
   title: "a JSON list of Jepsen's maps, as elle-cli takes it",
@@ -24,8 +27,9 @@ export const json: Format = {
 
 const quoted = (name: string): string => JSON.stringify(name);
 
-class JsonReader extends JsonObjects {
+class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
   readonly #events: JepsenEvents;
+  #scanner: JsonMapScanner | undefined;
 
   constructor(options: ReaderOptions) {
     const events = new JepsenEvents(options, quoted);
@@ -36,6 +40,16 @@ class JsonReader extends JsonObjects {
       return events.event(map);
     });
     this.#events = events;
+  }
+
+  override push(piece: Piece): Iterable<HistoryEvent> {
+    if (typeof piece === 'string' || this.#events.isAsWritten) return super.push(piece);
+    return new ScannedLines((this.#scanner ??= new JsonMapScanner()), this, piece);
+  }
+
+  scanned(map: JepsenMap): HistoryEvent {
+    map.line = this.skipLine();
+    return this.#events.event(map);
   }
 
   get order(): LineOrder {

@@ -4,39 +4,46 @@
  */
 import type { Value } from '../history/operation.ts';
 
-/** Number of texts and their maximum length. A text replaces an earlier one in the same place. */
-const [places, longest] = [2 ** 12, 64];
+/** Number of texts, as a power of two, and their maximum length. A text replaces an earlier one in the same place. */
+const [bits, longest] = [12, 64];
+const places = 2 ** bits;
+/** A place has the length of its text, and its bytes in groups of four. */
+const cellsPerPlace = 1 + longest / 4;
 
 export class KnownValues {
   readonly #parse: (text: string) => Value | undefined;
   readonly #values: (Value | undefined)[] = Array.from({ length: places }, () => undefined);
-  readonly #lengths = new Uint8Array(places);
-  readonly #bytes = new Uint8Array(places * longest);
+  readonly #cells = new Int32Array(places * cellsPerPlace);
 
   /** `parse`: returns undefined for what it does not know. */
   constructor(parse: (text: string) => Value | undefined) {
     this.#parse = parse;
   }
 
-  of(bytes: Buffer, from: number, end: number): Value | undefined {
-    const length = end - from;
-    if (length > longest) return this.#parse(bytes.toString('utf8', from, end));
-    let hash = length;
-    for (let at = from; at < end; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x9e3779b1);
-    const place = (hash ^ (hash >>> 15)) & (places - 1);
-    if (this.#lengths[place] === length && this.#has(place, bytes, from)) return this.#values[place];
-    const value = this.#parse(bytes.toString('utf8', from, end));
-    this.#lengths[place] = length;
-    this.#values[place] = value;
-    bytes.copy(this.#bytes, place * longest, from, end);
-    return value;
+  /** The text must not be empty, and at least three more bytes must follow it. */
+  of(view: DataView, from: number, end: number): Value | undefined {
+    if (end - from > longest) return this.#parse(textIn(view, from, end));
+    let hash = 0;
+    for (let at = from; at < end; at += 4) hash = Math.imul(hash ^ groupAt(view, at, end), 0x9e3779b1);
+    const place = hash >>> (32 - bits);
+    const cells = this.#cells;
+    let cell = place * cellsPerPlace;
+    let isKnown = cells[cell] === end - from;
+    for (let at = from; isKnown && at < end; at += 4) isKnown = cells[++cell] === groupAt(view, at, end);
+    return isKnown ? this.#values[place] : this.#learn(place, view, from, end);
   }
 
-  #has(place: number, bytes: Buffer, from: number): boolean {
-    const known = this.#bytes;
-    const start = place * longest;
-    const length = this.#lengths[place] as number;
-    for (let at = 0; at < length; at++) if (known[start + at] !== bytes[from + at]) return false;
-    return true;
+  #learn(place: number, view: DataView, from: number, end: number): Value | undefined {
+    let cell = place * cellsPerPlace;
+    this.#cells[cell] = end - from;
+    for (let at = from; at < end; at += 4) this.#cells[++cell] = groupAt(view, at, end);
+    return (this.#values[place] = this.#parse(textIn(view, from, end)));
   }
 }
+
+/** Up to four bytes before `end`, as one number. */
+const groupAt = (view: DataView, at: number, end: number): number =>
+  end - at < 4 ? view.getInt32(at, true) << (32 - 8 * (end - at)) : view.getInt32(at, true);
+
+const textIn = ({ buffer, byteOffset }: DataView, from: number, end: number): string =>
+  Buffer.from(buffer, byteOffset + from, end - from).toString();

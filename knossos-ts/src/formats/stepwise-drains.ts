@@ -11,6 +11,7 @@ export class StepwiseDrains {
 
   /** Whether an event is a step of the current drain of its process. */
   isStep(process: number, type: EventType, f: string): boolean {
+    if (f !== 'drain' && f !== 'dequeue') return false;
     const taken = this.#taken.get(process);
     if (f === 'drain' && type === 'invoke') {
       if (taken === undefined) this.#taken.set(process, []);

@@ -1,4 +1,4 @@
-import { bytesOf, growth } from './cells.ts';
+import { bytesOf, grown } from './cells.ts';
 
 /** A growing list of whole numbers from 0 to 255. */
 export class ByteColumn {
@@ -12,9 +12,9 @@ export class ByteColumn {
 
   push(value: number): void {
     if (this.length === this.cells.length) {
-      const grown = bytesOf(this.length * growth);
-      grown.set(this.cells);
-      this.cells = grown;
+      const cells = bytesOf(grown(this.length));
+      cells.set(this.cells);
+      this.cells = cells;
     }
     this.cells[this.length++] = value;
   }

@@ -30,8 +30,12 @@ export function notifyCollector(): void {
   void new ArrayBuffer(triggerBytes);
 }
 
-/** Factor by which a full list grows. Large steps avoid copying, and memory that was never written to is free. */
-export const growth: number = 8;
+const growth = 8;
+/** The first length of a large column. It holds the operations of most histories. */
+const roomy = 2 ** 22;
+
+/** The next length of a full list. Large steps avoid copying, and memory that was never written to is free. */
+export const grown = (length: number): number => Math.max(length * growth, length < large ? 0 : roomy);
 
 /** Allocates `length` integers, all 0. */
 export const cellsOf = (length: number): Int32Array =>
@@ -47,7 +51,7 @@ export const bytesOf = (length: number): Uint8Array =>
 
 /** Returns a copy with the given larger length. */
 export function larger(cells: Int32Array, length: number): Int32Array {
-  const grown = cellsOf(length);
-  grown.set(cells);
-  return grown;
+  const copy = cellsOf(length);
+  copy.set(cells);
+  return copy;
 }

@@ -1,4 +1,4 @@
-import { floatsOf, growth } from './cells.ts';
+import { floatsOf, grown } from './cells.ts';
 
 /** A growing list of floating-point numbers. */
 export class FloatColumn {
@@ -8,9 +8,9 @@ export class FloatColumn {
 
   push(value: number): void {
     if (this.length === this.cells.length) {
-      const grown = floatsOf(this.length * growth);
-      grown.set(this.cells);
-      this.cells = grown;
+      const cells = floatsOf(grown(this.length));
+      cells.set(this.cells);
+      this.cells = cells;
     }
     this.cells[this.length++] = value;
   }

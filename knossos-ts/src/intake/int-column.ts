@@ -1,4 +1,4 @@
-import { cellsOf, growth, larger } from './cells.ts';
+import { cellsOf, grown, larger } from './cells.ts';
 
 /** A growing list of 32-bit integers. */
 export class IntColumn {
@@ -25,7 +25,7 @@ export class IntColumn {
   }
 
   #grow(): void {
-    this.cells = larger(this.cells, this.length * growth);
+    this.cells = larger(this.cells, grown(this.length));
   }
 
   /** The values that were pushed. */

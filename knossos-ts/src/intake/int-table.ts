@@ -3,7 +3,7 @@
  * are found by hashing (open addressing). Keys that are numbered upwards, as processes and written values usually are,
  * therefore take six bytes each and make good use of the cache, and no regular pattern creates long clusters.
  */
-import { cellsOf, growth, larger } from './cells.ts';
+import { cellsOf, grown, larger } from './cells.ts';
 
 /** A block holds the values of 2^3 keys. */
 const bits = 3;
@@ -89,7 +89,7 @@ export class IntTable {
   /** Creates a block and returns the cell of its first value. */
   #addBlock(place: number, keys: number): number {
     const first = this.#blocks * perBlock;
-    if (first + perBlock > this.#values.length) this.#values = larger(this.#values, this.#values.length * growth);
+    if (first + perBlock > this.#values.length) this.#values = larger(this.#values, grown(this.#values.length));
     this.#values.fill(none, first, first + perBlock);
     this.#places[place] = keys;
     this.#places[place + 1] = ++this.#blocks;

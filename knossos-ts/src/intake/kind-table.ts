@@ -13,6 +13,8 @@ export interface Kind {
   readonly error: HistoryEvent['error'];
 }
 
+const few = 4;
+
 export class KindTable {
   readonly #kinds: Kind[] = [];
   /** The common ones, by function and node. */
@@ -21,6 +23,16 @@ export class KindTable {
   readonly #others = new Map<string, number>();
 
   numberOf(f: string, node?: string, asked?: string, error?: HistoryEvent['error']): number {
+    const kinds = this.#kinds;
+    // Most histories have a few kinds, and comparing them is faster than any map.
+    for (let number = 0; number < kinds.length && number < few; number++) {
+      const kind = kinds[number] as Kind;
+      if (kind.f === f && kind.node === node && kind.asked === asked && kind.error === error) return number;
+    }
+    return this.#lookUp(f, node, asked, error);
+  }
+
+  #lookUp(f: string, node?: string, asked?: string, error?: HistoryEvent['error']): number {
     if (asked === undefined && error === undefined) {
       let nodes = this.#plain.get(f);
       if (nodes === undefined) this.#plain.set(f, (nodes = new Map()));

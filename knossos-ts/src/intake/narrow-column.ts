@@ -2,7 +2,7 @@
  * A growing list of 32-bit integers that takes only as many bytes for each as the largest so far needs: one, two or four.
  * Most columns of a history hold small numbers.
  */
-import { bytesOf, growth } from './cells.ts';
+import { bytesOf, grown } from './cells.ts';
 
 type Cells = Int8Array | Int16Array | Int32Array;
 
@@ -13,7 +13,7 @@ export class NarrowColumn {
   length = 0;
 
   push(value: number): void {
-    if (this.length === this.#cells.length) this.#replace(this.#cells.BYTES_PER_ELEMENT, this.length * growth);
+    if (this.length === this.#cells.length) this.#replace(this.#cells.BYTES_PER_ELEMENT, grown(this.length));
     this.set(this.length++, value);
   }
 

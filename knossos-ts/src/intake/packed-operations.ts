@@ -79,7 +79,7 @@ export class PackedOperations {
     if (index - place !== this.#offset) this.#shift(index, place);
     const { asked } = this.#kindOf(operation);
     const kind = this.#kinds.numberOf(f, node, asked, this.#keepsEvents ? event.error : undefined);
-    this.#types.set(operation, kind * 4 + types.indexOf(type));
+    this.#types.set(operation, kind * 4 + (type === 'ok' ? 1 : types.indexOf(type)));
     if ((type === 'ok' || this.#keepsEvents) && !isHeld) this.#outputs.set(operation, this.#codeOf(value));
     this.#complete(operation, time);
   }

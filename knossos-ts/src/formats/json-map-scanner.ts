@@ -1,0 +1,42 @@
+/**
+ * Reads Jepsen's maps from the bytes of JSON lines, as the programs of users write them. It leaves everything else to
+ * the ordinary reader, also whatever is wrong.
+ */
+import type { Value } from '../history/operation.ts';
+import type { JepsenMap } from './jepsen-events.ts';
+import { deepestList, JsonValueLine } from './json-value-line.ts';
+import { Field, MapFields } from './map-fields.ts';
+import type { LineScanner } from './scanned-lines.ts';
+
+const [space, comma, openRecord] = [32, 44, 123] as const;
+
+export class JsonMapScanner extends JsonValueLine implements LineScanner<JepsenMap> {
+  readonly #fields = new MapFields((name) => `"${name}":`);
+
+  scan(from: number): JepsenMap | undefined {
+    this.at = from;
+    if (!this.takeByte(openRecord)) return undefined;
+    let place = 0;
+    do {
+      this.takeByte(space);
+      const field = this.#fields.takeName(this, place++);
+      if (field < 0) return undefined;
+      this.takeByte(space);
+      const value = field === Field.time ? this.#time() : this.takeValue(deepestList);
+      if (value === undefined) return undefined;
+      this.#fields.set(field, value);
+    } while (this.takeByte(comma));
+    return this.takeEnd() ? this.#fields.map() : undefined;
+  }
+
+  /** Only whole numbers: the decimal places of others have to be read from the text. */
+  #time(): Value | undefined {
+    const from = this.at;
+    const number = this.takeNumber();
+    if (number >= 0) return number;
+    const end = this.at;
+    this.at = from;
+    const long = this.takeValue(0);
+    return this.at === end ? long : undefined;
+  }
+}
