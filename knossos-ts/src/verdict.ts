@@ -1,5 +1,7 @@
 /** What a check answers. Merged, false wins over unknown, unknown over true. */
 import type { Operation, Value } from './history/operation.ts';
+import type { Anomaly } from './transactions/anomalies.ts';
+import type { IsolationLevel } from './transactions/isolation/levels.ts';
 
 export type Verdict =
   /** `witness`: the ids of operations in a legal order, where it was asked for; what is not in it did not happen. */
@@ -70,6 +72,11 @@ export interface Counterexample {
    * happened, and is `info`.
    */
   readonly failed?: number;
+  /**
+   * For transactions: the name of what is wrong, and the weakest isolation level that it rules out. Absent if values
+   * were not unique.
+   */
+  readonly anomaly?: { readonly name: Anomaly; readonly level: IsolationLevel };
 }
 
 export interface OrderStep {

@@ -243,7 +243,10 @@ function explained(verdict: Verdict, dataType: DataType<unknown>, history: KeyHi
   if (verdict.valid !== false) return verdict;
   let read: Interpretation | undefined;
   const reading = (): Interpretation => (read ??= interpretOperations(dataType, operationsOf(history)));
-  const counterexample = withRecordingHint(verdict.counterexample, () => reading().operations);
+  const counterexample = withRecordingHint(
+    verdict.counterexample,
+    (key) => (history.on === undefined ? reading() : interpretOperations(dataType, history.on(key))).operations,
+  );
   const { initial } = counterexample;
   // The initial value may have been inferred from what was seen, as for accounts. A data type that cannot read the rest
   // of the history is then probably the wrong one. Sets, queues and lists begin empty.

@@ -66,7 +66,7 @@ export function* judgeRegisterTransactions(
 }
 
 /** A refused write that shows a value is also a read. */
-const isUnderstood = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
+export const isUnderstood = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
 
 /** Transactions without a result happened only because somebody read what they wrote. */
 export const firstReaders = (sources: RegisterSources, transactions: readonly number[]): readonly number[] =>

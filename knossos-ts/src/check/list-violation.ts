@@ -8,7 +8,7 @@ import { explainFirst } from '../explain/accuse.ts';
 import { firstImpossible } from '../explain/first-impossible.ts';
 import type { Value } from '../history/operation.ts';
 import type { JudgedLists } from '../transactions/isolation/check-lists.ts';
-import { Accusing, type Accusation } from '../transactions/isolation/first-impossible.ts';
+import { Accusing, JudgedPrefixes, type Accusation } from '../transactions/isolation/first-impossible.ts';
 import type { ListHistory } from '../transactions/isolation/list-history.ts';
 import type { Proof } from '../transactions/isolation/list-proofs.ts';
 import type { Counterexample } from '../verdict.ts';
@@ -31,7 +31,7 @@ export class ListViolation implements Violation {
     this.#key = key;
     this.#history = history;
     this.#isUnclear = judged.isUnclear;
-    this.#accusing = new Accusing(history, 'strict-serializable', proof);
+    this.#accusing = new Accusing(new JudgedPrefixes(history), 'strict-serializable', proof);
   }
 
   *search(): Generator<void> {
@@ -64,7 +64,10 @@ export class ListViolation implements Violation {
   }
 
   explain(): Counterexample {
-    return this.#other ?? asCounterexample(this.#key, this.#accusing.accuse());
+    const accusation = this.#accusing.accuse();
+    const found = this.#other ?? asCounterexample(this.#key, accusation);
+    const anomaly = { name: accusation.anomaly, level: accusation.level };
+    return found.impossible === accusation.impossible ? { ...found, anomaly } : found;
   }
 }
 

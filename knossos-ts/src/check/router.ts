@@ -29,6 +29,7 @@ import { isForAllKeys, judgeRegisterTransactions } from './judge-register-transa
 import { finished } from './finished.ts';
 import { inColumns, operationsOf, ready, type KeyHistory } from './key-history.ts';
 import { Reading } from './reading.ts';
+import { withAnomaly } from './register-anomaly.ts';
 import { registerPlace } from './register-place.ts';
 import { TransactionIntake } from './transaction-intake.ts';
 import { interpretOperations, partsWithUnreadable, unreadableWithoutKey } from './interpret-operations.ts';
@@ -144,7 +145,7 @@ export class Router {
     // Judging the whole first pays only if that may spare much work on small parts.
     const isApart = parts.length > 1 && largest > 0.99 * columns.size;
     const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
-    this.#keys = parts.map((part) => inColumns(columns, part));
+    this.#keys = parts.map((part) => inColumns(columns, history.lists.columns, part));
     const shared = parts.length === 1 || (whole?.kind === 'legal' && !wantsWitness) ? whole : undefined;
     for (const [number, part] of parts.entries()) {
       yield* this.#decide(number, 'list-append', shared ?? judgeListPart(this.dataType, part, history));
@@ -162,7 +163,7 @@ export class Router {
     if (registers === undefined || isMixed || !isForAllKeys(initial)) return false;
     const judged = yield* judgeMaps({ dataType: this.dataType, initial, registers, columns });
     if (judged === undefined) return false;
-    this.#keys = judged.parts.map((part) => inColumns(columns, part));
+    this.#keys = judged.parts.map((part) => inColumns(columns, registers.columns, part));
     for (const number of judged.parts.keys()) yield* this.#decide(number, 'chain-zone', judged.judgementOf(number));
     return true;
   }
@@ -176,6 +177,10 @@ export class Router {
       if (judgement.kind === 'legal') yield* this.#decide(number, 'chain-zone', judgement);
       else yield* this.#refutePart(number, part);
       if (this.decisions[number] === undefined) yield* this.#decide(number, 'chain-zone', judgement);
+      const { verdict, engine } = this.decisions[number] ?? {};
+      if (verdict?.valid !== false) continue;
+      const counterexample = withAnomaly(verdict.counterexample, this.dataType, this.#options.initial, part.operations);
+      this.decisions[number] = { verdict: { valid: false, counterexample }, engine };
     }
   }
 

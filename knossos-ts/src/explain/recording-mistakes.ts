@@ -8,8 +8,8 @@ import { sameValue, showValue } from '../history/value.ts';
 import { elementsOf, seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
 import type { Counterexample } from '../verdict.ts';
 
-/** `history`: all operations on the violated key; only read if the accused operation saw a value that nobody wrote. */
-export function withRecordingHint(found: Counterexample, history: () => Iterable<Operation>): Counterexample {
+/** `history`: all operations on a key; only read if the accused operation saw a value that nobody wrote. */
+export function withRecordingHint(found: Counterexample, history: (key: Value) => Iterable<Operation>): Counterexample {
   const accused = found.operations.find(({ id }) => id === found.impossible);
   if (accused !== undefined && returnsPreviousCount(accused)) {
     const hint = '; if an add returns the count before it, record the one after it.';
@@ -20,7 +20,7 @@ export function withRecordingHint(found: Counterexample, history: () => Iterable
   const before = found.operations.filter(({ called }) => called <= (accused?.returned ?? 0));
   if (isExplained(suspect, before)) return found;
   const inquiry = new Inquiry(suspect, accused?.returned ?? 0);
-  for (const operation of history()) inquiry.add(operation);
+  for (const operation of history(suspect.key)) inquiry.add(operation);
   const { twin, failed, isFromTheBeginning } = inquiry;
   if (failed !== undefined) return { ...found, failed };
   if (twin !== undefined) {

@@ -38,6 +38,7 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
   if (operations.length > mostDrawn) {
     return [
       sentence,
+      ...anomalyText(counterexample),
       '',
       `The counterexample has ${count(operations.length)} operations: --output json lists them.`,
       '',
@@ -57,6 +58,7 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
   ];
   return [
     sentence,
+    ...anomalyText(counterexample),
     ...recordingHints(counterexample),
     '',
     ...lanes(operations, impossible, width - 2).map((line) => `  ${line}`.trimEnd()),
@@ -65,6 +67,11 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
     '',
   ];
 }
+
+const anomalyText = ({ anomaly }: Counterexample): string[] =>
+  anomaly === undefined
+    ? []
+    : [`Anomaly: ${anomaly.name}, which rules out ${anomaly.level}. --models all shows the levels that hold.`];
 
 /** Hints at recording errors that would explain the violation. */
 const recordingHints = ({ initial, failed }: Counterexample): string[] => [

@@ -28,7 +28,7 @@ export type DirectAnomaly =
   | 'future-read'
   /** Two reads of a list of which neither continues the other. */
   | 'incompatible-order'
-  /** Transactions over registers, of which each is possible by itself, but all of them in no order. */
+  /** Transactions over registers, of which each is possible by itself, but all of them in no order, without one cycle for all orders. */
   | 'no-order';
 
 /**

@@ -37,45 +37,39 @@ export function successorsOf(
 }
 
 /** The component of each vertex, and the number of vertices per component. No edge may lead from a vertex to itself. */
-export function componentsOf(vertices: number, { start, to }: Successors): { of: Int32Array; sizes: number[] } {
+export function componentsOf(vertices: number, { start, to }: Successors): { of: Int32Array; sizes: Int32Array } {
   const of = new Int32Array(vertices).fill(-1);
-  const order = new Int32Array(vertices).fill(-1);
+  /** The number of each vertex in the order of the visits, from 1. */
+  const order = new Int32Array(vertices);
   const low = new Int32Array(vertices);
   const next = start.slice(0, vertices);
-  const open: number[] = [];
-  const path: number[] = [];
-  const sizes: number[] = [];
-  let visited = 0;
-  const enter = (vertex: number): void => {
-    order[vertex] = low[vertex] = visited++;
-    open.push(vertex);
-    path.push(vertex);
-  };
-  for (let root = 0; root < vertices; root++) {
-    if (order[root]! >= 0) continue;
-    enter(root);
-    for (let vertex = path.at(-1); vertex !== undefined; vertex = path.at(-1)) {
+  /** Two stacks: the vertices without a component, and the path from the root. */
+  const [open, path] = [new Int32Array(vertices), new Int32Array(vertices)];
+  const sizes = new Int32Array(vertices);
+  let [visited, opened, depth, components] = [0, 0, 0, 0];
+  // Edges mostly lead to later vertices. From the last one backwards, paths stay short.
+  for (let root = vertices - 1; root >= 0; root--) {
+    if (order[root] === 0) path[depth++] = root;
+    while (depth > 0) {
+      const vertex = path[depth - 1]!;
+      if (order[vertex] === 0) {
+        order[vertex] = low[vertex] = ++visited;
+        open[opened++] = vertex;
+      }
       if (next[vertex]! < start[vertex + 1]!) {
         const target = to[next[vertex]!++]!;
-        if (order[target]! < 0) enter(target);
+        if (order[target] === 0) path[depth++] = target;
         else if (of[target]! < 0) low[vertex] = Math.min(low[vertex]!, order[target]!);
         continue;
       }
-      path.pop();
-      const above = path.at(-1);
-      if (above !== undefined) low[above] = Math.min(low[above]!, low[vertex]!);
-      if (low[vertex] === order[vertex]) sizes.push(close(vertex, sizes.length));
+      if (--depth > 0) low[path[depth - 1]!] = Math.min(low[path[depth - 1]!]!, low[vertex]!);
+      if (low[vertex] !== order[vertex]) continue;
+      while (of[vertex]! < 0) {
+        of[open[--opened]!] = components;
+        sizes[components]!++;
+      }
+      components++;
     }
   }
-  return { of, sizes };
-
-  function close(root: number, component: number): number {
-    let size = 0;
-    for (let member = open.pop(); member !== undefined; member = open.pop()) {
-      of[member] = component;
-      size++;
-      if (member === root) break;
-    }
-    return size;
-  }
+  return { of, sizes: sizes.subarray(0, components) };
 }

@@ -6,7 +6,7 @@ import { EventColumns } from '../../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../analysis.ts';
 import { transactionModels, type TransactionModel } from '../models.ts';
 import { isolationAnalysis, judgeLists, type JudgedLists } from './check-lists.ts';
-import { Accusing, proofAgainst } from './first-impossible.ts';
+import { Accusing, JudgedPrefixes, proofAgainst } from './first-impossible.ts';
 import { levelOf } from './levels.ts';
 import { streamedLists, type ListHistory } from './list-history.ts';
 import { ListTransactions } from './list-transactions.ts';
@@ -29,8 +29,9 @@ export function checkListTransactions(
   // The first impossible transaction is looked for as long again as the check has taken.
   const now = performance.now();
   const until = Math.min(deadline, now + Math.max(now - begun, leastForAccusing));
+  const prefixes = new JudgedPrefixes(history);
   const verdicts = new Map(
-    transactionModels.map((model) => [model, verdictOf(model, history, judged, () => performance.now() > until)]),
+    transactionModels.map((model) => [model, verdictOf(model, prefixes, judged, () => performance.now() > until)]),
   );
   return { verdicts, transactions: judged.happened, milliseconds: performance.now() - begun, isolation };
 }
@@ -59,7 +60,7 @@ const detail = {
 
 function verdictOf(
   model: TransactionModel,
-  history: ListHistory,
+  prefixes: JudgedPrefixes,
   judged: JudgedLists,
   isLate: () => boolean,
 ): TransactionVerdict {
@@ -69,7 +70,7 @@ function verdictOf(
   const proof = verdict === false ? proofAgainst(level, judged) : undefined;
   const reason = judged.isUnclear ? 'ambiguous' : 'time';
   if (proof === undefined) return { valid: 'unknown', reason, detail: detail[reason] };
-  const accusing = new Accusing(history, level, proof);
+  const accusing = new Accusing(prefixes, level, proof);
   for (const _ of accusing.search()) if (isLate()) break;
   const { anomaly, sentence, operations, cycle, verified, impossible } = accusing.accuse();
   return {

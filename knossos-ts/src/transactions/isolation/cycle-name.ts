@@ -9,16 +9,17 @@ export function cycleName(steps: readonly Step[], keys: readonly number[], { isU
   const isMissed = steps.map(
     ({ kind, version }) => kind === Dependency.rw || (kind === Dependency.ww && isUnread[version] === 1),
   );
-  const missed = isMissed.filter(Boolean).length;
   const kinds = steps.map(({ kind }) => kind);
   const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
-  if (missed > 0 && isOnOneKey && kinds.includes(Dependency.ww)) return 'lost-update';
-  const name = nameOf(isMissed, missed, kinds.includes(Dependency.wr));
+  if (isMissed.includes(true) && isOnOneKey && kinds.includes(Dependency.ww)) return 'lost-update';
+  const name = nameOfCycle(isMissed, kinds.includes(Dependency.wr));
   if (kinds.includes(Dependency.realtime)) return `${name}-realtime`;
   return kinds.includes(Dependency.process) ? `${name}-process` : name;
 }
 
-function nameOf(isMissed: readonly boolean[], missed: number, isRead: boolean): CycleName {
+/** `isMissed`: by step, whether a read missed a write. `isRead`: whether some step is a read of a write. */
+export function nameOfCycle(isMissed: readonly boolean[], isRead: boolean): CycleName {
+  const missed = isMissed.filter(Boolean).length;
   if (missed === 0) return isRead ? 'G1c' : 'G0';
   if (missed === 1) return 'G-single';
   const isInARow = isMissed.some((one, place) => one && isMissed[(place + 1) % isMissed.length] === true);

@@ -17,20 +17,40 @@ export interface Accusation extends IsolationAnomaly {
   readonly key: number | undefined;
 }
 
-export class Accusing {
-  readonly #history: ListHistory;
-  readonly #level: IsolationLevel;
+/** The prefixes of a history, each of which ends with the return of a transaction. Each is judged once, for all levels. */
+export class JudgedPrefixes {
+  readonly history: ListHistory;
+  #ends: Int32Array | undefined;
+  readonly #proofs = new Map<number, readonly Proof[]>();
+
+  constructor(history: ListHistory) {
+    this.history = history;
+  }
+
   /** The transactions with results, the first to return first. */
-  readonly #ends: Int32Array;
+  get ends(): Int32Array {
+    return (this.#ends ??= byReturn(this.history));
+  }
+
+  /** `end`: a place among `ends`. */
+  proofsUntil(end: number): readonly Proof[] {
+    const proofs = this.#proofs.get(end) ?? judgeLists(this.history, () => false, this.ends[end]).proofs;
+    this.#proofs.set(end, proofs);
+    return proofs;
+  }
+}
+
+export class Accusing {
+  readonly #prefixes: JudgedPrefixes;
+  readonly #level: IsolationLevel;
   #proof: Proof;
   /** The place of the last transaction that the shortest known violation needs. */
   #last: number;
 
   /** `proof`: shows that the whole history violates the level. */
-  constructor(history: ListHistory, level: IsolationLevel, proof: Proof) {
-    this.#history = history;
+  constructor(prefixes: JudgedPrefixes, level: IsolationLevel, proof: Proof) {
+    this.#prefixes = prefixes;
     this.#level = level;
-    this.#ends = byReturn(history);
     this.#proof = proof;
     this.#last = this.#placeOf(proof);
   }
@@ -38,28 +58,25 @@ export class Accusing {
   /** Looks for the first impossible transaction. It may be stopped at any time. Yields after each prefix. */
   *search(): Generator<void> {
     const ask = (end: number): Generator<void, Violated | undefined> => this.#judge(end);
-    this.#last = yield* firstViolated({ to: this.#ends.length - 1, next: this.#last }, ask);
+    this.#last = yield* firstViolated({ to: this.#prefixes.ends.length - 1, next: this.#last }, ask);
   }
 
   /** Accuses the first impossible transaction that is known so far. */
   accuse(): Accusation {
     const proof = this.#proof;
-    const last = this.#ends[this.#last]!;
+    const last = this.#prefixes.ends[this.#last]!;
     const isShown = proof.transactions.includes(last);
     const shown = isShown ? proof : { ...proof, transactions: [last, ...proof.transactions] };
-    const [found] = verified(this.#history, [shown]);
+    const [found] = verified(this.#prefixes.history, [shown]);
     return {
       ...found!,
-      impossible: this.#history.operation(last).id,
+      impossible: this.#prefixes.history.operation(last).id,
       key: proof.keys.length === 1 ? proof.keys[0] : undefined,
     };
   }
 
   *#judge(end: number): Generator<void, Violated | undefined> {
-    const proof = proofAgainst(
-      this.#level,
-      judgeLists(this.#history, () => false, this.#ends[end]),
-    );
+    const proof = proofAgainst(this.#level, { proofs: this.#prefixes.proofsUntil(end) });
     yield;
     if (proof === undefined) return undefined;
     this.#proof = proof;
@@ -69,7 +86,7 @@ export class Accusing {
   }
 
   #placeOf({ transactions }: Proof): number {
-    return Math.max(...transactions.map((one) => this.#ends.indexOf(one)));
+    return Math.max(...transactions.map((one) => this.#prefixes.ends.indexOf(one)));
   }
 }
 
@@ -80,12 +97,14 @@ export function proofAgainst(level: IsolationLevel, { proofs }: Pick<JudgedLists
   return against.find(({ transactions }) => transactions.length === least);
 }
 
-function byReturn({ lists, positions }: ListHistory): Int32Array {
+/** A counting sort by the position of the return. */
+function byReturn({ lists, positions: { returned, isJudged } }: ListHistory): Int32Array {
   const { size, outcome } = lists.columns;
-  const keys = new Float64Array(size);
-  let count = 0;
-  for (let one = 0; one < size; one++)
-    if (outcome.cells[one] === Outcome.ok && positions.isJudged?.[one] !== 0)
-      keys[count++] = positions.returned[one]! * size + one;
-  return Int32Array.from(keys.subarray(0, count).toSorted(), (key) => key % size);
+  const isKnown = (one: number): boolean => outcome.cells[one] === Outcome.ok && isJudged?.[one] !== 0;
+  const first = new Int32Array(returned.reduce((most, at) => Math.max(most, at), 0) + 2);
+  for (let one = 0; one < size; one++) if (isKnown(one)) first[returned[one]! + 1]!++;
+  for (let at = 1; at < first.length; at++) first[at]! += first[at - 1]!;
+  const ends = new Int32Array(first.at(-1)!);
+  for (let one = 0; one < size; one++) if (isKnown(one)) ends[first[returned[one]!]!++] = one;
+  return ends;
 }

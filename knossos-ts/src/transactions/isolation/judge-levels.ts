@@ -6,7 +6,7 @@ import { closestCycle, type Step } from './closest-cycle.ts';
 import { contestedCycle } from './contested-cycle.ts';
 import type { FindingName } from './findings.ts';
 import { isolationLevels, levelAt, type IsolationLevel, type LevelVerdict } from './levels.ts';
-import { type Condensed, condensed, suspects } from './suspects.ts';
+import { suspects } from './suspects.ts';
 import { isAcyclic, type Rules, type Selection } from './topological-pass.ts';
 import { hasUnreadOrder } from './unread-orders.ts';
 import { data, Dependency, type VersionGraph } from './version-graph.ts';
@@ -56,11 +56,14 @@ export function judgeLevels(graph: VersionGraph, floor: number, isLate: () => bo
   if (isAcyclic(graph, strictest)) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  let plain: Condensed | undefined;
+  // Only this search looks at all transactions. What it finds contains the suspects of each form.
+  let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
-    order === Dependency.process
-      ? suspects(graph, data | order)
-      : suspects(graph, data | order, (plain ??= condensed(graph, data)));
+    suspects(
+      graph,
+      data | order,
+      (widest ??= suspects(graph, data | Dependency.process | Dependency.realtime).vertices),
+    );
   for (const [form, order] of forms.entries()) {
     const weaker = verdicts.at(-1);
     const among = isLate() ? undefined : suspectsIn(order);

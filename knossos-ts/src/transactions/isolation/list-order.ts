@@ -92,7 +92,9 @@ export class ListOrder {
     const byKey = new Map<number, Fork[]>();
     for (const fork of this.#lists.forks) {
       const key = this.#lists.columns.key.cells[fork.part] as number;
-      if (this.#isKnown(fork.part)) byKey.set(key, [...(byKey.get(key) ?? []), fork]);
+      if (!this.#isKnown(fork.part)) continue;
+      if (byKey.has(key)) byKey.get(key)?.push(fork);
+      else byKey.set(key, [fork]);
     }
     return byKey;
   }

@@ -8,7 +8,7 @@ import { weakestRuledOut, type LevelCycle } from './judge-levels.ts';
 import type { KnownHistory } from './known-history.ts';
 import { levelAt } from './levels.ts';
 import { nameOf, sentenceOf } from './list-findings.ts';
-import { cycleSentence } from './list-sentence.ts';
+import { cycleSentence } from './cycle-sentence.ts';
 import { ListSteps } from './list-steps.ts';
 import type { ListTransactions } from './list-transactions.ts';
 import type { ListVersions } from './list-versions.ts';
@@ -55,16 +55,17 @@ export class ListProofs {
   #explain({ level, steps, rivals }: LevelCycle): Proof {
     const words = new ListSteps(this.#lists, this.#found, this.#operation);
     const reasons = steps.map((step) => words.reasonOf(step));
+    const cycle = reasons.map(({ edge }) => edge);
     const keys = reasons.map(({ key }) => key);
     const witnesses = [...reasons.map(({ witness }) => witness), ...steps.map(({ from }) => this.#witnessOf(from))];
     const shown = new Set([...steps.map(({ from }) => from), ...witnesses.filter((one) => one >= 0)]);
     return {
       anomaly: cycleName(steps, keys, this.#found.versions),
       level,
-      sentence: sentence(`${cycleSentence(reasons, steps, this.#operation)}${this.#contest(rivals)}`),
+      sentence: sentence(`${cycleSentence(cycle, steps, this.#operation)}${this.#contest(rivals)}`),
       transactions: [...shown],
       keys: [...new Set(keys.filter((key) => key >= 0))],
-      cycle: reasons.map(({ edge }) => edge),
+      cycle,
     };
   }
 

@@ -9,22 +9,11 @@ import type { Selection } from './topological-pass.ts';
 import { missing } from './transaction-columns.ts';
 import { Dependency, never } from './version-graph.ts';
 
-/** The strongly connected components of some vertices. Real time adds no edges to them. */
-export interface Condensed extends ReturnType<typeof componentsOf> {
-  readonly chosen: Int32Array;
-  readonly successors: Successors;
-}
-
 /** `among`: the only vertices to look at, in ascending order. Default: all. */
-export function condensed(graph: DependencyGraph, kinds: number, among?: Int32Array): Condensed {
+export function suspects(graph: DependencyGraph, kinds: number, among?: ArrayLike<number>): Selection {
   const chosen = verticesOf(graph, among);
   const successors = successorsIn(graph, kinds, chosen);
-  return { chosen, successors, ...componentsOf(chosen.length, successors) };
-}
-
-/** `found`: by the same kinds, with or without real time. */
-export function suspects(graph: DependencyGraph, kinds: number, found: Condensed = condensed(graph, kinds)): Selection {
-  const { chosen, successors, of, sizes } = found;
+  const { of, sizes } = componentsOf(chosen.length, successors);
   const isSuspect = new Uint8Array(sizes.length);
   for (let one = 0; one < sizes.length; one++) if (sizes[one]! > 1) isSuspect[one] = 1;
   if ((kinds & Dependency.realtime) !== 0) markBackwards(graph, chosen, successors, of, isSuspect);
@@ -40,7 +29,7 @@ export function suspects(graph: DependencyGraph, kinds: number, found: Condensed
 }
 
 /** A plain loop, because `filter` of a typed array takes as long as finding the components. */
-function verticesOf(graph: DependencyGraph, among: Int32Array | undefined): Int32Array {
+function verticesOf(graph: DependencyGraph, among: ArrayLike<number> | undefined): Int32Array {
   const vertices = new Int32Array(among?.length ?? graph.vertices);
   let count = 0;
   for (let place = 0; place < vertices.length; place++) {

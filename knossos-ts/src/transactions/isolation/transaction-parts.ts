@@ -12,26 +12,33 @@ export interface TransactionPart {
 /** Ordered by first transaction. */
 export function partsOfTransactions(columns: TransactionColumns): readonly TransactionPart[] {
   const { size, begin, key, keys } = columns;
-  const parents = Int32Array.from(keys.keys());
+  // One more than keys, in case there are none.
+  const parents = new Int32Array(keys.length + 1).map((_, number) => number);
   for (let one = 0; one < size; one++) {
     const first = begin.cells[one]!;
-    for (let part = first + 1; part < columns.endOf(one); part++)
+    const end = columns.endOf(one);
+    for (let part = first + 1; part < end; part++)
       parents[rootOf(parents, key.cells[part]!)] = rootOf(parents, key.cells[first]!);
   }
   // A transaction without parts belongs anywhere.
   const root = (one: number): number =>
     rootOf(parents, begin.cells[one]! < columns.endOf(one) ? key.cells[begin.cells[one]!]! : 0);
-  const counts = new Map<number, number>();
-  for (let one = 0; one < size; one++) counts.set(root(one), (counts.get(root(one)) ?? 0) + 1);
-  const drafts = new Map(
-    [...counts].map(([of, count]) => [of, { keys: [] as Value[], transactions: new Int32Array(count), filled: 0 }]),
-  );
-  for (const [number, value] of keys.entries()) drafts.get(rootOf(parents, number))?.keys.push(value);
+  // By root: the number of its part, from 1.
+  const numbers = new Int32Array(keys.length + 1);
+  const partOf = new Int32Array(size);
+  const counts: number[] = [];
   for (let one = 0; one < size; one++) {
-    const draft = drafts.get(root(one))!;
+    const part = (numbers[root(one)] ||= counts.push(0)) - 1;
+    partOf[one] = part;
+    counts[part]!++;
+  }
+  const drafts = counts.map((count) => ({ keys: [] as Value[], transactions: new Int32Array(count), filled: 0 }));
+  for (const [number, value] of keys.entries()) drafts[numbers[rootOf(parents, number)]! - 1]?.keys.push(value);
+  for (let one = 0; one < size; one++) {
+    const draft = drafts[partOf[one]!]!;
     draft.transactions[draft.filled++] = one;
   }
-  return [...drafts.values()].map((draft) => ({
+  return drafts.map((draft) => ({
     key: draft.keys.length === 1 ? draft.keys[0]! : draft.keys,
     transactions: draft.transactions,
   }));

@@ -39,12 +39,14 @@ export abstract class TransactionReader implements OperationReader {
   invoked(f: string, input: Value, { process, key }: Pick<HistoryEvent, 'process' | 'key'>): void {
     const { columns } = this;
     columns.start(Number(process));
-    if (f === this.#names.single) columns.addWrite(key, input);
+    if (f === 'txn' && isList(input)) {
+      let isPlain = true;
+      for (const part of input) isPlain = this.#addPart(part) && isPlain;
+      if (isPlain) return;
+    } else if (f === this.#names.single) columns.addWrite(key, input);
     else if (f === 'read') columns.addRead(key);
-    else if (f !== 'txn' || !isList(input)) this.refuse(columns.size - 1, `${f} of ${showValue(input)}`);
-    else for (const part of input) this.#addPart(part);
-    if (f === 'txn' && !(isList(input) && input.every((part) => this.#isPlainCall(part))))
-      this.#inputs.set(columns.size - 1, input);
+    else this.refuse(columns.size - 1, `${f} of ${showValue(input)}`);
+    if (f === 'txn') this.#inputs.set(columns.size - 1, input);
   }
 
   holds(f: string): boolean {
@@ -73,11 +75,18 @@ export abstract class TransactionReader implements OperationReader {
     return parts;
   }
 
-  #addPart(part: Value): void {
-    if (!isPart(part)) this.refuse(this.columns.size - 1, showValue(part));
-    else if (isReadName(part[0])) this.columns.addRead(part[1]);
-    else if (this.#isWriteName(part[0])) this.columns.addWrite(part[1], part[2]);
-    else this.refuse(this.columns.size - 1, showValue(part));
+  /** Returns whether the columns can restore it. */
+  #addPart(part: Value): boolean {
+    if (isPart(part) && isReadName(part[0])) {
+      this.columns.addRead(part[1]);
+      return part[0] === 'r' && part[2] === null;
+    }
+    if (isPart(part) && this.#isWriteName(part[0])) {
+      this.columns.addWrite(part[1], part[2]);
+      return part[0] === this.#names.part;
+    }
+    this.refuse(this.columns.size - 1, showValue(part));
+    return false;
   }
 
   completed(transaction: number, f: string, type: Operation['type'], output: Value): void {
@@ -138,10 +147,5 @@ export abstract class TransactionReader implements OperationReader {
 
   #isWriteName(name: Value): boolean {
     return name === this.#names.part || name === this.#names.single || name === `:${this.#names.part}`;
-  }
-
-  /** Whether the columns can restore it. */
-  #isPlainCall(part: Value): boolean {
-    return isPart(part) && (part[0] === this.#names.part || (part[0] === 'r' && part[2] === null));
   }
 }

@@ -1,5 +1,5 @@
 /** Checks a history of transactions over registers with unique values, whose writes do not name what they replace. */
-import type { HistoryEvent } from '../../../history/operation.ts';
+import type { HistoryEvent, Operation, Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
 import { EventColumns } from '../../../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../../analysis.ts';
@@ -9,6 +9,7 @@ import { knownHistory } from '../known-history.ts';
 import { extremes, impliesLevel, levelOf } from '../levels.ts';
 import { judgeRegisters } from './judge-registers.ts';
 import { RegisterAnomalies } from './register-anomalies.ts';
+import { streamedRegisters, type RegisterHistory } from './register-history.ts';
 import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
 import { RegisterTransactions } from './register-transactions.ts';
@@ -25,12 +26,12 @@ export function checkRegisterTransactions(
   const columns = new EventColumns(events, { ties: 'ordered' }, registers);
   columns.advance(Infinity);
   if (registers.obstacle !== undefined || !columns.has('txn')) return undefined;
-  const known = knownHistory(registers.columns, { called: columns.called, returned: columns.returned });
-  const sources = new RegisterSources(registers, known);
-  const orders = new RegisterOrders(sources, known, () => performance.now() - begun > milliseconds);
-  const { levels, proofs } = judgeRegisters(orders);
-  const anomalies = new RegisterAnomalies(sources, initial, (one) => columns.operation(one)).all(proofs);
-  const isolation = { levels, holds: extremes(levels, true), breaks: extremes(levels, false), anomalies };
+  const { isolation, sources } = registerIsolation(
+    streamedRegisters(registers, columns),
+    initial,
+    (one) => columns.operation(one),
+    () => performance.now() - begun > milliseconds,
+  );
   const isUnclear = sources.isUnclear.includes(1);
   return {
     verdicts: new Map(transactionModels.map((model) => [model, verdictOf(model, isolation, isUnclear)])),
@@ -38,6 +39,20 @@ export function checkRegisterTransactions(
     milliseconds: performance.now() - begun,
     isolation,
   };
+}
+
+/** `operation`: by the number of a transaction. Default of `isLate`: only the limits of work apply. */
+export function registerIsolation(
+  { registers, positions }: RegisterHistory,
+  initial: Value,
+  operation: (transaction: number) => Operation,
+  isLate?: () => boolean,
+): { readonly isolation: IsolationAnalysis; readonly sources: RegisterSources } {
+  const known = knownHistory(registers.columns, positions);
+  const sources = new RegisterSources(registers, known);
+  const { levels, proofs } = judgeRegisters(new RegisterOrders(sources, known, isLate));
+  const anomalies = new RegisterAnomalies(sources, initial, operation).all(proofs);
+  return { isolation: { levels, holds: extremes(levels, true), breaks: extremes(levels, false), anomalies }, sources };
 }
 
 const detail = {

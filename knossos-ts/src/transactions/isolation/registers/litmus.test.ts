@@ -119,13 +119,13 @@ test.each([
       ],
     ]),
     ['serializable'],
-    [['no-order', 2, true]],
+    [['G2-item', 2, true]],
   ],
   [
     'a stale read',
     history([[1, [['w', 'x', 1]]]], [[2, [['w', 'x', 2]]]], [[3, [['r', 'x', 1]]]]),
     ['strong-snapshot-isolation'],
-    [['no-order', 3, true]],
+    [['G-single-realtime', 3, true]],
   ],
 ] as const)('%s', (_, events, breaks, anomalies) => {
   expect(found(events)).toEqual({ breaks, anomalies });
@@ -141,4 +141,42 @@ test('a value that was written twice leaves the levels open', () => {
 
 test('nothing but reads of empty lists is a legal history of lists', () => {
   expect(found(history([[1, [['r', 'x', []]]]]))).toEqual({ breaks: [], anomalies: [] });
+});
+
+test('a stale read is a cycle with a reason for each step', () => {
+  const events = history([[1, [['w', 'x', 1]]]], [[2, [['w', 'x', 2]]]], [[3, [['r', 'x', 1]]]]);
+
+  expect(checkTransactions(events).isolation?.anomalies[0]?.cycle).toEqual([
+    { from: 2, to: 4, rule: 'realtime', why: 'the first had ended 1 ms before the second began' },
+    {
+      from: 4,
+      to: 2,
+      rule: 'rw',
+      why: "the first read 1 from x, written by process 1's transaction #0, and not 2, which the second wrote after that",
+    },
+  ]);
+});
+
+test('where each order of the writes has another cycle, none is shown', () => {
+  const both = (process: number, value: number) =>
+    [
+      process,
+      [
+        ['w', 'x', value],
+        ['w', 'y', value],
+      ],
+    ] as const;
+  const events = history([
+    both(1, 1),
+    both(2, 2),
+    [
+      3,
+      [
+        ['r', 'x', 1],
+        ['r', 'y', 2],
+      ],
+    ],
+  ]);
+
+  expect(found(events)).toEqual({ breaks: ['snapshot-isolation'], anomalies: [['no-order', 3, true]] });
 });

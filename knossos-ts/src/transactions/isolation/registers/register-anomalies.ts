@@ -2,31 +2,34 @@
 import { deedsOf } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
-import type { Anomaly, TransactionEdge } from '../../anomalies.ts';
 import { sentence } from '../../words.ts';
-import type { Step } from '../closest-cycle.ts';
-import { isCycle } from '../cycle-name.ts';
+import { isCycle, nameOfCycle } from '../cycle-name.ts';
 import type { IsolationAnomaly } from '../isolation-analysis.ts';
 import { weakestRuledOut } from '../judge-levels.ts';
-import { impliesLevel, levelAt, rankOf, type IsolationLevel } from '../levels.ts';
+import { impliesLevel, levelAt, rankOf } from '../levels.ts';
 import { nameOf } from '../list-findings.ts';
-import { cycleSentence } from '../list-sentence.ts';
-import { reasonInTime } from '../list-steps.ts';
-import { missing } from '../transaction-columns.ts';
+import { cycleSentence } from '../cycle-sentence.ts';
+import { Dependency } from '../version-graph.ts';
 import type { RegisterProof } from './judge-registers.ts';
-import { hasNoOrder, isShown, partsOf, type Precedes } from './register-evidence.ts';
+import { RegisterCycles, type Form } from './register-cycle.ts';
+import { hasNoOrder, isDependency, isShown, partsOf } from './register-evidence.ts';
 import { sentenceOf } from './register-findings.ts';
 import type { RegisterSources } from './register-sources.ts';
 
 /** By form of a level: what must come first, and how it is said. */
-const forms: readonly { readonly precedes: Precedes; readonly why: string }[] = [
-  { precedes: () => false, why: '' },
+const forms: readonly (Form & { readonly why: string })[] = [
+  { precedes: () => false, kind: 0, why: '' },
   {
     precedes: (one, other) => one.process === other.process && one.returned < other.called,
+    kind: Dependency.process,
     why: ' and the order of each process',
   },
-  { precedes: (one, other) => one.returned < other.called, why: ' and when they ran' },
+  { precedes: (one, other) => one.returned < other.called, kind: Dependency.realtime, why: ' and when they ran' },
 ];
+
+/** The most transactions among which a cycle is looked for. */
+const longest = 50;
+const serializable = rankOf.get('serializable')!.base;
 
 const suffixes = ['', '-process', '-realtime'] as const;
 
@@ -74,25 +77,31 @@ export class RegisterAnomalies {
 
   #explained({ level, transactions, steps }: RegisterProof): IsolationAnomaly {
     const operations = [...transactions].toSorted((one, other) => one - other).map((one) => this.#operation(one));
-    const { form } = rankOf.get(level)!;
+    const { form, base } = rankOf.get(level)!;
     const { precedes, why } = forms[form]!;
-    const cycle = (steps ?? []).map((step) => this.#edge(step));
-    const text =
-      steps === undefined
-        ? `no order of these ${operations.length} transactions fits what they read${why}: ${operations.map(told).join('; ')}`
-        : cycleSentence(
-            cycle.map((edge) => ({ edge, witness: missing, key: missing })),
-            steps,
-            this.#operation,
-          );
-    const isConfirmed = steps === undefined || isCycle(cycle);
+    const related = this.#withSources(transactions);
+    const verified = hasNoOrder(this.#initial, related, precedes);
+    const cycles = new RegisterCycles(this.#sources, forms[form]!, this.#operation);
+    const members =
+      steps?.map(({ from }) => from) ?? (transactions.length > longest ? [] : cycles.shortest(transactions));
+    const pairs = members.map((from, place) => ({ from, to: members[(place + 1) % members.length]! }));
+    const cycle = pairs.flatMap(({ from, to }) => cycles.edge(from, to) ?? []);
+    const name = nameOfCycle(
+      cycle.map(({ rule }) => rule === 'rw'),
+      true,
+    );
+    // Such a cycle does not show why a weaker level than serializable is ruled out.
+    if (!isCycle(cycle) || (name === 'G2-item' && base < serializable)) {
+      const text = `no order of these ${operations.length} transactions fits what they read${why}: ${operations.map(told).join('; ')}`;
+      return { anomaly: 'no-order', level, sentence: sentence(text), operations, cycle: [], verified };
+    }
     return {
-      anomaly: steps === undefined ? 'no-order' : cycleName(level),
+      anomaly: `${name}${suffixes[form]!}`,
       level,
-      sentence: sentence(text),
+      sentence: sentence(cycleSentence(cycle, pairs, this.#operation)),
       operations,
       cycle,
-      verified: isConfirmed && hasNoOrder(this.#initial, this.#withSources(transactions), precedes),
+      verified: verified && cycle.every((edge) => isDependency(edge, this.#initial, related, precedes)),
     };
   }
 
@@ -106,29 +115,7 @@ export class RegisterAnomalies {
       });
     return [...all].map((one) => this.#operation(one));
   }
-
-  #edge({ from, to, kind }: Step): TransactionEdge {
-    const [first, second] = [this.#operation(from), this.#operation(to)];
-    const inTime = reasonInTime(kind, first, second);
-    if (inTime !== undefined) return inTime;
-    const { columns } = this.#sources.registers;
-    const seen: string[] = [];
-    this.#sources.eachRead(to, (key, source) => {
-      if (source < 0 || columns.owner.cells[source] !== from) return;
-      seen.push(
-        `${showValue(columns.values.valueOf(columns.value.cells[source]!))} from ${showKey(columns.keys[key]!)}`,
-      );
-    });
-    return {
-      from: first.id,
-      to: second.id,
-      rule: 'wr',
-      why: `the second read ${seen[0]}, which the first had written`,
-    };
-  }
 }
-
-const cycleName = (level: IsolationLevel): Anomaly => `G1c${suffixes[rankOf.get(level)!.form]!}`;
 
 /** `process 3's transaction #12 read 3 from x and wrote 4 to y` */
 function told(operation: Operation): string {

@@ -5,6 +5,7 @@
 import { microsOf, readTxn, type Micro } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
+import type { TransactionEdge } from '../../anomalies.ts';
 import type { Finding } from '../findings.ts';
 
 /** More transactions have too many orders. */
@@ -46,6 +47,35 @@ export function hasNoOrder(initial: Value, operations: readonly Operation[], pre
   };
   return !extend(operations, new Map());
 }
+
+/** `operations`: those at both ends of the edge, and the writers of what they read. */
+export function isDependency(
+  { from, to, rule }: TransactionEdge,
+  initial: Value,
+  operations: readonly Operation[],
+  precedes: Precedes,
+): boolean {
+  const [first, second] = [from, to].map((end) => operations.find(({ id }) => id === end));
+  if (first === undefined || second === undefined) return false;
+  if (rule !== 'rw') return rule === 'wr' ? hasSeen(second, first) : precedes(first, second);
+  return readsOf(first).some((read) => {
+    const writer = operations.find((one) => hasWritten(one, read));
+    const isOlder =
+      writer === undefined
+        ? sameValue(read.value ?? null, initial)
+        : writer !== second && writer !== first && (hasSeen(second, writer) || precedes(writer, second));
+    return isOlder && writesTo(second, read.key).length > 0;
+  });
+}
+
+const readsOf = (one: Operation): readonly Micro[] =>
+  partsOf(one).filter(({ f, value }) => f === 'r' && value !== undefined);
+
+const hasWritten = (writer: Operation, { key, value = null }: Micro): boolean =>
+  writesTo(writer, key).some((written) => sameValue(written, value));
+
+const hasSeen = (reader: Operation, writer: Operation): boolean =>
+  readsOf(reader).some((read) => hasWritten(writer, read));
 
 const nameOfWrite = ({ f, key, value = null }: Micro): readonly ValueKey[] =>
   f === 'r' ? [] : [valueKey([key, value])];

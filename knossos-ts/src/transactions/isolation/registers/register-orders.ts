@@ -5,7 +5,7 @@
 import { Ties } from '../../../data-types/parts.ts';
 import { successors, type KnownHistory } from '../known-history.ts';
 import type { LevelVerdict } from '../levels.ts';
-import { condensed, suspects } from '../suspects.ts';
+import { suspects } from '../suspects.ts';
 import { isAcyclic, type Rules } from '../topological-pass.ts';
 import type { TransactionColumns } from '../transaction-columns.ts';
 import { RegisterBlocks } from './register-blocks.ts';
@@ -121,7 +121,7 @@ export class RegisterOrders {
     among: Int32Array | undefined,
   ): readonly number[] {
     const graph = this.#graph;
-    const { vertices, isInside } = suspects(graph, kinds, condensed(graph, kinds, among));
+    const { vertices, isInside } = suspects(graph, kinds, among);
     for (const one of vertices) {
       join(one, one);
       const count = graph.edgesFrom(one, kinds);

@@ -2,7 +2,7 @@
 import type { Random } from '../../../testing/seeded.ts';
 import { EventColumns } from '../../../intake/event-columns.ts';
 import { isolationAnalysis, judgeLists } from '../check-lists.ts';
-import { Accusing, proofAgainst, type Accusation } from '../first-impossible.ts';
+import { Accusing, JudgedPrefixes, proofAgainst, type Accusation } from '../first-impossible.ts';
 import type { IsolationAnomaly } from '../isolation-analysis.ts';
 import { isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
 import { streamedLists } from '../list-history.ts';
@@ -74,7 +74,7 @@ export function tryListLevels(random: Random): readonly string[] {
   for (const { anomaly, verified } of analysis.anomalies) if (!verified) fail(`${anomaly} could not be verified`);
   for (const level of ['serializable', 'strong-session-serializable', 'strict-serializable'] as const) {
     if (analysis.levels.get(level) !== false) continue;
-    const accusing = new Accusing(transactions, level, proofAgainst(level, judged)!);
+    const accusing = new Accusing(new JudgedPrefixes(transactions), level, proofAgainst(level, judged)!);
     for (const _ of accusing.search());
     const accused = accusing.accuse();
     if (!accused.verified || !isFirst(accused, history, rankOf.get(level)!.form))

@@ -1,6 +1,6 @@
 /** Compares the isolation levels of registers with brute force, for one tiny history. */
 import type { Random } from '../../../testing/seeded.ts';
-import { isolationLevels } from '../levels.ts';
+import { isolationLevels, rankOf } from '../levels.ts';
 import { checkRegisterTransactions } from '../registers/check-register-transactions.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory } from './tiny-histories.ts';
@@ -16,13 +16,17 @@ export function tryRegisterLevels(random: Random): string {
     const found = anomalies.map((one) => JSON.stringify({ ...one, operations: one.operations.map(({ id }) => id) }));
     throw new Error([what, ...lines, ...found].join('\n'));
   };
-  const direct = anomalies.filter(({ anomaly }) => anomaly !== 'no-order' && !anomaly.startsWith('G1c'));
+  const direct = anomalies.filter(({ anomaly, cycle }) => anomaly !== 'no-order' && cycle.length === 0);
   for (const level of isolationLevels) {
     const expected = isAllowed(level, history, 'register', { anomalies: direct });
     const found = levels.get(level);
     if (expected !== undefined && found !== expected) fail(`${level} is ${expected}, found ${found}`);
   }
   for (const { anomaly, verified } of anomalies) if (!verified) fail(`${anomaly} could not be verified`);
+  for (const { anomaly, level, cycle } of anomalies) {
+    const isOnlyUnserializable = rankOf.get(level)?.base === rankOf.get('serializable')?.base;
+    if (cycle.length > 0 && isOnlyUnserializable !== anomaly.startsWith('G2-item')) fail(`${anomaly} for ${level}`);
+  }
   if (breaks.length > 0 && anomalies.length === 0) fail('nothing explains the violation');
   return isolationLevels.findLast((level) => levels.get(level) === false) ?? 'valid';
 }

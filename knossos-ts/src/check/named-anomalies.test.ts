@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import type { Value } from '../history/operation.ts';
+import { Script } from '../testing/script.ts';
+import { analysisText } from '../text/analysis-text.ts';
+import { checkSync } from './check.ts';
+
+/** Each of two transactions misses what the other writes. */
+function writeSkew(write: 'append' | 'w', empty: Value): Script {
+  const script = new Script(null);
+  const keys = [
+    ['x', 'y'],
+    ['y', 'x'],
+  ] as const;
+  for (const [process, [read, written]] of keys.entries())
+    script.invoke(process, 'txn', [
+      ['r', read, null],
+      [write, written, 1],
+    ]);
+  for (const [process, [read, written]] of keys.entries())
+    script.ok(process, 'txn', [
+      ['r', read, empty],
+      [write, written, 1],
+    ]);
+  return script;
+}
+
+const anomalyOf = (script: Script, model: 'list-append' | 'key-value'): unknown => {
+  const { verdict } = checkSync(script.events, { model });
+  return verdict.valid === false ? verdict.counterexample.anomaly : verdict.valid;
+};
+
+test.each([
+  ['list-append', 'append', []],
+  ['key-value', 'w', null],
+] as const)('%s names an anomaly of transactions, also beside transactions on other keys', (model, write, empty) => {
+  const beside = writeSkew(write, empty);
+  beside.does(5, 'txn', [[write, 'z', 1]], [[write, 'z', 1]]);
+
+  const expected = { name: 'G2-item', level: 'serializable' };
+  expect([anomalyOf(writeSkew(write, empty), model), anomalyOf(beside, model)]).toEqual([expected, expected]);
+});
+
+test('a violation among equal values has no name, since it is not known which write was read', () => {
+  const script = new Script(null);
+  for (const value of [1, 1, 2]) script.does(0, 'txn', [['w', 'x', value]], [['w', 'x', value]]);
+  script.does(1, 'txn', [['r', 'x', null]], [['r', 'x', 1]]);
+
+  expect(anomalyOf(script, 'key-value')).toBeUndefined();
+});
+
+test('the text names it below the sentence', () => {
+  const analysis = checkSync(writeSkew('append', []).events, { model: 'list-append' });
+
+  expect(analysisText(analysis, { model: 'list-append' }).split('\n')[2]).toBe(
+    'Anomaly: G2-item, which rules out serializable. --models all shows the levels that hold.',
+  );
+});
