@@ -1,12 +1,8 @@
 /**
- * Writes a history file that is much larger than the memory available for its check: `node
- * dist/knossos-ts/bench/large-file.js FILE OPERATIONS KEYS`. The history is legal by construction and is not kept in
- * memory while it is written. To check it, run `node --max-old-space-size=256 knossos-ts/bin/knossos-ts check FILE
- * --model cas-register`; knossos-ts/docs/budgets.md shows a run with its figures. `large-file.js --check FILE [MODEL]`
- * checks any file as a whole in this process and one thread, and prints time and memory.
+ * Writes a history of registers of any size, which is legal by construction and is not kept in memory: 100 clients, 5% of
+ * writes and cas with an unknown outcome.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { checkFile, dataTypeNames, type DataTypeName } from '../src/index.ts';
 
 interface Begun {
   readonly f: 'read' | 'write' | 'cas';
@@ -19,9 +15,9 @@ interface Begun {
 
 const clients = 100;
 
-function writeLargeFile(path: string, operations: number, keys: number, seed: number = 1): void {
+export function writeLargeFile(path: string, operations: number, keys: number): void {
   const file = openSync(path, 'w');
-  let [page, index, written, invoked, busy, draws] = ['', 0, 0, 0, 0, seed];
+  let [page, index, written, invoked, busy, draws] = ['', 0, 0, 0, 0, 1];
   const random = (): number => (draws = (draws * 1664525 + 1013904223) % 2 ** 32) / 2 ** 32;
   const state = new Map<number, number>();
   const processes = Array.from({ length: clients }, (_, client) => client);
@@ -74,27 +70,3 @@ function writeLargeFile(path: string, operations: number, keys: number, seed: nu
     } else one.result = `{"swapped":false,"current":${current}}`;
   }
 }
-
-const timeoutMs = 600_000;
-
-async function judge(path: string, model: DataTypeName): Promise<void> {
-  const cpu = process.cpuUsage();
-  const options = { model, workers: 0, bytesAtOnce: Infinity } as const;
-  const analysis = await checkFile(path, { ...options, budget: { milliseconds: timeoutMs } });
-  const { user, system } = process.cpuUsage(cpu);
-  const { verdict, operations, milliseconds, readMilliseconds } = analysis;
-  const peak = Math.round(process.resourceUsage().maxRSS / 1024);
-  const seconds = (number: number): string => (number / 1e3).toFixed(2);
-  process.stdout.write(
-    `${verdict.valid}: ${operations} operations, ${seconds(milliseconds)} s, ${seconds(readMilliseconds)} s of them for reading; processor ${seconds((user + system) / 1e3)} s; peak ${peak} MiB\n`,
-  );
-}
-
-const [, , target, second, third = ''] = process.argv;
-const model = dataTypeNames.find((name) => name === (third || 'cas-register'));
-if (target === '--check' && second !== undefined && model !== undefined) await judge(second, model);
-else if (target === undefined || target === '--check')
-  throw new Error(
-    'Name a file: large-file.js FILE [OPERATIONS] [KEYS] writes it, large-file.js --check FILE [MODEL] checks it',
-  );
-else writeLargeFile(target, Number(second ?? 1_000_000), Number(third || 1_000));

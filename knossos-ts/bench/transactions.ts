@@ -1,14 +1,17 @@
 /**
- * Writes a history of transactions: `node dist/knossos-ts/bench/transactions.js FILE append|w TRANSACTIONS [CLIENTS]`.
- * Clients run on a strictly serializable store, with one to five reads and writes each, on 100 keys at a time, of which
- * each is written 100 times. 2% have an unknown outcome, and half of these happen. See elle.md.
+ * Makes histories of transactions. Clients run on a strictly serializable store, and write each key a fixed number of
+ * times. 2% have an unknown outcome, and half of these happen.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
-import { formatJsonLine, type HistoryEvent, type Value } from '../src/index.ts';
+import type { HistoryEvent, Value } from '../src/index.ts';
+import { plantedKey, type Part, type Planted } from './anomalies.ts';
 import { mulberry32 } from './histories.ts';
 
-type Write = 'append' | 'w';
-type Part = readonly [f: 'r' | Write, key: number, value: Value];
+export interface Shape {
+  readonly write: 'append' | 'w';
+  readonly mostParts: number;
+  readonly keysAtOnce: number;
+  readonly writesPerKey: number;
+}
 
 interface Begun {
   readonly parts: readonly Part[];
@@ -16,9 +19,22 @@ interface Begun {
   result: readonly Part[] | undefined;
 }
 
-const [mostParts, keysAtOnce, writesPerKey, info, tick] = [5, 100, 100, 0.02, 25_000];
+const [clients, info, tick] = [20, 0.02, 25_000];
 
-function* transactions(write: Write, count: number, clients: number): Generator<HistoryEvent> {
+const eventAt = (index: number, process: number, type: HistoryEvent['type'], value: Value): HistoryEvent => ({
+  index,
+  time: index * tick,
+  process,
+  type,
+  f: 'txn',
+  key: null,
+  value,
+});
+
+export function* transactions(
+  { write, mostParts, keysAtOnce, writesPerKey }: Shape,
+  count: number,
+): Generator<HistoryEvent> {
   const random = mulberry32(1);
   const below = (limit: number): number => Math.floor(random() * limit);
   const keys = Array.from({ length: keysAtOnce }, (_, key) => key);
@@ -28,10 +44,6 @@ function* transactions(write: Write, count: number, clients: number): Generator<
   const running: (Begun | undefined)[] = Array.from({ length: clients });
   let [index, begun, busy, nextKey] = [0, 0, 0, keysAtOnce];
 
-  const event = (process: number, type: HistoryEvent['type'], value: Value): HistoryEvent => {
-    const at = index++;
-    return { index: at, time: at * tick, process, type, f: 'txn', key: null, value };
-  };
   const draw = (): Part => {
     const place = below(keysAtOnce);
     const key = keys[place] as number;
@@ -57,28 +69,42 @@ function* transactions(write: Write, count: number, clients: number): Generator<
       const parts = Array.from({ length: 1 + below(mostParts) }, draw);
       running[client] = { parts, isInfo: random() < info, result: undefined };
       [begun, busy] = [begun + 1, busy + 1];
-      yield event(process, 'invoke', parts);
+      yield eventAt(index++, process, 'invoke', parts);
     } else if (one.result === undefined) {
       one.result = one.isInfo && random() < 0.5 ? one.parts : one.parts.map(carryOut);
     } else {
       running[client] = undefined;
       busy--;
-      yield event(process, one.isInfo ? 'info' : 'ok', one.isInfo ? one.parts : one.result);
+      yield eventAt(index++, process, one.isInfo ? 'info' : 'ok', one.isInfo ? one.parts : one.result);
       if (one.isInfo) processes[client] = process + clients;
     }
   }
 }
 
-const [, , path, write, count, clients = '20'] = process.argv;
-if (path === undefined || (write !== 'append' && write !== 'w') || !(Number(count) > 0))
-  throw new Error('Usage: transactions.js FILE append|w TRANSACTIONS [CLIENTS]');
-const file = openSync(path, 'w');
-let page = '';
-for (const event of transactions(write, Number(count), Number(clients))) {
-  page += `${formatJsonLine(event)}\n`;
-  if (page.length < 2 ** 20) continue;
-  writeSync(file, page);
-  page = '';
+/**
+ * The events of an anomaly after `count` transactions, where it is hardest to prove the first one. A transaction of
+ * unknown outcome ties its keys to all others.
+ */
+export function* plantedAfter(count: number, { name, transactions: all }: Planted): Generator<HistoryEvent> {
+  let index = 2 * count;
+  const call = (parts: readonly Part[], place: number): HistoryEvent =>
+    eventAt(
+      index++,
+      count + place,
+      'invoke',
+      parts.map(([f, key, value]) => [f, key, f === 'r' ? null : value]),
+    );
+  const isInTurn = name.endsWith('-realtime');
+  yield call(
+    [
+      ['append', 0, -1],
+      ['append', plantedKey, -1],
+    ],
+    all.length,
+  );
+  if (!isInTurn) for (const [place, parts] of all.entries()) yield call(parts, place);
+  for (const [place, parts] of all.entries()) {
+    if (isInTurn) yield call(parts, place);
+    yield eventAt(index++, count + place, name === 'G1a' && place === 0 ? 'fail' : 'ok', parts);
+  }
 }
-writeSync(file, page);
-closeSync(file);
