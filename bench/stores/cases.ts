@@ -10,6 +10,19 @@ export interface StoreCase {
   readonly note: string;
 }
 
+/** The flags of a case that does not say otherwise. */
+export const usual: { readonly [flag: string]: string } = {
+  '--node-count': '3',
+  '--time-limit': '20',
+  '--nemesis-interval': '5',
+};
+
+/** The arguments of `harness`, without the seed. */
+export function wordsOf({ store, flags }: StoreCase, environment: string): readonly string[] {
+  const others = Object.entries({ ...usual, '--env': environment }).filter(([flag]) => !flags.includes(flag));
+  return ['test', '--system', store, ...flags, ...others.flat()];
+}
+
 /** Who else has found the same, by store. */
 export const published: { readonly [store: string]: { readonly title: string; readonly url: string } } = {
   etcd: { title: 'Jepsen: etcd 3.4.3', url: 'https://etcd.io/blog/jepsen-343-results/' },
@@ -39,11 +52,12 @@ const longHeld = 'lease=2,operations-per-key=1000,release-share=0.05';
 const failover = ['--nemesis', 'partition:primary', '--nemesis-interval', '8', '--time-limit', '40'];
 /** Containers share the disk of their engine, which keeps its power. */
 const powerCut = ['--env', 'local', '--nemesis', 'power:all', '--nemesis-interval', '12', '--time-limit', '60'];
+const allThree = 'partition,kill,pause';
 const wrongClocks = ['--env', 'local', '--nemesis', 'clock'];
 const badDisks = ['--env', 'local', '--nemesis', 'disk', '--nemesis-interval', '6', '--time-limit', '40'];
 
 export const cases: readonly StoreCase[] = [
-  ...['none', 'partition', 'kill', 'pause'].map((nemesis): StoreCase => ({
+  ...['none', 'partition', 'kill', 'pause', allThree].map((nemesis): StoreCase => ({
     store: 'etcd',
     flags: ['--nemesis', nemesis],
     expected: 'kept',
@@ -79,6 +93,12 @@ export const cases: readonly StoreCase[] = [
     expected: 'broken',
     note: 'Every node answers reads from what it has.',
   },
+  {
+    store: 'zookeeper',
+    flags: ['--rate', '2000', ...linearizable],
+    expected: 'broken',
+    note: 'Also without faults, if the load is high.',
+  },
   ...['none', 'kill'].map((nemesis): StoreCase => ({
     store: 'nats',
     flags: ['--set', 'cas=0', '--nemesis', nemesis, '--nemesis-interval', '12', ...linearizable],
@@ -90,6 +110,18 @@ export const cases: readonly StoreCase[] = [
     flags: ['--set', 'cas=0', '--nemesis', 'partition', '--nemesis-interval', '12', ...linearizable],
     expected: 'either',
     note: 'A leader that was replaced may still answer reads.',
+  },
+  {
+    store: 'nats',
+    flags: ['--set', 'cas=0', '--nemesis', allThree, '--nemesis-interval', '12', '--time-limit', '60'],
+    expected: 'either',
+    note: 'As under partitions.',
+  },
+  {
+    store: 'nats',
+    flags: ['--rate', '1000'],
+    expected: 'either',
+    note: 'Two updates may win on one revision: nats-server #4320.',
   },
   {
     store: 'nats',
@@ -109,6 +141,18 @@ export const cases: readonly StoreCase[] = [
     expected: 'kept',
     note: nemesis === 'none' ? '' : 'Nobody replaces the primary, so writes wait for it.',
   })),
+  {
+    store: 'postgres',
+    flags: ['--nemesis', 'membership:primary', '--time-limit', '30'],
+    expected: 'kept',
+    note: 'Failover: the primary is stopped, and the standby with the most WAL is promoted.',
+  },
+  {
+    store: 'postgres',
+    flags: ['--nemesis', 'membership:primary,kill', '--time-limit', '40'],
+    expected: 'either',
+    note: 'A restarted primary shows commits that no standby has, and a failover may lose them.',
+  },
   { store: 'postgres', flags: powerCut, expected: 'kept', note: 'Acknowledged commits are on disk.' },
   { store: 'postgres', flags: wrongClocks, expected: 'kept', note: 'Wrong clocks.' },
   { store: 'postgres', flags: ['--workload', 'append'], expected: 'kept', note: 'transactions' },
@@ -135,6 +179,12 @@ export const cases: readonly StoreCase[] = [
   },
   {
     store: 'galera',
+    flags: ['--nemesis', 'partition', '--nemesis-interval', '10', '--time-limit', '40'],
+    expected: 'either',
+    note: 'Jepsen has seen lost commits under partitions, too.',
+  },
+  {
+    store: 'galera',
     flags: ['--set', 'syncWait=0', '--rate', '1000', ...linearizable],
     expected: 'broken',
     note: 'Stale reads at its defaults.',
@@ -151,6 +201,27 @@ export const cases: readonly StoreCase[] = [
     flags: [...failover, ...linearizable],
     expected: 'broken',
     note: 'The old primary acknowledges writes that are lost when it follows the new one.',
+  },
+  ...['kill:primary', 'pause:primary', allThree].map((nemesis): StoreCase => ({
+    store: 'redis',
+    flags: ['--nemesis', nemesis, '--nemesis-interval', '12', '--time-limit', '60', '--rate', '900', ...linearizable],
+    expected: nemesis === 'pause:primary' ? 'broken' : 'either',
+    note:
+      nemesis === 'pause:primary'
+        ? 'The old primary goes on when it wakes up.'
+        : 'Only if a failover meets writes that no replica has.',
+  })),
+  {
+    store: 'redis',
+    flags: [...powerCut, ...linearizable],
+    expected: 'either',
+    note: 'Acknowledged writes are on the disk of the primary, but another node may be promoted.',
+  },
+  {
+    store: 'redis',
+    flags: ['--set', 'fsync=everysec', ...powerCut, ...linearizable],
+    expected: 'broken',
+    note: 'The last second is not on disk.',
   },
   {
     store: 'redis',

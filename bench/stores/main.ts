@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { type StoreCase, cases } from './cases.ts';
+import { type StoreCase, cases, usual, wordsOf } from './cases.ts';
 import { type Seen, page } from './page.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -39,27 +39,32 @@ interface Kept extends Seen {
   readonly settings: string;
 }
 
-/**
- * Three nodes and 20 seconds, where the case does not say otherwise. Resolves to the reason if this machine cannot run it:
- * some faults need root, and the program of the store.
- */
-function measure(one: StoreCase): Promise<Seen | string> {
+/** Resolves to the reason if this machine cannot run it: some faults need root, and the program of the store. */
+async function measure(one: StoreCase): Promise<Seen | string> {
+  const runs: Pick<Seen, 'rows' | 'lost'>[] = [];
+  // One command for each seed, because a command ends at its first violation.
+  for (let seed = Number(flags.seed); runs.length < Number(flags.seeds); seed++) {
+    const run = await runOnce([...wordsOf(one, flags.env), '--seed', String(seed)]);
+    if (typeof run === 'string') return run;
+    runs.push(run);
+  }
+  const lost = runs.flatMap((run) => run.lost ?? []);
+  return { ...one, rows: runs.flatMap(({ rows }) => rows), lost: lost.length === 0 ? null : Math.max(...lost) };
+}
+
+function runOnce(words: readonly string[]): Promise<Pick<Seen, 'rows' | 'lost'> | string> {
   const store = join(root, 'store');
-  const record = join(store, 'real-stores-row.json');
-  const usual = { '--node-count': '3', '--time-limit': '20', '--nemesis-interval': '5', '--env': flags.env };
-  const words = Object.entries(usual).flatMap(([flag, value]) => (one.flags.includes(flag) ? [] : [flag, value]));
-  const run = ['--seed', flags.seed, '--test-count', flags.seeds];
-  const command = ['test', '--system', one.store, ...one.flags, ...words, ...run];
+  const record = join(store, `real-stores-${flags.store ?? 'all'}.json`);
   return new Promise((resolve, reject) =>
     execFile(
       join(root, 'bin/harness'),
-      [...command, '--store', store, '--reporter', `json=${record}`],
+      [...words, '--store', store, '--reporter', `json=${record}`],
       { timeout: 600_000, maxBuffer: 2 ** 26 },
       (error, _output, complaints) => {
         if (error?.code === 254) resolve(complaints.trim());
         else if (error !== null && ![1, 2].includes(Number(error.code)))
           reject(new Error(complaints, { cause: error }));
-        else resolve({ ...one, ...seenIn(store, record) });
+        else resolve(seenIn(store, record));
       },
     ),
   );
@@ -114,6 +119,14 @@ for (const one of chosen) {
   );
 }
 process.stdout.write(`${chosen.length - surprises - skipped} passed, ${surprises} failed, ${skipped} skipped\n`);
-const method = `Measured with ${flags.seeds} seeds each on 3 nodes, and for 20 s where the flags do not say otherwise (\`--env ${flags.env}\`).`;
+const command = [
+  './bin/harness test --system STORE',
+  ...Object.entries(usual).flat(),
+  '--env',
+  flags.env,
+  '--seed',
+  flags.seed,
+];
+const method = `The command of a row is \`${command.join(' ')}\` with the flags of the row, which replace those of the same name. Each was run with ${flags.seeds} seeds.`;
 if (flags.output !== undefined) writeFileSync(flags.output, page(seen, method));
 process.exitCode = surprises === 0 ? 0 : 1;

@@ -57,11 +57,12 @@ function section(store: string, seen: readonly Seen[]): readonly string[] {
 function cells({ flags, expected, note, rows, lost }: Seen): readonly string[] {
   const [worst] = rows.toSorted((one, other) => Number(other.exitCode === 1) - Number(one.exitCode === 1));
   const { served, recovery } = figuresOfAll(rows.map(({ figures }) => figures));
-  const verdict = worst === undefined ? 'not run' : worst.brief;
+  const alike = rows.filter(({ exitCode }) => exitCode === worst?.exitCode).length;
+  const verdict = `${worst?.brief ?? 'not run'}${alike < rows.length ? ` in ${alike} of ${rows.length}` : ''}`;
   return [
     flags.length === 0 ? 'none' : `\`${flags.map(quote).join(' ')}\``,
     expected === 'broken' ? `**${verdict}**` : verdict,
-    [...new Set(rows.flatMap(({ holds }) => holds))].join(', '),
+    worst?.holds.join(', ') ?? '',
     served.all === 0 ? '–' : percent(served.ok, served.all),
     recovery === null ? '–' : duration(recovery),
     lost === null ? '–' : count(lost),

@@ -22,7 +22,7 @@ export const redis: ServiceSystem = defineStore({
     const majority = Math.floor(all.length / 2) + 1;
     const follows = me.name === all[0]?.name ? '' : `replicaof ${primary} ${primaryPort}\n`;
     return {
-      'redis.conf': `port ${port}\ndir ${me.folder}\nprotected-mode no\nappendonly yes\nappendfsync always\nsave ""
+      'redis.conf': `port ${port}\ndir ${me.folder}\nprotected-mode no\nappendonly yes\nappendfsync ${me.options['fsync']}\nsave ""
 repl-timeout 5\nrepl-diskless-sync-delay 0\nreplica-announce-ip ${host}\n${follows}`,
       'sentinel.conf': `port ${me.peer.split(':')[1]}\ndir ${me.folder}\nprotected-mode no
 sentinel monitor main ${primary} ${primaryPort} ${majority}
@@ -36,6 +36,7 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 5000\
   ],
   options: {
     wait: { value: 0, range: [0, 98], summary: 'Replicas that must confirm a write before it counts (WAIT).' },
+    fsync: { value: 'always', choices: ['always', 'everysec'], summary: 'When writes reach the disk (appendfsync).' },
   },
   promise: 'eventual',
   functions: ['read', 'write', 'cas', 'add', 'elements'],

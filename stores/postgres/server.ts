@@ -1,0 +1,71 @@
+/** How a node of PostgreSQL starts, and how to reach it. */
+import type { Client } from 'pg';
+import type { StartedNode, StoreNode } from '../../src/stores/definition.ts';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export function addressOf({ client }: StoreNode): Address {
+  const [host = '', port] = client.split(':');
+  return { host, port: Number(port) };
+}
+
+export async function connect(address: Address): Promise<Client> {
+  const library = (await import('pg')).default;
+  const connection = new library.Client({ ...address, user: 'harness', database: 'postgres' });
+  await connection.connect();
+  return connection;
+}
+
+/** The setting with which a primary waits for one of the other members. */
+export function standbysOf(primary: string, members: readonly StoreNode[]): string {
+  const others = members.map(({ name }) => name).filter((name) => name !== primary);
+  return others.length === 0 ? '' : `ANY 1 (${others.join()})`;
+}
+
+/** A standby follows whichever of the other nodes is the primary. */
+function firstData(me: StartedNode, all: readonly StoreNode[]): string {
+  if (me.name === all[0]?.name && !me.joins)
+    return `$as initdb --pgdata data --auth trust --username harness --no-sync
+  echo 'host all,replication all 0.0.0.0/0 trust' >>data/pg_hba.conf
+  echo "synchronous_standby_names = '${standbysOf(me.name, all)}'" >>data/postgresql.conf`;
+  const others = all.filter(({ name }) => name !== me.name).map(addressOf);
+  const source = `host=${others.map(({ host }) => host).join()} port=${others.map(({ port }) => port).join()}`;
+  // Only a whole copy gets the name, because a node may be killed meanwhile.
+  return `rm -rf copy
+  $as pg_basebackup --pgdata copy --write-recovery-conf --checkpoint fast --no-sync \\
+    --dbname '${source} target_session_attrs=primary connect_timeout=2 user=harness application_name=${me.name}'
+  mv copy data`;
+}
+
+/** PostgreSQL refuses to run as root. Debian keeps its programs outside of the PATH. */
+export const startScript = (me: StartedNode, all: readonly StoreNode[]): string => `
+set -e
+# libfaketime shares memory only between programs of one user.
+clock="$LD_PRELOAD"
+unset LD_PRELOAD FAKETIME_SHARED
+PATH="$(ls -d /usr/lib/postgresql/*/bin 2>/dev/null | tail -n 1):$PATH"
+as=
+if [ "$(id -u)" = 0 ]; then
+  chown -R postgres .
+  as="setpriv --reuid postgres --regid postgres --clear-groups"
+fi
+if [ ! -s data/PG_VERSION ]; then
+  ${firstData(me, all)}
+fi
+exec $as env LD_PRELOAD="$clock" postgres -D data -p ${addressOf(me).port} -c cluster_name=${me.name} \\
+  -c listen_addresses='*' -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
+  -c wal_receiver_timeout=3s -c wal_retrieve_retry_interval=200ms -c wal_keep_size=1GB
+`;
+
+const role = `select pg_is_in_recovery() as follows, sender_host as host, sender_port as port
+  from (select) as one left join pg_stat_wal_receiver on true`;
+
+/** The address of the primary that this node follows. Null if it is the primary itself. */
+export async function followed(own: Client): Promise<Address | null> {
+  const { follows, host, port } = (await own.query(role)).rows[0];
+  if (follows && host === null) throw new Error('the standby has no connection to its primary');
+  return follows ? { host, port } : null;
+}
