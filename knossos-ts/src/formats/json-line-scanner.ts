@@ -5,6 +5,7 @@
  */
 import type { EventType, HistoryEvent } from '../history/operation.ts';
 import { isError } from './event-rules.ts';
+import { Middles, type Middle } from './json-line-middles.ts';
 import { deepestList, JsonValueLine } from './json-value-line.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { word, type Word } from './word.ts';
@@ -32,6 +33,8 @@ const [invoke, ok, fail, info] = [word('"invoke"'), word('"ok"'), word('"fail"')
 const nemesis = word('"nemesis"');
 
 export class JsonLineScanner extends JsonValueLine implements LineScanner<HistoryEvent> {
+  readonly #middles = new Middles();
+
   scan(from: number): HistoryEvent | undefined {
     this.at = from;
     if (!this.#takeName(names.index)) return undefined;
@@ -40,17 +43,31 @@ export class JsonLineScanner extends JsonValueLine implements LineScanner<Histor
     const time = this.takeNumber();
     if (time < 0 || !this.#takeName(names.process)) return undefined;
     const process: HistoryEvent['process'] = this.take(nemesis) ? 'nemesis' : this.takeNumber();
-    if (process === -1 || !this.#takeName(names.type)) return undefined;
-    const type = this.#type();
-    if (type === undefined || !this.#takeName(names.f)) return undefined;
-    const f = this.takeText();
-    if (typeof f !== 'string' || f === '' || !this.#takeName(names.key)) return undefined;
+    const middle = process === -1 ? undefined : this.#middle();
+    if (middle === undefined) return undefined;
+    const { type, f } = middle;
     const key = this.takeValue(deepestList);
     if (key === undefined || !this.#takeName(names.value)) return undefined;
     const value = this.takeValue(deepestList);
     if (value === undefined) return undefined;
     const event: HistoryEvent = { index, time, process, type, f, key, value };
     return this.bytes[this.at] === comma ? this.#withRest(event) : this.takeEnd() ? event : undefined;
+  }
+
+  #middle(): Middle | undefined {
+    const known = this.#middles.at(this.view, this.at);
+    if (known === undefined) return this.#newMiddle();
+    this.at += known.length;
+    return known;
+  }
+
+  #newMiddle(): Middle | undefined {
+    const from = this.at;
+    const type = this.#takeName(names.type) ? this.#type() : undefined;
+    const f = type !== undefined && this.#takeName(names.f) ? this.takeText() : undefined;
+    if (type === undefined || typeof f !== 'string' || f === '' || !this.#takeName(names.key)) return undefined;
+    this.#middles.add(this.view, from, this.at, { type, f });
+    return { type, f };
   }
 
   #takeName(name: readonly [Word, Word]): boolean {

@@ -96,5 +96,5 @@ export function observed(event: HistoryEvent, invocation: HistoryEvent, error: V
 function resultOf(f: string, said: Value, input: Value): Value {
   if (f === 'cas') return casResultOf(said, input) ?? said;
   if (f === 'insert' && said !== null) return insertResultOf(said, input) ?? said;
-  return f === 'write' && sameValue(said, input) ? null : said;
+  return f === 'write' && said !== null && sameValue(said, input) ? null : said;
 }

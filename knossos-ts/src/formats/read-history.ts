@@ -1,4 +1,5 @@
 /** Reads a history in any format, event by event, so that the text need not fit into memory. */
+import { CheckedEvents } from './checked-events.ts';
 import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Beginning } from './detect.ts';
 import type { EventReader, FormatName, FormatOptions } from './format.ts';
 import { readerOf } from './layout.ts';
@@ -81,7 +82,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   }
 
   /** Yields the events in the order of the lines. */
-  [Symbol.iterator](): Generator<HistoryEvent> {
+  [Symbol.iterator](): CheckedEvents {
     if (this.#asWritten) return this.#events((event) => event);
     const rules = new WellFormed(this.format);
     return this.#events((event) => rules.checked(event, this.#reader.line));
@@ -91,7 +92,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
    * Yields the same events as long as the times do not contradict their order.
    * @throws BrokenRule when they do.
    */
-  inOrder(): Generator<HistoryEvent> {
+  inOrder(): CheckedEvents {
     const rules = new WellFormed(this.format);
     const { order } = this.#reader;
     return this.#events((event) => {
@@ -101,15 +102,10 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     });
   }
 
-  *#events(checked: (event: HistoryEvent) => HistoryEvent): Generator<HistoryEvent> {
-    try {
-      for (let piece: Piece | undefined = this.#beginning; piece !== undefined; piece = this.#next()) {
-        for (const event of this.#reader.push(piece)) yield checked(event);
-      }
-      for (const event of this.#reader.end()) yield checked(event);
-    } finally {
-      this.#pieces.return?.();
-    }
+  #events(checked: (event: HistoryEvent) => HistoryEvent): CheckedEvents {
+    const first = [this.#beginning];
+    const pieces = { next: () => first.pop() ?? this.#next(), close: () => void this.#pieces.return?.() };
+    return new CheckedEvents(this.#reader, pieces, checked);
   }
 
   /** Returns enough text to detect the format. */

@@ -9,7 +9,7 @@ const functions: ReadonlySet<Value> = new Set(
 /** Whether the value is a non-empty list of `[f key value]`. */
 export const hasParts = (value: Value): boolean =>
   isList(value) &&
-  value.length > 0 &&
+  isList(value[0] ?? null) &&
   value.every((part) => isList(part) && (part.length === 2 || part.length === 3) && functions.has(part[0] ?? null));
 
 export class TransactionNames {
