@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { withRecordingHint } from '../explain/recording-mistakes.ts';
 import { count } from '../explain/words.ts';
-import type { HistoryEvent } from '../history/operation.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import type { Analysis, UnknownReason, Verdict } from '../verdict.ts';
@@ -18,6 +18,7 @@ import { KeyTask, unknown } from './key-task.ts';
 import { defaultBudget, type CheckOptions, type SyncCheckOptions } from './options.ts';
 import { checkInPool } from './pool.ts';
 import type { Reading } from './reading.ts';
+import { withAnomaly } from './register-anomaly.ts';
 import { Router, type RouterOptions } from './router.ts';
 import { breath, notBegun, Rounds, type Limits, type NumberedTask } from './rounds.ts';
 import { analysisOf } from './summary.ts';
@@ -230,23 +231,26 @@ function roundsOver(
   return { rounds, pieces: pieces(), verdicts };
 }
 
-function analyse({ keys, decisions, reading, dataType: model }: Router, begun: number): Analysis {
+function analyse({ keys, decisions, reading, dataType, initial }: Router, begun: number): Analysis {
   const all = keys.map((history, number) => {
     const { verdict, engine } = decisions[number] ?? { verdict: notBegun('aborted'), engine: undefined };
-    const decided = { verdict: explained(verdict, model, history), ...(engine === undefined ? {} : { engine }) };
+    const decided = {
+      verdict: explained(verdict, dataType, initial, history),
+      ...(engine === undefined ? {} : { engine }),
+    };
     return { key: history.key, operations: history.size, ...decided };
   });
   return analysisOf(all, reading.columns.tied, clock() - begun);
 }
 
-function explained(verdict: Verdict, dataType: DataType<unknown>, history: KeyHistory): Verdict {
+function explained(verdict: Verdict, dataType: DataType<unknown>, given: Value, history: KeyHistory): Verdict {
   if (verdict.valid !== false) return verdict;
   let read: Interpretation | undefined;
   const reading = (): Interpretation => (read ??= interpretOperations(dataType, operationsOf(history)));
-  const counterexample = withRecordingHint(
-    verdict.counterexample,
-    (key) => (history.on === undefined ? reading() : interpretOperations(dataType, history.on(key))).operations,
-  );
+  const on = (keys: readonly Value[]): Interpretation =>
+    history.on === undefined ? reading() : interpretOperations(dataType, history.on(keys));
+  const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
+  const counterexample = withRecordingHint(named, (key) => on([key]).operations);
   const { initial } = counterexample;
   // The initial value may have been inferred from what was seen, as for accounts. A data type that cannot read the rest
   // of the history is then probably the wrong one. Sets, queues and lists begin empty.

@@ -1,6 +1,6 @@
 /** The operations of one key. They are created on demand, since most keys are judged from columns alone. */
 import type { Operation, Value } from '../history/operation.ts';
-import { sameValue } from '../history/value.ts';
+import { valueKey } from '../history/value.ts';
 import type { EventColumns } from '../intake/event-columns.ts';
 import type { TransactionColumns } from '../transactions/isolation/transaction-columns.ts';
 import type { TransactionPart } from '../transactions/isolation/transaction-parts.ts';
@@ -11,8 +11,8 @@ export interface KeyHistory {
   readonly size: number;
   /** The operations from position `from` up to but not including `to`, ordered by invocation. */
   slice(from: number, to: number): readonly Operation[];
-  /** Of transactions that tie many keys together: only those on one of these keys. */
-  on?(key: Value): readonly Operation[];
+  /** For transactions that tie many keys together: at least those on these keys. Default: all. */
+  on?(keys: readonly Value[]): readonly Operation[];
 }
 
 export const operationsOf = (history: KeyHistory): readonly Operation[] => history.slice(0, history.size);
@@ -32,6 +32,9 @@ export const inColumns = (
   key,
   size: transactions.length,
   slice: (from, to) => Array.from(transactions.subarray(from, to), (number) => columns.operation(number)),
-  on: (one) =>
-    parts.touching([parts.keys.findIndex((other) => sameValue(one, other))]).map((number) => columns.operation(number)),
+  on(keys) {
+    const wanted = new Set(keys.map((one) => valueKey(one)));
+    const numbers = [...parts.keys.keys()].filter((number) => wanted.has(valueKey(parts.keys[number] ?? null)));
+    return parts.touching(numbers).map((number) => columns.operation(number));
+  },
 });

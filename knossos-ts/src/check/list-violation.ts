@@ -8,10 +8,11 @@ import { explainFirst } from '../explain/accuse.ts';
 import { firstImpossible } from '../explain/first-impossible.ts';
 import type { Value } from '../history/operation.ts';
 import type { JudgedLists } from '../transactions/isolation/check-lists.ts';
-import { Accusing, JudgedPrefixes, type Accusation } from '../transactions/isolation/first-impossible.ts';
+import { Accusing, JudgedPrefixes } from '../transactions/isolation/first-impossible.ts';
 import type { ListHistory } from '../transactions/isolation/list-history.ts';
 import type { Proof } from '../transactions/isolation/list-proofs.ts';
 import type { Counterexample } from '../verdict.ts';
+import { counterexampleOf } from './anomaly-counterexample.ts';
 import { interpretOperations } from './interpret-operations.ts';
 
 export class ListViolation implements Violation {
@@ -65,28 +66,9 @@ export class ListViolation implements Violation {
 
   explain(): Counterexample {
     const accusation = this.#accusing.accuse();
-    const found = this.#other ?? asCounterexample(this.#key, accusation);
+    const whole = counterexampleOf(this.#key, accusation, accusation.impossible);
+    if (this.#other === undefined) return whole;
     const anomaly = { name: accusation.anomaly, level: accusation.level };
-    return found.impossible === accusation.impossible ? { ...found, anomaly } : found;
+    return this.#other.impossible === whole.impossible ? { ...this.#other, anomaly } : this.#other;
   }
 }
-
-const asCounterexample = (
-  key: Value,
-  { sentence, operations, cycle, impossible, verified }: Accusation,
-): Counterexample => ({
-  key,
-  sentence,
-  operations,
-  impossible,
-  order: [],
-  rejected: { operation: impossible, why: 'each of these transactions would have to come before itself' },
-  forced: cycle.map(({ from, to, rule, why }) => ({
-    before: from,
-    after: to,
-    rule: rule === 'realtime' ? 'real-time' : 'reads-from',
-    why: `Transaction #${from} comes before #${to}: ${why}.`,
-  })),
-  alternatives: [],
-  verified,
-});

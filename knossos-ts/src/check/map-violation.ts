@@ -20,7 +20,6 @@ import type { RegisterTransactions } from '../transactions/isolation/registers/r
 import { missing, Outcome } from '../transactions/isolation/transaction-columns.ts';
 import type { Counterexample } from '../verdict.ts';
 import { firstReaders, judgeRegisterTransactions, orderRegisters } from './judge-register-transactions.ts';
-import { withAnomaly } from './register-anomaly.ts';
 import { unexplained } from './register-violation.ts';
 
 /** How often an earlier violation is looked for. Each time takes as long as the verdict. */
@@ -102,7 +101,7 @@ function* explained(maps: Maps, { keys, last }: Proof): Generator<void, Countere
   const violation = refutation ?? (yield* judgeRegisterTransactions(dataType, initial, part));
   if (violation.kind !== 'violated') return undefined;
   yield* violation.search();
-  return withAnomaly(violation.explain(), dataType, initial, part.operations);
+  return violation.explain();
 }
 
 function proofIn({ registers, columns }: Maps, tried: RegisterOrders): Proof {

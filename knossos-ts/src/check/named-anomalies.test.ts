@@ -55,3 +55,24 @@ test('the text names it below the sentence', () => {
     'Anomaly: G2-item, which rules out serializable. --models all shows the levels that hold.',
   );
 });
+
+test.each([
+  [
+    'a value that was written later is not called garbage',
+    new Script(null)
+      .does(1, 'txn', [['r', 'x', null]], [['r', 'x', 1]])
+      .does(0, 'txn', [['w', 'x', 1]], [['w', 'x', 1]]),
+    { anomaly: { name: 'G1c-realtime', level: 'strong-read-committed' } },
+  ],
+  [
+    'the writer of an aborted read is shown',
+    new Script(null)
+      .invoke(0, 'txn', [['w', 'x', 1]])
+      .fail(0, 'txn')
+      .does(1, 'txn', [['r', 'x', null]], [['r', 'x', 1]]),
+    { anomaly: { name: 'G1a' }, operations: [{ process: 0 }, { process: 1 }], failed: 0 },
+  ],
+  ['a cycle over two keys has its steps', writeSkew('w', null), { forced: [{ before: 0 }, { before: 1 }] }],
+])('registers: %s', (_, { events }, counterexample) => {
+  expect(checkSync(events, { model: 'key-value' }).verdict).toMatchObject({ valid: false, counterexample });
+});

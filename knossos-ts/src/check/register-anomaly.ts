@@ -1,40 +1,49 @@
 /** Names the anomaly in a counterexample of transactions over registers. */
 import { keysOf } from '../data-types/cells.ts';
-import type { DataType } from '../data-types/data-type.ts';
 import { narrowedToAll } from '../engines/projection/projections.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { knownAt } from '../history/prefix.ts';
 import { valueKey } from '../history/value.ts';
+import type { Anomaly } from '../transactions/anomalies.ts';
 import { registerIsolation } from '../transactions/isolation/registers/check-register-transactions.ts';
 import { registersOf } from '../transactions/isolation/registers/register-history.ts';
 import type { Counterexample } from '../verdict.ts';
-import { interpretOperations } from './interpret-operations.ts';
+import { counterexampleOf } from './anomaly-counterexample.ts';
+import type { Interpretation } from './interpret-operations.ts';
 import { isForAllKeys, isUnderstood } from './judge-register-transactions.ts';
 
-/** Counted in work and not in time, so that a history always gets the same answer. */
+/** A limit of work and not of time, so that a history always gets the same answer. */
 const mostOperations = 20_000;
+
+/** The explanation of a single key does not see the parts of a transaction, nor those that failed. */
+const hidden: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 
 /**
  * Judges what was known of the keys of the counterexample when its impossible operation returned. Whatever is wrong with
- * some keys is wrong with all. `history`: has at least all operations on these keys.
+ * some keys is wrong with all. `on`: returns at least all operations on some keys.
  */
 export function withAnomaly(
   found: Counterexample,
-  dataType: DataType<unknown>,
   initial: Value,
-  history: readonly Operation[],
+  on: (keys: readonly Value[]) => Interpretation,
 ): Counterexample {
-  const last = history.find(({ id }) => id === found.impossible);
-  if (last === undefined || dataType.name !== 'key-value' || !isForAllKeys(initial)) return found;
-  const keys = new Set(found.operations.flatMap((one) => keysOf(one)).map((key) => valueKey(key)));
-  const isRelated = (one: Operation): boolean => keysOf(one).some((key) => keys.has(valueKey(key)));
-  const related = history.filter((one) => one.called <= last.returned && isRelated(one));
-  if (related.length > mostOperations) return found;
-  const { operations: read, doubt } = interpretOperations(dataType, related);
-  if (doubt !== undefined || !read.every(isUnderstood)) return found;
-  const operations = knownAt(last, read).map((one) => narrowedToAll(keys, one));
+  if (!found.operations.some(({ f }) => f === 'txn') || !isForAllKeys(initial)) return found;
+  const keys = found.operations.flatMap((one) => keysOf(one));
+  const wanted = new Set(keys.map((key) => valueKey(key)));
+  const { operations: read, doubt } = on(keys);
+  const related = read.filter((one) => keysOf(one).some((key) => wanted.has(valueKey(key))));
+  const last = related.find(({ id }) => id === found.impossible);
+  if (last === undefined || doubt !== undefined || related.length > mostOperations) return found;
+  const operations = knownAt(last, related).map((one) => narrowedToAll(wanted, one));
   const narrowed = registersOf(operations, initial);
-  if (narrowed.registers.obstacle !== undefined) return found;
-  const [first] = registerIsolation(narrowed, initial, (one) => operations[one] as Operation).isolation.anomalies;
-  return first === undefined ? found : { ...found, anomaly: { name: first.anomaly, level: first.level } };
+  if (narrowed.registers.obstacle !== undefined || !related.every(isUnderstood)) return found;
+  const { anomalies } = registerIsolation(narrowed, initial, (one) => operations[one] as Operation).isolation;
+  const [anomaly] = anomalies;
+  if (anomaly === undefined) return found;
+  const isClearer = wanted.size > 1 || hidden.has(anomaly.anomaly);
+  if (!isClearer || !anomaly.verified || !anomaly.operations.some(({ id }) => id === last.id))
+    return { ...found, anomaly: { name: anomaly.anomaly, level: anomaly.level } };
+  const recorded = new Map(related.map((one) => [one.id, one]));
+  const shown = anomaly.operations.map((one) => narrowedToAll(wanted, recorded.get(one.id) ?? one));
+  return counterexampleOf(found.key, { ...anomaly, operations: shown }, last.id);
 }

@@ -29,7 +29,6 @@ import { isForAllKeys, judgeRegisterTransactions } from './judge-register-transa
 import { finished } from './finished.ts';
 import { inColumns, operationsOf, ready, type KeyHistory } from './key-history.ts';
 import { Reading } from './reading.ts';
-import { withAnomaly } from './register-anomaly.ts';
 import { registerPlace } from './register-place.ts';
 import { TransactionIntake } from './transaction-intake.ts';
 import { interpretOperations, partsWithUnreadable, unreadableWithoutKey } from './interpret-operations.ts';
@@ -89,6 +88,10 @@ export class Router {
   /** The units that are judged separately: single keys, or groups of keys joined by transactions. */
   get keys(): readonly KeyHistory[] {
     return this.#keys ?? this.reading.keys;
+  }
+
+  get initial(): Value {
+    return this.#options.initial;
   }
 
   /** Whether judging takes an object for each operation from the beginning. Known after reading. */
@@ -177,10 +180,6 @@ export class Router {
       if (judgement.kind === 'legal') yield* this.#decide(number, 'chain-zone', judgement);
       else yield* this.#refutePart(number, part);
       if (this.decisions[number] === undefined) yield* this.#decide(number, 'chain-zone', judgement);
-      const { verdict, engine } = this.decisions[number] ?? {};
-      if (verdict?.valid !== false) continue;
-      const counterexample = withAnomaly(verdict.counterexample, this.dataType, this.#options.initial, part.operations);
-      this.decisions[number] = { verdict: { valid: false, counterexample }, engine };
     }
   }
 

@@ -7,12 +7,13 @@ const formatLines = Object.entries(formats).map(([name, { title }]) => `    ${na
 export const help: string = `knossos-ts: checks whether the history of a concurrent object is linearizable, and explains violations.
 
   knossos-ts check FILE --model MODEL    check a history: a file, a folder with history.edn, or - for standard input
-  knossos-ts check FILE --models all     find out which consistency models it satisfies
+  knossos-ts check FILE --models all     find out which consistency models it satisfies, or which isolation levels
   knossos-ts convert FILE --to FORMAT    convert it to another format, on standard output
 
   -m, --model MODEL      the type of the object:
                          ${dataTypeNames.slice(0, 6).join(', ')},
                          ${dataTypeNames.slice(6).join(', ')}
+                         Elle's transactions are list-append, or key-value for rw-register
       --models MODELS    consistency models for registers with cas, or for lists: all, or some, separated by commas:
                          ${consistencyModels.slice(0, 5).join(', ')},
                          ${consistencyModels.slice(5).join(', ')}
@@ -34,5 +35,6 @@ malformed history, 255 the program itself failed. With --models: 0 all of them h
 
   knossos-ts check history.edn --model cas-register --init 0
   knossos-ts check history.edn --models sequential,causal
+  knossos-ts check transactions.edn --models all
   knossos-ts check - --model append-string --format porcupine-kv < c10-bad.txt
 `;

@@ -7,8 +7,14 @@ export class UsageError extends Error {
 export function unknownName(kind: string, name: string, known: readonly string[]): UsageError {
   const nearest = known.toSorted((one, other) => distance(name, one) - distance(name, other))[0];
   const isNear = nearest !== undefined && distance(name, nearest) <= Math.ceil(name.length / 2);
-  const hint = isNear ? ` Did you mean ${nearest}?` : '';
+  const hint = hintFor(name) ?? (isNear ? ` Did you mean ${nearest}?` : '');
   return new UsageError(`Unknown ${kind} "${name}".${hint} Known: ${known.join(', ')}.`);
+}
+
+/** Users of Elle know other names, for which the nearest one would mislead. */
+function hintFor(name: string): string | undefined {
+  if (name === 'rw-register') return ' Transactions over registers are --model key-value.';
+  return /serializ|snapshot|committed|repeatable/.test(name) ? ' --models all shows the isolation levels.' : undefined;
 }
 
 /** The number of characters to insert, delete or replace (Levenshtein 1966). */

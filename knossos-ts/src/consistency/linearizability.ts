@@ -2,14 +2,16 @@
 import { checkSync } from '../check/check.ts';
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
+import { isList } from '../history/value.ts';
 import type { LinearizabilityDecision } from './staleness/delta.ts';
 
 /** Treats each operation as a separate process, because moved operations may overlap others of their session. */
 export const linearizability =
   (budget: Partial<Budget> = {}): LinearizabilityDecision =>
   (operations: readonly Operation[], initial: Value) => {
-    const isList = operations.some(({ f }) => f === 'append');
-    const options = isList ? { model: 'list-append' as const } : { model: 'cas-register' as const, initial };
+    const options = operations.some(({ f }) => f === 'append')
+      ? ({ model: 'list-append', initial: isList(initial) ? initial : null } as const)
+      : ({ model: 'cas-register', initial } as const);
     const { valid } = checkSync(eventsOf(operations), { ...options, ties: 'ordered', budget }).verdict;
     return valid === 'unknown' ? undefined : valid;
   };

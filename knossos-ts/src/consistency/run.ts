@@ -9,6 +9,7 @@ import { unlessTimeUp, watchOf } from '../check/watch.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { hasOverlappingCalls } from '../history/overlapping-calls.ts';
 import { joined } from '../history/pair-operations.ts';
+import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { peek } from '../transactions/kind-of-history.ts';
@@ -189,13 +190,13 @@ export class Run {
   }
 
   linearizability(): SyncCheckOptions {
-    const isList = peek(this.events).kind === 'lists';
+    const areLists = peek(this.events).kind === 'lists';
     const { initial } = this.#options;
     const isTransactional = this.#operations.some(({ f }) => f === 'txn');
-    const model = isList ? 'list-append' : isTransactional ? 'key-value' : 'cas-register';
+    const model = areLists ? 'list-append' : isTransactional ? 'key-value' : 'cas-register';
     // The rest is for sequential consistency, which is checked if linearizability is violated or takes too long.
     const budget = { milliseconds: Math.max(this.#time.left() / 2, 1), bytes: this.#budget.bytes };
-    return { model, budget, ...(initial === undefined || isList ? {} : { initial }) };
+    return { model, budget, ...(initial === undefined || (areLists && !isList(initial)) ? {} : { initial }) };
   }
 
   /**

@@ -42,3 +42,9 @@ test('a transaction on registers may read what it has written before', () => {
 
   expect(checkModelsSync(events, { models: 'all' }).holds).toEqual(['linearizable']);
 });
+
+test('lists that begin with elements are judged from there', () => {
+  const { events } = new Script(null).does(0, 'txn', [['r', 'x', null]], [['r', 'x', [0]]]);
+
+  expect(checkModelsSync(events, { models: 'all', initial: [0] }).holds).toEqual(['linearizable']);
+});

@@ -54,7 +54,7 @@ export class JsonObjects implements EventReader {
     if (cut.isOpen) {
       this.torn = new HistoryError(`Line ${line}: expected ] or }, found the end of the text`, { line });
       // A bracket is missing far above, and the events after it must not be dropped.
-      if (text.text.includes('\n')) throw this.torn;
+      if (text.text.trimEnd().includes('\n')) throw this.torn;
     } else if (text.text !== '') throw notAnObject(text);
   }
 

@@ -6,26 +6,35 @@ import { counted, listed } from '../explain/words.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { printable } from '../history/printable.ts';
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
+import { notForTransactions } from '../consistency/transactional.ts';
 import type { ModelVerdict } from '../consistency/verdict.ts';
 import { seconds } from './analysis-text.ts';
-import { isolationText } from './isolation-text.ts';
+import { isolationText, reasonsIn } from './isolation-text.ts';
 
 const mostEdges = 12;
 
-/** Returns several lines without a final line end. The first one lists what holds and what is broken. */
+/** Returns several lines without a final line end. The first one lists what holds and what is broken; for transactions, the isolation levels. */
 export function modelsText(analysis: ModelsFileAnalysis): string {
   const { verdicts, holds, breaks, operations, format, readMilliseconds, milliseconds } = analysis;
   const width = Math.max(...[...verdicts.keys()].map((model) => model.length));
+  const isolation = analysis.transactions?.isolation;
+  const told = new Set(isolation === undefined ? [] : reasonsIn(isolation).map(({ sentence }) => sentence));
   const broken = breaks.flatMap((model) => {
     const verdict = verdicts.get(model);
-    return verdict?.valid === false ? ['', ...counterexampleText(verdict.counterexample)] : [];
+    const isNew = verdict?.valid === false && !told.has(verdict.counterexample.sentence);
+    return isNew ? ['', ...counterexampleText(verdict.counterexample)] : [];
   });
+  const rows = [...verdicts].filter(([, verdict]) => verdict !== notForTransactions);
+  const skipped = verdicts.size - rows.length;
   return [
+    ...(isolation === undefined ? [] : [...isolationText(isolation), '']),
     `The strongest that hold: ${listedOrNone(holds)}. The weakest that are broken: ${listedOrNone(breaks)}.`,
     '',
-    ...[...verdicts].map(([model, verdict]) => `  ${model.padEnd(width)}  ${said(verdict)}`),
+    ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${said(verdict)}`),
+    ...(skipped > 0
+      ? [`  unknown: ${counted(skipped, 'model')} of single operations, and these are transactions`]
+      : []),
     ...broken,
-    ...isolationText(analysis.transactions?.isolation),
     '',
     `${counted(operations, 'operation')} (${format}) read in ${seconds(readMilliseconds)} and judged in ${seconds(milliseconds - readMilliseconds)}.`,
   ]

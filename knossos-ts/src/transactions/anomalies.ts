@@ -28,7 +28,7 @@ export type DirectAnomaly =
   | 'future-read'
   /** Two reads of a list of which neither continues the other. */
   | 'incompatible-order'
-  /** Transactions over registers, of which each is possible by itself, but all of them in no order, without one cycle for all orders. */
+  /** Each order of the writes leads to a cycle, but not to the same one. */
   | 'no-order';
 
 /**

@@ -1,10 +1,15 @@
 /** Names a cycle by the kinds of its steps, as Adya and Elle do. */
 import type { Anomaly, CycleName, TransactionEdge } from '../anomalies.ts';
-import type { Step } from './closest-cycle.ts';
+import type { LevelCycle } from './judge-levels.ts';
+import { isSerializable } from './levels.ts';
 import { Dependency, type Versions } from './version-graph.ts';
 
 /** `keys`: the key of each step. */
-export function cycleName(steps: readonly Step[], keys: readonly number[], { isUnread }: Versions): Anomaly {
+export function cycleName(
+  { steps, level, rivals }: LevelCycle,
+  keys: readonly number[],
+  { isUnread }: Versions,
+): Anomaly {
   // On top of a write that nobody read, the order is known only because the next transaction did not see it.
   const isMissed = steps.map(
     ({ kind, version }) => kind === Dependency.rw || (kind === Dependency.ww && isUnread[version] === 1),
@@ -12,7 +17,15 @@ export function cycleName(steps: readonly Step[], keys: readonly number[], { isU
   const kinds = steps.map(({ kind }) => kind);
   const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
   if (isMissed.includes(true) && isOnOneKey && kinds.includes(Dependency.ww)) return 'lost-update';
-  const name = nameOfCycle(isMissed, kinds.includes(Dependency.wr));
+  let name = nameOfCycle(isMissed, kinds.includes(Dependency.wr));
+  // Snapshot isolation allows write skew, so what rules it out is that two of them wrote the same key.
+  if (name === 'G2-item' && !isSerializable(level)) {
+    if (rivals !== undefined) return 'no-order';
+    name = nameOfCycle(
+      kinds.map((kind) => kind === Dependency.rw),
+      kinds.includes(Dependency.wr),
+    );
+  }
   if (kinds.includes(Dependency.realtime)) return `${name}-realtime`;
   return kinds.includes(Dependency.process) ? `${name}-process` : name;
 }

@@ -64,3 +64,6 @@ export function extremes(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verd
     one !== other && (verdict ? impliesLevel(other, one) : impliesLevel(one, other));
   return all.filter((one) => !all.some((other) => isCovered(one, other)));
 }
+
+/** Whether it is serializability in one of its forms. */
+export const isSerializable = (level: IsolationLevel): boolean => impliesLevel(level, 'serializable');

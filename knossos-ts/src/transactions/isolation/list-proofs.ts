@@ -52,7 +52,8 @@ export class ListProofs {
     return [...direct, ...cycles.map((cycle) => this.#explain(cycle))];
   }
 
-  #explain({ level, steps, rivals }: LevelCycle): Proof {
+  #explain(found: LevelCycle): Proof {
+    const { level, steps, rivals } = found;
     const words = new ListSteps(this.#lists, this.#found, this.#operation);
     const reasons = steps.map((step) => words.reasonOf(step));
     const cycle = reasons.map(({ edge }) => edge);
@@ -60,7 +61,7 @@ export class ListProofs {
     const witnesses = [...reasons.map(({ witness }) => witness), ...steps.map(({ from }) => this.#witnessOf(from))];
     const shown = new Set([...steps.map(({ from }) => from), ...witnesses.filter((one) => one >= 0)]);
     return {
-      anomaly: cycleName(steps, keys, this.#found.versions),
+      anomaly: cycleName(found, keys, this.#found.versions),
       level,
       sentence: sentence(`${cycleSentence(cycle, steps, this.#operation)}${this.#contest(rivals)}`),
       transactions: [...shown],

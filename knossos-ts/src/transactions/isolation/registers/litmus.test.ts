@@ -152,7 +152,7 @@ test('a stale read is a cycle with a reason for each step', () => {
       from: 4,
       to: 2,
       rule: 'rw',
-      why: "the first read 1 from x, written by process 1's transaction #0, and not 2, which the second wrote after that",
+      why: "the first read 1 from x, written by process 1's transaction #0 before the second began, and missed 2, which the second wrote there",
     },
   ]);
 });

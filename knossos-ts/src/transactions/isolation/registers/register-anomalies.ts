@@ -6,7 +6,7 @@ import { sentence } from '../../words.ts';
 import { isCycle, nameOfCycle } from '../cycle-name.ts';
 import type { IsolationAnomaly } from '../isolation-analysis.ts';
 import { weakestRuledOut } from '../judge-levels.ts';
-import { impliesLevel, levelAt, rankOf } from '../levels.ts';
+import { impliesLevel, isSerializable, levelAt, rankOf } from '../levels.ts';
 import { nameOf } from '../list-findings.ts';
 import { cycleSentence } from '../cycle-sentence.ts';
 import { Dependency } from '../version-graph.ts';
@@ -29,7 +29,6 @@ const forms: readonly (Form & { readonly why: string })[] = [
 
 /** The most transactions among which a cycle is looked for. */
 const longest = 50;
-const serializable = rankOf.get('serializable')!.base;
 
 const suffixes = ['', '-process', '-realtime'] as const;
 
@@ -77,7 +76,7 @@ export class RegisterAnomalies {
 
   #explained({ level, transactions, steps }: RegisterProof): IsolationAnomaly {
     const operations = [...transactions].toSorted((one, other) => one - other).map((one) => this.#operation(one));
-    const { form, base } = rankOf.get(level)!;
+    const { form } = rankOf.get(level)!;
     const { precedes, why } = forms[form]!;
     const related = this.#withSources(transactions);
     const verified = hasNoOrder(this.#initial, related, precedes);
@@ -91,7 +90,7 @@ export class RegisterAnomalies {
       true,
     );
     // Such a cycle does not show why a weaker level than serializable is ruled out.
-    if (!isCycle(cycle) || (name === 'G2-item' && base < serializable)) {
+    if (!isCycle(cycle) || (name === 'G2-item' && !isSerializable(level))) {
       const text = `no order of these ${operations.length} transactions fits what they read${why}: ${operations.map(told).join('; ')}`;
       return { anomaly: 'no-order', level, sentence: sentence(text), operations, cycle: [], verified };
     }

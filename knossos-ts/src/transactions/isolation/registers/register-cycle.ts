@@ -65,14 +65,21 @@ export class RegisterCycles {
     for (const { source, part } of this.#reads(from)) {
       const write = this.#sources.writesOf(to).find((one) => key.cells[one] === key.cells[part]);
       if (write === undefined || write === source) continue;
-      if (source !== initialValue && this.#direct(owner.cells[source]!, to) === undefined) continue;
-      const origin =
-        source === initialValue ? 'its initial value' : `written by ${nameOf(this.#operation(owner.cells[source]!))}`;
+      const origin = source === initialValue ? 'its initial value' : this.#older(owner.cells[source]!, to);
+      if (origin === undefined) continue;
       const written = showValue(values.valueOf(value.cells[write]!));
-      const why = `the first read ${this.#seen(part)}, ${origin}, and not ${written}, which the second wrote after that`;
+      const why = `the first read ${this.#seen(part)}, ${origin}, and missed ${written}, which the second wrote there`;
       return { from: this.#operation(from).id, to: this.#operation(to).id, rule: 'rw', why };
     }
     return undefined;
+  }
+
+  /** Why a value of this writer is older than what the other one wrote. Undefined if that is not certain. */
+  #older(writer: number, other: number): string | undefined {
+    const rule = writer === other ? undefined : this.#direct(writer, other)?.rule;
+    if (rule === undefined) return undefined;
+    const when = rule === 'wr' ? 'read from it' : rule === 'process' ? 'followed in the same process' : 'began';
+    return `written by ${nameOf(this.#operation(writer))} before the second ${when}`;
   }
 
   #reads(transaction: number): readonly { readonly source: number; readonly part: number }[] {

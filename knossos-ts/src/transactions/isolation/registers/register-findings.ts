@@ -21,7 +21,7 @@ export function sentenceOf(
     case 'future-read':
       return `${first} read its own write to ${name} before it made it`;
     case 'lost-update':
-      return `${first} and ${second} replaced the same value of ${name}, so one of them replaced the other`;
+      return `${first} and ${second} both replaced the same value of ${name}, so one of these writes was lost`;
     case 'internal':
     case 'duplicate':
     case 'reordered':

@@ -4,7 +4,7 @@ import { EventColumns } from '../../../intake/event-columns.ts';
 import { isolationAnalysis, judgeLists } from '../check-lists.ts';
 import { Accusing, JudgedPrefixes, proofAgainst, type Accusation } from '../first-impossible.ts';
 import type { IsolationAnomaly } from '../isolation-analysis.ts';
-import { isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
+import { impliesLevel, isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
 import { streamedLists } from '../list-history.ts';
 import { ListTransactions } from '../list-transactions.ts';
 import { isCommitted, isSerializable, isSnapshotIsolated } from './level-oracle.ts';
@@ -80,6 +80,8 @@ export function tryListLevels(random: Random): readonly string[] {
     if (!accused.verified || !isFirst(accused, history, rankOf.get(level)!.form))
       fail(`${level} accuses ${accused.impossible}`);
   }
+  for (const { anomaly, level } of analysis.anomalies)
+    if (anomaly.startsWith('G2-item') && !impliesLevel(level, 'serializable')) fail(`${anomaly} for ${level}`);
   if (analysis.breaks.length > 0 && analysis.anomalies.length === 0) fail('nothing explains the violation');
   return analysis.anomalies.length === 0 ? ['valid'] : [...new Set(analysis.anomalies.map(({ anomaly }) => anomaly))];
 }

@@ -1,6 +1,7 @@
 /** Compares the isolation levels of registers with brute force, for one tiny history. */
+import { checkSync } from '../../../check/check.ts';
 import type { Random } from '../../../testing/seeded.ts';
-import { isolationLevels, rankOf } from '../levels.ts';
+import { isolationLevels, isSerializable } from '../levels.ts';
 import { checkRegisterTransactions } from '../registers/check-register-transactions.ts';
 import { isAllowed } from './level-trial.ts';
 import { tinyHistory } from './tiny-histories.ts';
@@ -23,10 +24,13 @@ export function tryRegisterLevels(random: Random): string {
     if (expected !== undefined && found !== expected) fail(`${level} is ${expected}, found ${found}`);
   }
   for (const { anomaly, verified } of anomalies) if (!verified) fail(`${anomaly} could not be verified`);
-  for (const { anomaly, level, cycle } of anomalies) {
-    const isOnlyUnserializable = rankOf.get(level)?.base === rankOf.get('serializable')?.base;
-    if (cycle.length > 0 && isOnlyUnserializable !== anomaly.startsWith('G2-item')) fail(`${anomaly} for ${level}`);
-  }
+  for (const { anomaly, level, cycle } of anomalies)
+    if (cycle.length > 0 && isSerializable(level) !== anomaly.startsWith('G2-item')) fail(`${anomaly} for ${level}`);
+  const { verdict } = checkSync(history.events, { model: 'key-value', ties: 'ordered' });
+  if (verdict.valid !== levels.get('strict-serializable')) fail(`check says ${verdict.valid}`);
+  const { anomaly: named, sentence } = verdict.valid === false ? verdict.counterexample : { sentence: undefined };
+  if (sentence !== undefined && (named === undefined || levels.get(named.level) !== false))
+    fail(`check names ${JSON.stringify(named)}: ${sentence}`);
   if (breaks.length > 0 && anomalies.length === 0) fail('nothing explains the violation');
   return isolationLevels.findLast((level) => levels.get(level) === false) ?? 'valid';
 }
