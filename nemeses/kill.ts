@@ -36,6 +36,7 @@ export const kill: Nemesis = {
     variant('minority', 'As many nodes as may fail while a majority is left.'),
     variant('majority', 'A bare majority: the rest must not go on alone.'),
     variant('all', 'All nodes at once, as in a power failure.'),
+    { ...variant('primary', 'The node that leads, to force a failover. Only if it is named.'), byNameOnly: true },
   ],
   ofRole,
   shifts: { sideline: killing, restart: killing },

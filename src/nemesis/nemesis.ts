@@ -69,6 +69,8 @@ export interface NemesisVariant {
    * at the start.
    */
   readonly favoured?: boolean;
+  /** Used only if it is named. A new variant is, so that the seeds of stored runs keep their faults. */
+  readonly byNameOnly?: boolean;
   /** Returns the next fault, or null if there is nothing sensible to break now. */
   plan(view: NemesisView): PlannedFault | null;
 }

@@ -242,3 +242,11 @@ describe('where links cannot be cut one way', () => {
     expect(() => chosen('partition:ring', 3)).toThrow(new UnsupportedError('Not here.'));
   });
 });
+
+test('a variant that is only for those who name it is no part of its nemesis otherwise', () => {
+  const { variants, ...rest } = nemesis('kill', { one: 1, primary: 1 });
+  const kill = { ...rest, variants: variants.map((one) => ({ ...one, byNameOnly: one.name === 'primary' })) };
+  const selected = (text: string): unknown => readSelection(text, { kill }, 3)[0]?.variants.map(({ name }) => name);
+
+  expect([selected('kill'), selected('kill:primary')]).toEqual([['one'], ['primary']]);
+});

@@ -192,7 +192,9 @@ function obstacle({ name, needs }: Nemesis, { environment, system }: NemesisCont
 }
 
 function variantsOf(nemesis: Nemesis, name: string | undefined, nodeCount: number): readonly NemesisVariant[] {
-  const named = name === undefined ? nemesis.variants : nemesis.variants.filter((variant) => variant.name === name);
+  const named = nemesis.variants.filter((variant) =>
+    name === undefined ? variant.byNameOnly !== true : variant.name === name,
+  );
   if (name !== undefined && named.length === 0) {
     const names = nemesis.variants.map((variant) => variant.name);
     if (names.length === 0) throw new UsageError(`The nemesis ${nemesis.name} has no variants.`);

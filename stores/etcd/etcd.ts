@@ -98,6 +98,8 @@ export const etcd: ServiceSystem = defineStore({
     const { header, leader, raftTerm } = await connection.maintenance.status();
     // It answers, and serves nobody.
     if (leader === '0') throw new Error('it knows no leader');
+    // After a partition, heartbeats may arrive for seconds before TCP repeats what a follower asks its leader.
+    if (leader !== header.member_id) await connection.get('status');
     return { leader: leader === header.member_id, term: Number(raftTerm) };
   },
   async members({ connection: { cluster } }, all) {
