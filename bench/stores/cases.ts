@@ -121,7 +121,7 @@ export const cases: readonly StoreCase[] = [
     store: 'nats',
     flags: ['--rate', '1000'],
     expected: 'either',
-    note: 'Two updates may win on one revision: nats-server #4320.',
+    note: 'Two updates may win on one revision.',
   },
   {
     store: 'nats',
@@ -209,7 +209,7 @@ export const cases: readonly StoreCase[] = [
     note:
       nemesis === 'pause:primary'
         ? 'The old primary goes on when it wakes up.'
-        : 'Only if a failover meets writes that no replica has.',
+        : 'A failover may lose writes, and the old primary comes back as one.',
   })),
   {
     store: 'redis',

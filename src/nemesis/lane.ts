@@ -6,7 +6,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../core/time.ts';
-import type { Answer } from '../environments/faults.ts';
+import { nodesOf, type Answer, type Fault } from '../environments/faults.ts';
 import { excess } from './bounds.ts';
 import { type FaultLane, earlier } from './fault-lane.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -19,6 +19,17 @@ import { VariantBag } from './variant-bag.ts';
 type Stage =
   | { readonly kind: 'pausing'; readonly until: Instant }
   | { readonly kind: 'inspecting'; readonly until: Instant; readonly round: number };
+
+/** Whether a fault of a running program meets a node that is taken out. If that is stopped, nobody can prove the fault. */
+const hitsRemoved = (faults: readonly Fault[]): boolean =>
+  faults.some(
+    (removal) =>
+      removal.kind === 'membership' &&
+      faults.some(
+        (other) =>
+          !['membership', 'partition', 'packets'].includes(other.kind) && nodesOf(other).includes(removal.node),
+      ),
+  );
 
 export class Lane implements FaultLane {
   readonly hits: Hits;
@@ -95,9 +106,10 @@ export class Lane implements FaultLane {
   /** Returns null for a fault that would exceed the assumptions together with the active ones. It has to wait. */
   #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
     const planned = variant.plan(view);
-    if (planned === null || !this.#isBounded) return planned;
+    if (planned === null) return null;
     const together = [...view.active.map(({ fault }) => fault), planned.fault];
-    return excess(view.assumes, together, view.nodes) === null ? planned : null;
+    if (this.#shared.stopsRemoved === true && hitsRemoved(together)) return null;
+    return !this.#isBounded || excess(view.assumes, together, view.nodes) === null ? planned : null;
   }
 
   #pause(now: Instant, duration: Duration): void {

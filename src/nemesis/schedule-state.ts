@@ -10,6 +10,7 @@ export interface Shared {
   readonly inspectTimeout: Duration;
   readonly answerTimeout: Duration;
   readonly assumes: Assumptions;
+  readonly stopsRemoved?: boolean;
   /** The faults of all lanes that have begun and are not proved to have ended. */
   readonly active: Map<FaultId, ActiveFault>;
   nextRound(): number;

@@ -37,6 +37,8 @@ export interface SchedulePlan {
   readonly answerTimeout?: Duration;
   /** Limits for the faults (default: none). */
   readonly assumes?: Assumptions;
+  /** Whether a node is stopped while it is no member, as those of existing stores are (default: it runs on). */
+  readonly stopsRemoved?: boolean;
   /** Nemeses that support it inject short faults in quick succession (default: none does). */
   readonly strikes?: Strikes | undefined;
   /** Exactly these faults are injected (default: the selected nemeses decide). */
@@ -75,7 +77,7 @@ export class Schedule {
 
   constructor(plan: SchedulePlan) {
     const { nodes, interval, inspectTimeout = milliseconds(500), answerTimeout = seconds(25) } = plan;
-    const { assumes = noLimits } = plan;
+    const { assumes = noLimits, stopsRemoved = false } = plan;
     invariant(interval > 0 && nodes.length > 0, () => `interval ${interval}, ${nodes.length} nodes`);
     let rounds = 0;
     let faults = 0;
@@ -86,6 +88,7 @@ export class Schedule {
       inspectTimeout,
       answerTimeout,
       assumes,
+      stopsRemoved,
       active: new Map(),
       nextRound: () => ++rounds,
       nextFault: () => ++faults,

@@ -209,6 +209,11 @@ export interface ServiceSystem extends SystemBase {
   setUp?(connection: ServiceConnection): Promise<void>;
   /** Whether a node serves after its first start. Default: as soon as `inspect` answers. */
   isReady?(connection: ServiceConnection): Promise<boolean>;
+  /** The address that has answered the last request of this type. Default: that of the connection. */
+  answeredBy?(
+    connection: ServiceConnection,
+    type: string,
+  ): { readonly host: string; readonly port: number } | undefined;
   /** The value that this node itself has for the key. Optional: for services that can answer this. */
   peek?(connection: ServiceConnection, key: string): Promise<Json>;
   /** The node's wall clock, in milliseconds since 1970. Optional: for services whose clock can be changed. */
@@ -218,7 +223,11 @@ export interface ServiceSystem extends SystemBase {
     /** The members, as this node knows them. */
     members(connection: ServiceConnection, all: readonly ServiceNode[]): Promise<readonly NodeId[]>;
     /** Takes nodes out or in until exactly these are members. May be asked again while it is under way. */
-    setMembers(connection: ServiceConnection, members: readonly ServiceNode[]): Promise<void>;
+    setMembers(
+      connection: ServiceConnection,
+      members: readonly ServiceNode[],
+      all?: readonly ServiceNode[],
+    ): Promise<void>;
     readonly transfer?: undefined;
   };
 }

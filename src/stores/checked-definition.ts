@@ -25,6 +25,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   locksExpire: 'boolean',
   ready: 'function',
   status: 'function',
+  answeredBy: 'function',
   peek: 'function',
   clock: 'function',
   members: 'function',

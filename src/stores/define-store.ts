@@ -54,6 +54,7 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
       const connection = connectionOf(opened);
       await connection.run(async () => await store.setup?.(connection.client, connection.address));
     },
+    answeredBy: (opened, type) => store.answeredBy?.(connectionOf(opened).client, type),
     isReady: (opened) => isReady(store, connectionOf(opened)),
     ...(store.peek === undefined
       ? {}
@@ -93,7 +94,8 @@ function membershipOf<C extends StoreClient>(store: StoreDefinition<C>): Pick<Se
   return {
     membership: {
       members: async (opened, all) => namesOf(await run(opened, (client) => store.members?.(client, all)), all),
-      setMembers: async (opened, members) => void (await run(opened, (client) => store.setMembers?.(client, members))),
+      setMembers: async (opened, members, all = members) =>
+        void (await run(opened, (client) => store.setMembers?.(client, members, all))),
     },
   };
 }

@@ -141,6 +141,11 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   ready?(client: C, address: StoreAddress): Promise<boolean>;
   /** Shown in the report, and used to aim faults at the leader. */
   status?(client: C, address: StoreAddress): Promise<{ readonly leader: boolean; readonly term?: number }>;
+  /**
+   * For clients that are led from their node to another one, such as its primary: the address of the node that has
+   * answered the last call of this function. Reports then name that one. Default: the node of the client.
+   */
+  answeredBy?(client: C, f: string): { readonly host: string; readonly port: number } | undefined;
   /** What this node has for the key by itself, without asking others. */
   peek?(client: C, key: string): Promise<Json>;
   /**
@@ -152,7 +157,7 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
    * Takes nodes out or in, until exactly these belong to the cluster. Called again until `members` shows it. A node that was
    * taken out is stopped. It is taken in before it starts again, with an empty folder.
    */
-  setMembers?(client: C, members: readonly StoreNode[]): Promise<unknown>;
+  setMembers?(client: C, members: readonly StoreNode[], all: readonly StoreNode[]): Promise<unknown>;
   /**
    * The wall clock of the node, in milliseconds since 1970, as its program sees it. It allows `--nemesis clock` for local
    * processes, if the program works with libfaketime. Those in Go do not.

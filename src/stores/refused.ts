@@ -25,5 +25,5 @@ const causesOf = ({ cause }: Error): readonly unknown[] => (cause instanceof Agg
 /** The words of an error and of its causes: `fetch failed` alone says nothing. */
 export function reasonOf(error: unknown): string {
   const causes = error instanceof Error && error.cause !== undefined ? causesOf(error).map(messageOf) : [];
-  return [messageOf(error), ...new Set(causes)].join(': ');
+  return [...new Set([messageOf(error), ...causes])].join(': ');
 }

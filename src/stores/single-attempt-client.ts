@@ -1,4 +1,5 @@
 /** The client machine of stores that are described by plain functions: one attempt for each operation, at its own node. */
+import type { NodeId } from '../core/ids.ts';
 import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';
@@ -28,7 +29,8 @@ export class SingleAttemptClient implements ClientMachine {
       return this.#end(this.#attempts.outcome({ code: null, text: input.why }), effects);
     }
     const answer = answerOf(call, input.body);
-    if (answer.type === 'ok') return this.#end({ type: 'ok', value: answer.value }, effects);
+    const node = input.body['answered_by'] as NodeId | undefined;
+    if (answer.type === 'ok') return this.#end({ type: 'ok', value: answer.value }, effects, node);
     if (answer.type === 'definite') this.#attempts.settleAsDefinite(input.attempt);
     this.#end(this.#attempts.outcome(answer.error), effects);
   }
@@ -42,9 +44,9 @@ export class SingleAttemptClient implements ClientMachine {
     effects.request(attempt, home, requestOf(call));
   }
 
-  #end(outcome: Outcome, effects: ClientEffects): void {
+  #end(outcome: Outcome, effects: ClientEffects, node: NodeId = this.#context.home): void {
     this.#call = null;
     effects.clearTimer('answer');
-    effects.complete(outcome, this.#context.home);
+    effects.complete(outcome, node);
   }
 }

@@ -1,14 +1,11 @@
 /**
  * Changes the members as an operator does, since PostgreSQL has no failover of its own. A primary that has to go is
- * stopped as if it had crashed. Only then the standby with the most WAL is promoted: the others may lack acknowledged
- * commits. Each call does one step, and throws if it has to be called again.
+ * stopped as if it had crashed, and starts again as a standby. When every node says that it is one, the member with the
+ * most WAL is promoted: the others may lack acknowledged commits. Each call does one step, and throws if there are more.
  */
 import type { Client } from 'pg';
 import type { StoreNode } from '../../src/stores/definition.ts';
-import { addressOf, connect, standbysOf, type Address } from './server.ts';
-
-/** The primary writes its address here when it can never start as one again. The standbys learn it from their WAL. */
-export const fences = 'create table fenced (host text, port integer)';
+import { addressOf, connect, standbysOf } from './server.ts';
 
 /** The name of the primary, and those of the standbys for which it waits. */
 export async function membersOf(primary: Client): Promise<readonly string[]> {
@@ -17,51 +14,60 @@ export async function membersOf(primary: Client): Promise<readonly string[]> {
   return [own, ...(/\((.*)\)/.exec(others)?.[1]?.split(',') ?? [])];
 }
 
-/** `primary`: null if the node that is asked knows none. */
-export async function setMembers(primary: Client | null, wanted: readonly StoreNode[]): Promise<void> {
-  if (primary === null) return await promote(wanted);
-  const [name = ''] = await membersOf(primary);
-  if (!wanted.some((node) => node.name === name)) return await fence(primary);
-  await primary.query(`alter system set synchronous_standby_names = '${standbysOf(name, wanted)}'`);
-  await primary.query('select pg_reload_conf()');
-  await primary.query('delete from fenced');
+export async function setMembers(wanted: readonly StoreNode[], all: readonly StoreNode[]): Promise<void> {
+  const roles = await Promise.allSettled(
+    all.map((node) => ask<{ follows: boolean }>(node, 'select pg_is_in_recovery() as follows')),
+  );
+  const known = roles.flatMap((role) => (role.status === 'fulfilled' ? [role.value] : []));
+  const primary = known.find(({ follows }) => !follows)?.node;
+  if (primary === undefined && known.length < all.length)
+    throw new Error('a node that does not answer may be the primary');
+  if (primary === undefined) return await promote(wanted);
+  if (!wanted.some(({ name }) => name === primary.name)) return await demote(primary, wanted);
+  await ask(primary, `alter system set synchronous_standby_names = '${standbysOf(primary.name, wanted)}'`);
+  await ask(primary, 'select pg_reload_conf()');
 }
 
-async function fence(primary: Client): Promise<never> {
-  const run = (command: string) => primary.query(`copy (select where false) to program '${command}'`);
-  await run('touch standby.signal && sync standby.signal .');
-  await primary.query('insert into fenced values ($1, $2)', [primary.host, primary.port]);
-  await run('kill -QUIT $(head -n 1 postmaster.pid)');
-  throw new Error('the primary is being stopped');
+interface Standby {
+  /** Bytes since the beginning. */
+  readonly wal: string;
+  /** The name of its first file of WAL, without the timeline. */
+  readonly oldest: string;
+  /** Whether it has read all of its own WAL, and gets no more. */
+  readonly waits: boolean;
 }
 
-/** Every member must answer, because any of them may be the only one with a commit. */
+const standby = `select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' as wal,
+  (select min(substr(name, 9)) from pg_ls_waldir() where length(name) = 24) as oldest,
+  pg_is_in_recovery() and pg_last_wal_receive_lsn() is not null
+    and not exists (select from pg_stat_wal_receiver where status = 'streaming') as waits`;
+
+const startOf = (file: string): number =>
+  parseInt(file.slice(0, 8), 16) * 2 ** 32 + parseInt(file.slice(8), 16) * 2 ** 24;
+
+async function demote(primary: StoreNode, wanted: readonly StoreNode[]): Promise<never> {
+  const standbys = await Promise.all(wanted.map((node) => ask<Standby>(node, standby)));
+  // A node that has joined lacks the WAL from before, so the others must not need it.
+  if (standbys.some(({ wal }) => standbys.some(({ oldest }) => Number(wal) < startOf(oldest))))
+    throw new Error('a standby is too far behind to follow another one');
+  const command = 'touch standby.signal && sync standby.signal . && kill -QUIT $(head -n 1 postmaster.pid)';
+  await ask(primary, `copy (select where false) to program '${command}'`);
+  throw new Error(`${primary.name} is being stopped`);
+}
+
 async function promote(wanted: readonly StoreNode[]): Promise<never> {
-  const ask = async <Row>(query: string): Promise<readonly (Row & { readonly node: StoreNode })[]> =>
-    (
-      await Promise.all(
-        wanted.map(async (node) => (await rowsAt<Row>(addressOf(node), query)).map((row) => ({ ...row, node }))),
-      )
-    ).flat();
-  const [former] = await ask<Address>('select host, port from fenced');
-  if (former === undefined || (await mayLead(former))) throw new Error('the primary has not been stopped');
-  const standbys = await ask<{ readonly wal: string }>(`
-    select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' as wal
-    where pg_is_in_recovery() and pg_last_wal_receive_lsn() is not null
-      and not exists (select from pg_stat_wal_receiver where status = 'streaming')`);
+  const standbys = await Promise.all(wanted.map((node) => ask<Standby>(node, standby)));
   const [best] = standbys.toSorted((one, other) => Number(other.wal) - Number(one.wal));
-  if (best === undefined || standbys.length < wanted.length) throw new Error('not all members wait for a primary');
-  await rowsAt(addressOf(best.node), 'select pg_promote()');
+  if (best === undefined || !standbys.every(({ waits }) => waits))
+    throw new Error('not all members wait for a primary');
+  await ask(best.node, 'select pg_promote()');
   throw new Error(`${best.node.name} is promoted, and the others have to follow`);
 }
 
-const mayLead = ({ host, port }: Address): Promise<boolean> =>
-  rowsAt({ host, port }, 'select where not pg_is_in_recovery()').then(
-    ({ length }) => length > 0,
-    (error: { readonly code?: string }) => error.code !== 'ECONNREFUSED',
-  );
-
-async function rowsAt<Row>(address: Address, query: string): Promise<readonly Row[]> {
-  const connection = await connect(address);
-  return (await connection.query(query).finally(() => connection.end())).rows;
+async function ask<Row>(node: StoreNode, query: string): Promise<Row & { readonly node: StoreNode }> {
+  const connection = await connect(addressOf(node), { connectionTimeoutMillis: 1_000, query_timeout: 2_000 });
+  // The query fails with the same error.
+  connection.on('error', () => {});
+  const { rows } = await connection.query(query).finally(() => connection.end());
+  return { ...rows[0], node };
 }

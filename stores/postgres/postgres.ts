@@ -5,7 +5,7 @@ import type { Json } from '../../src/core/json.ts';
 import type { AnyTransactionModel, ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
 import { Refused } from '../../src/stores/refused.ts';
-import { fences, membersOf, setMembers } from './failover.ts';
+import { membersOf, setMembers } from './failover.ts';
 import { connect, followed, startScript } from './server.ts';
 
 const add = `insert into registers values ($1, jsonb_build_array($2::jsonb))
@@ -66,6 +66,7 @@ export const postgres: ServiceSystem = defineStore({
     return {
       own,
       findPrimary,
+      used: (f: string) => (f === 'read' && reads === 'standby' ? own : known),
       read: async (key) => await valueOf(reads === 'standby' ? own : await findPrimary(), key),
       write: async (key, value) => void (await query(put, [key, JSON.stringify(value)])),
       async cas(key, from, to) {
@@ -96,11 +97,11 @@ export const postgres: ServiceSystem = defineStore({
   ready: async ({ own }) => (await own.query('select 1')).rowCount === 1,
   async setup({ own }) {
     await own.query('create table registers (key text primary key, value jsonb)');
-    await own.query(fences);
   },
   clock: async ({ own }) =>
     Number((await own.query('select extract(epoch from clock_timestamp()) * 1000 as now')).rows[0].now),
   members: async ({ findPrimary }) => await membersOf(await findPrimary()),
-  setMembers: async ({ findPrimary }, wanted) => await setMembers(await findPrimary().catch(() => null), wanted),
+  setMembers: (_client, wanted, all) => setMembers(wanted, all),
+  answeredBy: ({ used }, f) => used(f),
   status: async ({ own }) => ({ leader: (await followed(own)) === null }),
 });

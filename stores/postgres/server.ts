@@ -1,5 +1,5 @@
 /** How a node of PostgreSQL starts, and how to reach it. */
-import type { Client } from 'pg';
+import type { Client, ClientConfig } from 'pg';
 import type { StartedNode, StoreNode } from '../../src/stores/definition.ts';
 
 export interface Address {
@@ -12,9 +12,9 @@ export function addressOf({ client }: StoreNode): Address {
   return { host, port: Number(port) };
 }
 
-export async function connect(address: Address): Promise<Client> {
+export async function connect(address: Address, limits: ClientConfig = {}): Promise<Client> {
   const library = (await import('pg')).default;
-  const connection = new library.Client({ ...address, user: 'harness', database: 'postgres' });
+  const connection = new library.Client({ ...address, ...limits, user: 'harness', database: 'postgres' });
   await connection.connect();
   return connection;
 }
@@ -55,9 +55,14 @@ fi
 if [ ! -s data/PG_VERSION ]; then
   ${firstData(me, all)}
 fi
-exec $as env LD_PRELOAD="$clock" postgres -D data -p ${addressOf(me).port} -c cluster_name=${me.name} \\
+# A server that was killed may not have been reaped yet, and would then count as running.
+rm -f data/postmaster.pid
+set -- $as env LD_PRELOAD="$clock" postgres -D data -p ${addressOf(me).port} -c cluster_name=${me.name} \\
   -c listen_addresses='*' -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
   -c wal_receiver_timeout=3s -c wal_retrieve_retry_interval=200ms -c wal_keep_size=1GB
+"$@"
+# A primary that was stopped for a failover goes on as a standby.
+[ -e data/standby.signal ] && exec "$@"
 `;
 
 const role = `select pg_is_in_recovery() as follows, sender_host as host, sender_port as port

@@ -70,6 +70,7 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 5000\
     };
     return {
       own,
+      followed: role === 'master' ? undefined : { host: primaryHost, port: primaryPort },
       read: async (key) => decoded(await primary.get(key)),
       async write(key, value) {
         await primary.set(key, encoded(value));
@@ -97,5 +98,6 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 5000\
     if (role !== 'master' && link !== 'connected') throw new Error(`the replica has no data yet: ${link}`);
     return { leader: role === 'master' };
   },
+  answeredBy: ({ followed }) => followed,
   peek: async ({ own }, key) => decoded(await own.get(key)),
 });

@@ -53,6 +53,7 @@ export class AttachedCluster implements Cluster {
         (node) => ({ kind: 'tcp', ...this.#addressOf(node) }),
         place,
         (error) => (this.#misuse ??= error),
+        this.nodes,
       ),
     );
     this.#control = new Control(this.world);

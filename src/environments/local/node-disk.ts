@@ -113,6 +113,11 @@ export class NodeDisk {
     await this.#run('sync -f "$1"', this.#directory);
   }
 
+  /** The same for the folder of a node that starts right now. */
+  flushAtOnce(): void {
+    spawnSync('sync', ['-f', this.content]);
+  }
+
   async fill(): Promise<void> {
     this.#requireAttached();
     await this.#run(fill, this.#directory);

@@ -98,6 +98,7 @@ export class ServicePlatform extends LocalPlatform {
         const content = join(this.#disks.get(self)?.content ?? root, relative(root, place.directory));
         mkdirSync(content, { recursive: true });
         for (const [path, text] of Object.entries(files ?? {})) writeWhole(join(content, path), text);
+        if (place.joins) this.#disks.get(self)?.flushAtOnce();
       }
       const timed = clock?.inside(command) ?? command;
       const grouped = group?.inside(timed) ?? timed;

@@ -53,8 +53,9 @@ export class Control {
   }
 
   /** Asks a node of a service to make exactly these the members. */
-  async setMembers(node: NodeId, members: readonly ServiceNode[]): Promise<void> {
-    await this.#ask(node, { type: 'harness/set-members', nodes: members as unknown as Json }, changeTimeoutMs);
+  async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
+    const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
+    await this.#ask(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
   }
 
   async peek(node: NodeId, key: string): Promise<Json> {

@@ -101,6 +101,7 @@ export class RealCluster implements Cluster {
               log: join(deployment.directory ?? platform.folder, 'client.log'),
             },
             (error) => (this.#misuse ??= error),
+            deployment.nodes,
           )
         : framesTo(addressOf);
     this.world = new RealWorld(realClock(platform.epoch), open);

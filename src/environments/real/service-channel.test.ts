@@ -102,3 +102,17 @@ it('knows that a request was not sent when there is no connection', async () => 
   open({ client: 'c1' as ClientId, node, onClose: () => {}, receiver }).request(1, { type: 'write' });
   await expect.poll(() => seen).toEqual(['before']);
 });
+
+it('names the node that has answered, if the client was led there', async () => {
+  const system = {
+    connect: async () => answers,
+    answeredBy: () => ({ host: 'n2', port: 1 }),
+  } as unknown as ServiceSystem;
+  const seen: unknown[] = [];
+  const open = requestsTo(system, (host) => ({ kind: 'tcp', host, port: 1 }), place, undefined, nodeNames(3));
+  const receiver = { reply: (_attempt: number, body: unknown) => void seen.push(body), undeliverable: () => {} };
+
+  open({ client: 'c1' as ClientId, node, onClose: () => {}, receiver }).request(1, { type: 'read' });
+
+  await expect.poll(() => seen).toEqual([{ type: 'read_ok', answered_by: 'n2' }]);
+});

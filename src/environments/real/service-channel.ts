@@ -29,18 +29,21 @@ export const requestsTo =
     place: Omit<ConnectionPlace, 'node'>,
     /** Called when the client of the system cannot work until the user corrects something. */
     misused: (error: UsageError) => void = () => {},
+    /** Those that may answer instead of the one that is asked. */
+    nodes: readonly NodeId[] = [],
   ) =>
   (ends: ChannelEnds): Channel =>
-    new ServiceChannel(system, () => addressOf(ends.node), { ...place, node: ends.node }, { ...ends, misused });
+    new ServiceChannel(system, addressOf, { ...place, node: ends.node }, { ...ends, misused, nodes });
 
 interface ServiceEnds extends ChannelEnds {
   readonly misused: (error: UsageError) => void;
+  readonly nodes: readonly NodeId[];
 }
 
 class ServiceChannel implements Channel {
   readonly #system: ServiceSystem;
   /** Only known after the node has started. */
-  readonly #address: () => Address;
+  readonly #address: (node: NodeId) => Address;
   readonly #place: ConnectionPlace;
   readonly #ends: ServiceEnds;
   /** Null: the next request opens one. */
@@ -49,7 +52,7 @@ class ServiceChannel implements Channel {
   #unanswered = new Set<{ readonly since: number }>();
   #closed = false;
 
-  constructor(system: ServiceSystem, address: () => Address, place: ConnectionPlace, ends: ServiceEnds) {
+  constructor(system: ServiceSystem, address: (node: NodeId) => Address, place: ConnectionPlace, ends: ServiceEnds) {
     this.#system = system;
     this.#address = address;
     this.#place = place;
@@ -113,7 +116,7 @@ class ServiceChannel implements Channel {
   }
 
   async #connect(): Promise<ServiceConnection> {
-    const { host, port } = requireTcp(this.#address());
+    const { host, port } = requireTcp(this.#address(this.#ends.node));
     const dialled = this.#system.connect(host, port, this.#place);
     const connection = await inTime(connectTimeout, dialled);
     if (connection !== null) return connection;
@@ -125,8 +128,19 @@ class ServiceChannel implements Channel {
     throw new Error(`no connection within ${connectTimeout} ms`);
   }
 
+  /** Adds the name of the node that has answered, if the client says so. */
+  #signed(answer: ResponseBody, connection: ServiceConnection, { type }: RequestBody): ResponseBody {
+    const from = this.#system.answeredBy?.(connection, type);
+    if (from === undefined) return answer;
+    const node = this.#ends.nodes.find((one) => {
+      const { host, port } = requireTcp(this.#address(one));
+      return host === from.host && port === from.port;
+    });
+    return node === undefined ? answer : { ...answer, answered_by: node };
+  }
+
   async #answer(connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
-    if (!body.type.startsWith('harness/')) return await connection.request(body);
+    if (!body.type.startsWith('harness/')) return this.#signed(await connection.request(body), connection, body);
     if (body.type === 'harness/ready' && (await this.#system.isReady?.(connection)) === false)
       return errorBody(codes.temporarilyUnavailable, 'it is not ready');
     if (body.type === 'harness/set-up') {
@@ -146,7 +160,7 @@ class ServiceChannel implements Channel {
     if (body.type === 'harness/members' && membership !== undefined)
       return { type: 'harness/members_ok', members: await membership.members(connection, nodes) };
     if (body.type === 'harness/set-members' && membership !== undefined) {
-      await membership.setMembers(connection, nodes);
+      await membership.setMembers(connection, nodes, body['all'] as unknown as readonly ServiceNode[]);
       return { type: 'harness/set-members_ok' };
     }
     return errorBody(codes.notSupported, `${this.#system.name} does not answer ${body.type}`);

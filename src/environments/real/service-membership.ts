@@ -132,7 +132,7 @@ export class ServiceMembership implements MembershipFaults {
     let turn = 0;
     return await this.#until(isOver, async () => {
       const asked = others[turn++ % others.length]?.name ?? node;
-      await control.setMembers(asked, isMember ? all : others);
+      await control.setMembers(asked, isMember ? all : others, all);
       const shown = await control.members(asked, all);
       if (shown.includes(node) !== isMember) throw new Error(`${asked} still shows the members ${shown.join(' ')}`);
       return `${asked} shows the members ${shown.join(' ')}`;

@@ -14,6 +14,7 @@ export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
     interval: test.plan.nemesisInterval,
     random: seeded(test.plan.seed).fork('nemesis'),
     assumes: assumptionsOf(claimsOf(test)),
+    stopsRemoved: test.system.kind === 'service',
     strikes: strikesOf(test),
     script: test.plan.schedule?.faults,
   });

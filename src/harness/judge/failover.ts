@@ -43,6 +43,7 @@ function isLost(node: string, fault: Fault, nodes: readonly string[]): boolean {
   // Nobody is left to take over.
   if ((fault.kind === 'kill' || fault.kind === 'pause') && fault.nodes.length === nodes.length) return false;
   if (fault.kind === 'kill' || fault.kind === 'pause') return fault.nodes.some((one) => one === node);
+  if (fault.kind === 'membership') return fault.node === node && fault.leads !== true && fault.adds !== true;
   if (fault.kind !== 'partition') return false;
   const cut = new Set(fault.cut.flatMap(([from, to]) => (from === node ? [to] : to === node ? [from] : [])));
   return (nodes.length - cut.size) * 2 <= nodes.length;

@@ -24,7 +24,7 @@ export interface Environment {
   readonly answer?: Answer<string>;
 }
 
-interface Run extends Environment, Pick<SchedulePlan, 'strikes' | 'script' | 'assumes'> {
+interface Run extends Environment, Pick<SchedulePlan, 'strikes' | 'script' | 'assumes' | 'stopsRemoved'> {
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;

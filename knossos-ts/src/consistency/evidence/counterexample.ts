@@ -114,7 +114,7 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: Names): string 
   const rest = cycle.filter((other) => other !== edge);
   if (edge.rule === 'seen-before-source') {
     const newer = named(edge.from, byId);
-    const knew = knowledge(edge.because, byId);
+    const knew = knowledge(read, edge.because, byId);
     const older = edge.to === 'initial' ? 'was there' : 'came';
     return `${describe(read)}, although ${knew(newer)}, and ${named(edge.to, byId)} ${older} before that${route(rest, byId)}.`;
   }
@@ -133,7 +133,7 @@ function describe({ process, f, key, input, output, node }: Operation): string {
 }
 
 /** How the reader had learned of a write before it read. */
-function knowledge(because: readonly Edge[], byId: Names): (newer: string) => string {
+function knowledge({ f }: Operation, because: readonly Edge[], byId: Names): (newer: string) => string {
   const [first] = because;
   if (because.length === 1 && first?.rule === 'session') {
     return (newer) => `the same process had already done ${newer.replace(/^process -?\d+'s /, 'its ')}`;
@@ -142,7 +142,7 @@ function knowledge(because: readonly Edge[], byId: Names): (newer: string) => st
   if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session') {
     return (newer) => `it had already observed what ${newer} left`;
   }
-  return (newer) => `${newer} came before that read${route(because, byId)}`;
+  return (newer) => `${newer} came before that ${f}${route(because, byId)}`;
 }
 
 /** The intermediate operations of a path. */
