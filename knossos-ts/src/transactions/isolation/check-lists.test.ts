@@ -45,3 +45,27 @@ test('a proof is verified from the operations on its keys, and no others become 
   expect(anomalies).toMatchObject([{ anomaly: 'G2-item', verified: true }]);
   expect(asked).toEqual(new Set([0, 1]));
 });
+
+test('a cycle is shown also if only the orders of two keys together rule out snapshot isolation', () => {
+  const [x, y] = [
+    ['r', 'x', []],
+    ['r', 'y', [2]],
+  ] as const;
+  const all: readonly Value[] = [
+    [x, ['append', 'y', 1]],
+    [
+      ['r', 'y', []],
+      ['append', 'y', 2],
+    ],
+    [['append', 'x', 3], y],
+    [['append', 'y', 5], x],
+    [y, ['append', 'x', 7]],
+  ];
+  const { levels, proofs } = judgeLists(
+    listsOf(all.map((parts, id) => transaction(id, parts, [id, 10 + id]))),
+    () => false,
+  );
+
+  expect(levels.get('snapshot-isolation')).toBe(false);
+  expect(proofs).toMatchObject([{ anomaly: 'G2-item', level: 'serializable' }]);
+});

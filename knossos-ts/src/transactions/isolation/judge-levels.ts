@@ -85,6 +85,10 @@ export function judgeLevels(graph: VersionGraph, floor: number, isLate: () => bo
       const steps = closestCycle(graph, rules, among);
       const found = steps === undefined ? contestedCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
+      // It may take the orders of several keys to rule out snapshot isolation. Serializability has a cycle all the same.
+      const skew =
+        found === undefined && isSnapshot ? closestCycle(graph, { ...rules, isSnapshot: false }, among) : undefined;
+      if (skew !== undefined) cycles.push({ level: levelAt({ form, base: base + 1 }), steps: skew });
     }
   }
   return { levels: levelsBy(({ form, base }) => base < floor && verdicts[form]![base]!), cycles };
