@@ -1,7 +1,7 @@
 /**
  * `npm run bench:memory`: the most memory that a long run takes, and a long history when it is analysed. See README.md.
  *
- *     npm run bench:memory -- run 2000000
+ *     npm run bench:memory -- run 2000000 [NODES]
  *     npm run bench:memory -- history 20000000
  */
 import { spawnSync } from 'node:child_process';
@@ -32,14 +32,14 @@ function harness(...words: readonly string[]): string {
   return `${(Number(kilobytes) / 1e6).toFixed(2)} GB of memory, ${(Number(microseconds) / 1e6).toFixed(0)} s of processor time`;
 }
 
-const [what = 'run', count = '200000'] = process.argv.slice(2);
+const [what = 'run', count = '200000', nodes = '5'] = process.argv.slice(2);
 const operations = Number(count);
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 const store = mkdtempSync(join(tmpdir(), 'harness-memory-'));
 try {
   const seconds = what === 'run' ? operations / 1000 : 20;
   const load = ['--rate', '1000', '--time-limit', String(seconds), '--seed', '1'];
-  const run = harness('test', '--env', 'sim', '--system', 'quorum', ...load, '--store', store);
+  const run = harness('test', '--env', 'sim', '--system', 'quorum', '--node-count', nodes, ...load, '--store', store);
   const folder = realpathSync(join(store, 'latest'));
   if (what === 'run') print(`run of ${operations} operations: ${run}`);
   else writeWhole(join(folder, 'history.jsonl'), new LongHistory().lines(operations));

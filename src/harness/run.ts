@@ -8,6 +8,7 @@ import type { RunReport } from '../report/run-report.ts';
 import { type Recording, analyse } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
 import { drive } from './drive/drive.ts';
+import { spareMemory } from './frugal-heap.ts';
 import { faultLog } from './judge/fault-log.ts';
 import { Journal, fileSink } from './store/journal.ts';
 import { marksOf } from './store/marks.ts';
@@ -92,6 +93,7 @@ export async function finish(
   folder: RunFolder | null,
 ): Promise<FinishedRun> {
   const { events } = recording;
+  spareMemory(events.length);
   const warnings: string[] = [];
   let unkept: string | null = null;
   // A folder that cannot be written to (a full disk, a read-only copy) must not cost the verdict.

@@ -9,8 +9,8 @@ import { defaultBudget, type CheckOptions } from './options.ts';
 import { notBegun } from './rounds.ts';
 import { analysisOf } from './summary.ts';
 
-/** A single key may have more. */
-const mostOperations = 100_000;
+/** So few that their objects are collected while they are young. A single key may have more. */
+const mostOperations = 5_000;
 
 /** Returns the stored history if its keys can be judged one by one: no operation is about several keys or an unknown one. */
 export function separableHistory(

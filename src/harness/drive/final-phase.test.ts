@@ -8,6 +8,7 @@ import { marksOf } from '../store/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { drive } from './drive.ts';
+import { FinalPhase, type FinalPlan } from './final-phase.ts';
 
 const simulated = { events: 1, hash: 'x' };
 const within = seconds(9);
@@ -65,4 +66,12 @@ it('nodes that agree late, or do not answer, are no finding', async () => {
   const silent: FakeBehaviour['peek'] = (node) =>
     node === 'n3' ? { ok: false, error: 'it is down' } : { ok: true, value: node };
   expect(await findingsOf(test, { peek: silent })).toEqual([]);
+});
+
+it('a run with many keys has more time to read them all', () => {
+  const limitFor = (count: number): number => {
+    const operations = { keys: Array.from({ length: count }, String) };
+    return new FinalPhase({ test: fakeTest(), operations, duty: null } as unknown as FinalPlan).limit / 1e9;
+  };
+  expect([limitFor(1_000), limitFor(101_000)]).toEqual([30, 2_030]);
 });

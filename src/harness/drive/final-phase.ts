@@ -3,7 +3,7 @@
  * some of them: a lock that is never released affects a single key, while all others go on. Keys that were never read are
  * tried again until then.
  */
-import { type Cancel, type Duration, inSeconds, seconds } from '../../core/time.ts';
+import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import { readEverywhere } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
@@ -16,12 +16,14 @@ export interface FinalPlan {
   readonly test: Test;
   readonly cluster: Pick<Cluster, 'trace'>;
   readonly world: Pick<World, 'after'>;
-  readonly operations: Pick<Operations, 'final' | 'more'>;
+  readonly operations: Pick<Operations, 'final' | 'more' | 'keys'>;
   readonly duty: Duty;
   readonly done: () => void;
 }
 
 const pause = seconds(1);
+/** Every key is read, and a long run has many. Each one beyond the usual number adds to the time. */
+const [usualKeys, perKey] = [1_000, milliseconds(20)];
 
 export class FinalPhase {
   readonly #plan: FinalPlan;
@@ -36,9 +38,10 @@ export class FinalPhase {
 
   /** How long it may take. */
   get limit(): Duration {
-    const { test, cluster, duty } = this.#plan;
+    const { test, cluster, duty, operations } = this.#plan;
     const promised = duty === null ? 0 : (recoversWithin(test, cluster) ?? 0);
-    return Math.max(finalLimit, promised + 2 * test.plan.operationTimeout) as Duration;
+    const forKeys = Math.max(0, operations.keys.length - usualKeys) * perKey;
+    return (Math.max(finalLimit, promised + 2 * test.plan.operationTimeout) + forKeys) as Duration;
   }
 
   begin(): void {
