@@ -6,7 +6,8 @@ import { textOf } from './piece.ts';
 export interface LineScanner<Found extends object> {
   /** Where the last line that was read ended. */
   readonly at: number;
-  use(bytes: Buffer): void;
+  /** Gets a `Buffer`, whose type is missing where the types of Node are not installed. */
+  use(bytes: Uint8Array): void;
   /** Reads the line that begins at `from`. Returns undefined if it is not certain what the line says. */
   scan(from: number): Found | undefined;
 }
