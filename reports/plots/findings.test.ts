@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { outcomes } from '../operations/columns.ts';
 import { partition } from '../testing/faults.ts';
 import { latencyFinding, quantilesFinding, rateFinding } from './findings.ts';
 import { plotted, read, write } from './testing/plotted.ts';
@@ -46,4 +47,17 @@ test('rate: the worst faults for writes, and the longest time without any succes
   expect(rateFinding(plotted(quiet), [])).toBe('Clients waited up to 600 ms without any success, from 5.00 s on.');
   expect(rateFinding(plotted([read(1, 1, 1.1)]), [])).toBe('Successes were never more than 100 ms apart.');
   expect(rateFinding(nothing, [])).toBe('No operation succeeded.');
+});
+
+test('looks at each operation only a few times, also if nobody waits between them', () => {
+  const length = 2_000;
+  let looks = 0;
+  const latency = new Proxy(Array<number>(length).fill(0.001), { get: (all, at) => (looks++, Reflect.get(all, at)) });
+  const type = new Uint8Array(length).fill(outcomes.indexOf('ok'));
+  const operations = { invoked: Float64Array.from({ length }, (_, second) => second), latency, type };
+
+  const sentence = rateFinding({ operations, end: length } as unknown as Parameters<typeof rateFinding>[0], []);
+
+  expect(sentence).toBe('Successes were never more than 1.00 ms apart.');
+  expect(looks).toBeLessThan(5 * length);
 });

@@ -1,7 +1,6 @@
 /** What each plot shows, in one sentence. */
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
-import { firstFrom } from '../operations/first-from.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
 import { counted, duration, moment, percent } from '../wording.ts';
 import { functionsOf } from './look.ts';
@@ -140,23 +139,15 @@ function longestGap(operations: OperationColumns, end: number): { from: number; 
   for (let index = 0; index < invoked.length; index++) lastEnd = Math.max(lastEnd, ended(index));
   let longest = { from: 0, to: 0 };
   let last = -Infinity;
+  // How many operations had begun at the last answer, and when the last of them ended.
+  let [begun, waitingUntil] = [0, -Infinity];
   for (let answer = 0; answer <= answers.length; answer++) {
+    for (; (invoked[begun] ?? Infinity) <= last; begun++) waitingUntil = Math.max(waitingUntil, ended(begun));
     const to = answers[answer] ?? Math.min(lastEnd, end);
-    if (to - last > longest.to - longest.from) {
-      // Where nobody waits for an answer, the time begins with the next operation.
-      const [begun, isWaiting] = begunBy(last, invoked, ended);
-      const from = isWaiting ? last : Math.min(invoked[begun] ?? to, to);
-      if (to - from > longest.to - longest.from) longest = { from, to };
-    }
+    // Where nobody waits for an answer, the time begins with the next operation.
+    const from = waitingUntil > last ? last : Math.min(invoked[begun] ?? to, to);
+    if (to - from > longest.to - longest.from) longest = { from, to };
     last = to;
   }
   return longest;
-}
-
-/** How many operations had begun at a time, and whether some of them had not ended. */
-function begunBy(time: number, invoked: Float64Array, ended: (index: number) => number): [number, boolean] {
-  let begun = firstFrom(invoked, time);
-  while (invoked[begun] === time) begun++;
-  for (let index = begun - 1; index >= 0; index--) if (ended(index) > time) return [begun, true];
-  return [begun, false];
 }
