@@ -6,6 +6,7 @@ import type { Value } from '../history/operation.ts';
 import { ByteLine } from './byte-line.ts';
 import { readEdn } from './edn-text.ts';
 import { valueOf } from './edn-values.ts';
+import { endOfString } from './end-of-string.ts';
 import type { JepsenMap } from './jepsen-events.ts';
 import { KnownValues } from './known-values.ts';
 import { Field, MapFields } from './map-fields.ts';
@@ -128,18 +129,12 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
 /** Where the form ends that begins at `from`; -1 if it has a tag, metadata or a comment, or does not end in this line. */
 function endOf(bytes: Buffer, from: number): number {
   let depth = 0;
-  let isText = false;
   for (let at = from; ; at++) {
     const byte = bytes[at] as number;
     if (byte < space) return -1;
-    if (isText) {
-      if (byte === backslash && (bytes[++at] as number) < space) return -1;
-      if (byte !== quote) continue;
-      isText = false;
-    } else if (byte === quote) {
-      if (depth === 0 && at > from) return -1;
-      isText = true;
-      continue;
+    if (byte === quote) {
+      at = depth === 0 && at > from ? -1 : endOfString(bytes, at);
+      if (at < 0) return -1;
     } else if (byte === hash || byte === backslash || byte === caret || byte === semicolon) return -1;
     else if (byte === openList || byte === openRecord || byte === openSequence) {
       if ((depth === 0 && at > from) || depth === deepest) return -1;

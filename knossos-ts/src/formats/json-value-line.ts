@@ -1,6 +1,7 @@
 /** Steps over JSON values in the bytes of a line. */
 import type { Value } from '../history/operation.ts';
 import { ByteLine } from './byte-line.ts';
+import { endOfString } from './end-of-string.ts';
 import { deepestValue } from './format.ts';
 import { isTooDeep, readJson } from './json-text.ts';
 import { KnownValues } from './known-values.ts';
@@ -86,17 +87,12 @@ export abstract class JsonValueLine extends ByteLine {
 /** Where the value ends that begins at `from`; -1 where the line ends before. Correct for whatever is JSON. */
 function endOf(bytes: Buffer, from: number): number {
   let depth = 0;
-  let isText = false;
   for (let at = from; ; at++) {
     const byte = bytes[at] as number;
     if (byte < space) return -1;
-    if (isText) {
-      if (byte === backslash && (bytes[++at] as number) < space) return -1;
-      if (byte !== quote) continue;
-      isText = false;
-    } else if (byte === quote) {
-      isText = true;
-      continue;
+    if (byte === quote) {
+      at = endOfString(bytes, at);
+      if (at < 0) return -1;
     } else if (byte === openList || byte === openRecord) depth++;
     else if (byte === comma || byte === space || byte === closeList || byte === closeRecord) {
       if (depth === 0) return at;
