@@ -54,9 +54,12 @@ test('looks at each operation only a few times, also if nobody waits between the
   let looks = 0;
   const latency = new Proxy(Array<number>(length).fill(0.001), { get: (all, at) => (looks++, Reflect.get(all, at)) });
   const type = new Uint8Array(length).fill(outcomes.indexOf('ok'));
-  const operations = { invoked: Float64Array.from({ length }, (_, second) => second), latency, type };
+  const columns = { invoked: Float64Array.from({ length }, (_, second) => second), latency, type };
 
-  const sentence = rateFinding({ operations, end: length } as unknown as Parameters<typeof rateFinding>[0], []);
+  const sentence = rateFinding(
+    { operations: columns, end: length } as unknown as Parameters<typeof rateFinding>[0],
+    [],
+  );
 
   expect(sentence).toBe('Successes were never more than 1.00 ms apart.');
   expect(looks).toBeLessThan(5 * length);
