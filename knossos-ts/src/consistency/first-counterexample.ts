@@ -7,7 +7,9 @@ import { counterexampleOf, impossibleIn } from './evidence/counterexample.ts';
 import type { ModelCounterexample } from './evidence/edges.ts';
 import { flattened } from './evidence/verify.ts';
 import { buildIndex } from './index/build-index.ts';
+import type { HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
+import { doubleSwap } from './sequential/double-swap.ts';
 import { exhausted } from './sequential/exhausted.ts';
 import type { Verdicts } from './verdicts.ts';
 
@@ -32,6 +34,16 @@ export function* accuseFirst(
     if (verdict?.valid !== false || verdict.impliedBy !== undefined || model === 'linearizable') continue;
     verdicts.explain(model, yield* firstCounterexample({ ...verdict.counterexample, model }, history, means));
   }
+}
+
+/** Explains a violation of sequential consistency by two swaps of one value, unless something else came earlier. */
+export function accuseDoubleSwap(verdicts: Verdicts, index: HistoryIndex, history: readonly Operation[]): void {
+  const verdict = verdicts.get('sequential');
+  if (verdict?.valid !== false) return;
+  const { operations, impossible } = verdict.counterexample;
+  const until = operations.find(({ id }) => id === impossible)?.returned ?? Infinity;
+  const counterexample = doubleSwap(index, history, until);
+  if (counterexample?.verified === true) verdicts.put('sequential', { valid: false, counterexample });
 }
 
 /** `found`: violates its model in the whole history. Yields after each prefix that was tried. */

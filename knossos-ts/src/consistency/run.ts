@@ -19,7 +19,7 @@ import { counterexampleOf, impossibleIn } from './evidence/counterexample.ts';
 import { buildIndex } from './index/build-index.ts';
 import type { HistoryIndex, Indexed } from './index/history-index.ts';
 import { recorded } from './index/recorded.ts';
-import { accuseFirst } from './first-counterexample.ts';
+import { accuseDoubleSwap, accuseFirst } from './first-counterexample.ts';
 import { consistencyModels, maximal, type ConsistencyModel } from './models.ts';
 import { wantedBy, type ModelsOptions } from './options.ts';
 import { exhausted } from './sequential/exhausted.ts';
@@ -242,6 +242,7 @@ export class Run {
     if (indexed === undefined) return;
     const means = { initial: this.#options.initial ?? null, bytes: this.#budget.bytes, isLate: this.#time.again() };
     yield* accuseFirst(this.#verdicts, [...this.#asked().keys()], this.#operations, means);
+    if (indexed.kind === 'indexed') accuseDoubleSwap(this.#verdicts, indexed.index, this.#operations);
   }
 
   finish(): ModelsAnalysis {

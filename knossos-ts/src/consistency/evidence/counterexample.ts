@@ -1,10 +1,9 @@
 /** Assembles a counterexample: its operations, its sentence, and its verification. */
 import type { Operation, Value } from '../../history/operation.ts';
-import { isList, showKey, showValue } from '../../history/value.ts';
 import type { HistoryIndex, Impossible } from '../index/history-index.ts';
 import type { ConsistencyModel } from '../models.ts';
 import type { Edge, ModelCounterexample } from './edges.ts';
-import { nameOf } from './explainer.ts';
+import { sentenceOf } from './sentence.ts';
 import { flattened, verifyCycle } from './verify.ts';
 import { verifyImpossible } from './verify-impossible.ts';
 
@@ -89,64 +88,3 @@ export const impossibleIn = (
   cycle: [],
   verified: history.includes(operation) && verifyImpossible(rule, operation, history, initial),
 });
-
-type Names = ReadonlyMap<number, Operation>;
-
-function sentenceOf(cycle: readonly Edge[], byId: Names): string {
-  const only = cycle.filter(({ read }) => read !== undefined);
-  const [single] = only;
-  const stale = only.length === 1 && single !== undefined ? staleSentence(single, cycle, byId) : undefined;
-  return stale ?? `No order fits: ${cycle.map((edge) => clause(edge, byId)).join('; ')}.`;
-}
-
-const named = (end: number | 'initial', byId: Names): string => {
-  const operation = end === 'initial' ? undefined : byId.get(end);
-  return operation === undefined ? 'the initial value' : nameOf(operation);
-};
-
-const clause = ({ from, to, why }: Edge, byId: Names): string =>
-  `${named(from, byId)} comes before ${named(to, byId)}, because ${why}`;
-
-/** The sentence for a read that returned an old value, including how its process should have known a newer one. */
-function staleSentence(edge: Edge, cycle: readonly Edge[], byId: Names): string | undefined {
-  const read = byId.get(edge.read ?? -1);
-  if (read === undefined) return undefined;
-  const rest = cycle.filter((other) => other !== edge);
-  if (edge.rule === 'seen-before-source') {
-    const newer = named(edge.from, byId);
-    const knew = knowledge(read, edge.because, byId);
-    const older = edge.to === 'initial' ? 'was there' : 'came';
-    return `${describe(read)}, although ${knew(newer)}, and ${named(edge.to, byId)} ${older} before that${route(rest, byId)}.`;
-  }
-  if (edge.rule === 'not-in-list') {
-    const missing = named(edge.to, byId);
-    return `${describe(read)}, without what ${missing} had put there${route(rest, byId)}.`;
-  }
-  return undefined;
-}
-
-function describe({ process, f, key, input, output, node }: Operation): string {
-  const at = node === undefined ? '' : ` at node ${node}`;
-  const of = (preposition: string): string => (key === null ? '' : ` ${preposition} key ${showKey(key)}`);
-  if (f === 'read') return `Process ${process} read ${showValue(output)}${of('from')}${at}`;
-  return `Process ${process} did a ${f} of ${isList(input) ? input.map(showValue).join(' to ') : showValue(input)}${of('on')}${at}`;
-}
-
-/** How the reader had learned of a write before it read. */
-function knowledge({ f }: Operation, because: readonly Edge[], byId: Names): (newer: string) => string {
-  const [first] = because;
-  if (because.length === 1 && first?.rule === 'session') {
-    return (newer) => `the same process had already done ${newer.replace(/^process -?\d+'s /, 'its ')}`;
-  }
-  const second = because[1];
-  if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session') {
-    return (newer) => `it had already observed what ${newer} left`;
-  }
-  return (newer) => `${newer} came before that ${f}${route(because, byId)}`;
-}
-
-/** The intermediate operations of a path. */
-function route(edges: readonly Edge[], byId: Names): string {
-  const stations = edges.slice(1).map(({ from }) => named(from, byId));
-  return stations.length === 0 ? '' : ` (by way of ${stations.join(', then ')})`;
-}

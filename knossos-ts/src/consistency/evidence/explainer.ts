@@ -72,6 +72,12 @@ export class Explainer {
     return { from: this.id(older), to, rule: 'seen-before-source', why, read: this.id(read), because };
   }
 
+  /** For a read and a write that came after its source. `because`: the path from that source to the write. */
+  beforeOverwrite(read: number, write: number, because: readonly Edge[]): Edge {
+    const why = `the value that was observed is older than what ${nameOf(this.#index.operations[write]!)} left`;
+    return { ...this.#ends(read, write), rule: 'read-before-overwrite', why, read: this.id(read), because };
+  }
+
   /** From a write via an operation that observed it to that operation or to a later one of the same process. */
   byReading(write: number, observer: number, later: number): Edge[] {
     const observed = this.#given(write, observer, true);
@@ -118,7 +124,7 @@ export class Explainer {
       return { ...ends, rule: 'session', why, because: [] };
     }
     const rule: EdgeRule = kind === 'list' ? 'in-list' : 'reads-from';
-    return { ...ends, rule, why: `the one observed what the other had written`, because: [] };
+    return { ...ends, rule, why: 'the second observed what the first had written', because: [] };
   }
 
   /** The derived edge with this number. */
@@ -142,8 +148,7 @@ export class Explainer {
     if (rule === 'not-in-list') return this.notInList(from, to);
     const source = this.#index.source[from] as number;
     const because = source < 0 ? noEdges : (this.way(source, to, limit) ?? noEdges);
-    const why = `the value that was observed is older than what ${nameOf(this.#index.operations[to]!)} left`;
-    return { ...this.#ends(from, to), rule, why, read: this.id(from), because };
+    return this.beforeOverwrite(from, to, because);
   }
 }
 

@@ -1,0 +1,44 @@
+/**
+ * Finds two cas operations that both swapped the value of one write. No order of all operations allows that. Weaker models
+ * do, and break only later, when some process sees both results, in a cycle that hides the cause.
+ */
+import type { Operation } from '../../history/operation.ts';
+import { counterexampleOf } from '../evidence/counterexample.ts';
+import type { Edge, ModelCounterexample } from '../evidence/edges.ts';
+import { Explainer } from '../evidence/explainer.ts';
+import { successorsOf } from '../index/graph.ts';
+import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
+
+/** The earliest pair, if both had returned by the event `until`. `history`: all operations. */
+export function doubleSwap(
+  index: HistoryIndex,
+  history: readonly Operation[],
+  until: number,
+): ModelCounterexample | undefined {
+  const pair = index.kind === 'register' ? firstPair(index, until) : undefined;
+  if (pair === undefined) return undefined;
+  const [first, second] = pair;
+  const source = index.source[first] as number;
+  const explainer = new Explainer(index, successorsOf(index), undefined, false);
+  const before = (one: number, other: number): Edge =>
+    explainer.beforeOverwrite(one, other, source === initially ? [] : explainer.byReading(source, other, other));
+  const cycle = [before(first, second), before(second, first)];
+  return { ...counterexampleOf('sequential', cycle, index, history), impossible: explainer.id(second) };
+}
+
+function firstPair({ operations, source, writes, key }: HistoryIndex, until: number): [number, number] | undefined {
+  const returned = (vertex: number): number => operations[vertex]!.returned;
+  const swaps = Array.from(operations.keys())
+    .filter((vertex) => writes[vertex] === 1 && source[vertex] !== nothing)
+    .filter((vertex) => operations[vertex]!.type === 'ok' && returned(vertex) <= until)
+    .toSorted((one, other) => returned(one) - returned(other));
+  const winners = new Map<number, number>();
+  for (const swap of swaps) {
+    // Each key has an initial value of its own.
+    const replaced = source[swap] === initially ? operations.length + (key[swap] as number) : (source[swap] as number);
+    const winner = winners.get(replaced);
+    if (winner !== undefined) return [winner, swap];
+    winners.set(replaced, swap);
+  }
+  return undefined;
+}
