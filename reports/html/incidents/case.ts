@@ -6,7 +6,7 @@ import { call, count, moment } from '../../wording.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { functionClass } from '../marks.ts';
 import { orderCards } from '../order.ts';
-import { drawnOperations, nameOf } from './operation-lanes.ts';
+import { drawnOperations, namesAmong } from './operation-lanes.ts';
 import { proof } from './proof.ts';
 import { numbered } from './reasons.ts';
 import { sceneOf } from './scene-of.ts';
@@ -54,6 +54,7 @@ function failure(text: string, line: string | null): Markup {
 function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' }): Content {
   const all = numbered(evidence.reasons);
   if (all.length === 0) return null;
+  const nameOf = namesAmong(drawnOperations(evidence));
   const names = new Map(evidence.operations.map((operation) => [operation.id, nameOf(operation)]));
   const nameIn = (id: number | 'initial'): string =>
     (id === 'initial' ? undefined : names.get(id)) ?? 'the initial value';
@@ -76,6 +77,7 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
 function transactions(evidence: OperationEvidence): Content {
   const all = drawnOperations(evidence).filter(({ f }) => f === 'txn');
   if (all.length === 0) return null;
+  const nameOf = namesAmong(all);
   return html`<ul class="transactions">
     ${all.map(
       (operation) =>

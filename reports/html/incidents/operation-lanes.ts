@@ -7,6 +7,7 @@ import { numbered } from './reasons.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 
 export const mostOperations = 24;
+const mostWithDetours = 8;
 /** Of those that are impossible as well, and how long after the first one, as a share of the story. */
 const mostOthers = 4;
 const afterwards = 0.5;
@@ -14,8 +15,9 @@ const afterwards = 0.5;
 export type Told = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
 
 /** The operations that are drawn, by invocation. Impossible ones soon afterwards show that it went on. */
-export function drawnOperations({ operations, impossible, alsoImpossible }: Told): readonly Operation[] {
-  const story = operations.filter(({ id }, index) => index < mostOperations || id === impossible);
+export function drawnOperations(told: Told): readonly Operation[] {
+  const { impossible, alsoImpossible } = told;
+  const story = withoutDetours(told).filter(({ id }, index) => index < mostOperations || id === impossible);
   const known = new Set(story.map(({ id }) => id));
   const start = story.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   const end = story.find(({ id }) => id === impossible)?.completedAt ?? start;
@@ -25,12 +27,23 @@ export function drawnOperations({ operations, impossible, alsoImpossible }: Told
   return [...story, ...soon.slice(0, mostOthers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
 }
 
+/** A long proof may order two operations by way of other keys. Those have no arrows, and would hide the rest. */
+function withoutDetours({ operations, impossible, reasons }: Told): readonly Operation[] {
+  if (operations.length <= mostWithDetours || reasons.length === 0) return operations;
+  const named = new Set([impossible, ...reasons.flatMap(({ before, after }) => [before, after])]);
+  const keys = new Set(operations.filter(({ id }) => named.has(id)).map(keyOf));
+  return operations.filter((operation) => keys.has(keyOf(operation)));
+}
+
+const keyOf = ({ key }: Operation): string => JSON.stringify(key);
+
 /**
  * `until`: the end of the drawing in nanoseconds, to which operations without an answer extend. `verdict`: what is wrong
  * with the accused one.
  */
 export function operationLanes(told: Told, until: number, verdict: string): readonly Lane[] {
   const drawn = drawnOperations(told);
+  const nameOf = namesAmong(drawn);
   const processes = [...new Set(drawn.map(({ process }) => process))];
   return processes.map((process) => {
     const own = drawn.filter((operation) => operation.process === process);
@@ -40,7 +53,10 @@ export function operationLanes(told: Told, until: number, verdict: string): read
       name: `process ${process}`,
       accused: false,
       more: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
-      items: own.map((operation) => itemOf(operation, lookOf(operation, told), until, verdict)),
+      items: own.map((operation) => ({
+        ...itemOf(operation, lookOf(operation, told), until, verdict),
+        label: nameOf(operation),
+      })),
     };
   });
 }
@@ -56,7 +72,7 @@ const outcomes = {
   info: 'no answer: it may have happened, then or later',
 } as const;
 
-function itemOf(operation: Operation, look: Item['look'], until: number, verdict: string): Item {
+function itemOf(operation: Operation, look: Item['look'], until: number, verdict: string): Omit<Item, 'label'> {
   const { id, process, node, type, f, key, invokedAt, completedAt } = operation;
   const open = type === 'info';
   const times = open
@@ -70,7 +86,6 @@ function itemOf(operation: Operation, look: Item['look'], until: number, verdict
     operation: id,
     open,
     colour: type === 'fail' ? 't-fail' : functionClass(f),
-    label: nameOf(operation),
     verdict: look === 'impossible' ? verdict : '',
     lines: [
       `process ${process}${node === undefined ? '' : ` at ${clip(printable(node), 40)}`}: ${call(operation, 240)}${on}`,
@@ -79,9 +94,17 @@ function itemOf(operation: Operation, look: Item['look'], until: number, verdict
   };
 }
 
-/** A transaction by its number, which the sentences of the checker use too; others by what they did. */
-export const nameOf = (operation: Operation): string =>
-  operation.f === 'txn' ? `txn #${operation.id}` : call(operation, 18);
+/**
+ * Names a transaction by its number, which the sentences of the checker use too; others by what they did, and by their key
+ * if these operations have several.
+ */
+export function namesAmong(operations: readonly Operation[]): (operation: Operation) => string {
+  const hasKeys = new Set(operations.map(keyOf)).size > 1;
+  return (operation) => {
+    if (operation.f === 'txn') return `txn #${operation.id}`;
+    return hasKeys ? `${shownKey(operation.key, 12)}: ${call(operation, 18)}` : call(operation, 18);
+  };
+}
 
 /** Those whose two operations are drawn. */
 export function arrowsOf(told: Told): readonly Arrow[] {

@@ -83,3 +83,9 @@ test('the extremes are the strongest that hold and the weakest that are broken',
     ]),
   ).toEqual({ holds: ['causal', 'monotonic-reads'], breaks: ['sequential'] });
 });
+
+test('a refutation keeps the operation that the checker has accused', async () => {
+  const found = await decide(['sequential'], workload, history('0 w 1', '0 w 2', '0 r 1'), limits);
+
+  expect(found.get('sequential')?.refutation?.impossible).toBe(4);
+});

@@ -150,9 +150,9 @@ function weakFound(verdict: ModelVerdict): Found {
     const summary = impliedBy === undefined ? 'nothing in the whole history breaks it' : `follows from ${impliedBy}`;
     return { valid: true, summary, keys: noKeys, counterexamples: [], ...implied };
   }
-  const { sentence, operations, cycle, verified } = verdict.counterexample;
+  const { sentence, operations, cycle, verified, impossible } = verdict.counterexample;
   const summary = impliedBy === undefined ? `broken by ${operations.length} operations` : `${impliedBy} is broken`;
-  const refutation = { sentence, operations, cycle, verified };
+  const refutation = { sentence, operations, cycle, verified, ...(impossible === undefined ? {} : { impossible }) };
   return { valid: false, summary, keys: noKeys, counterexamples: [], refutation, ...implied };
 }
 

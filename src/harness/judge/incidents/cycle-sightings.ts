@@ -1,7 +1,7 @@
 /** Failures of a model that is checked over the whole history: operations or transactions that contradict each other. */
 import type { Operation } from 'knossos-ts';
-import type { Reason } from '../../../report/incident.ts';
 import type { ModelReport, Refutation } from '../../../report/run-report.ts';
+import { reasonsOf } from './cycle-reasons.ts';
 import { keysOf, nameOf } from './keys.ts';
 import type { Sighting } from './sighting.ts';
 
@@ -13,7 +13,7 @@ export function cycleSighting(
 ): Sighting | null {
   const at = refutation === undefined ? undefined : firstImpossible(refutation);
   if (refutation === undefined || at === undefined) return null;
-  const { operations, verified, cycle, sentence } = refutation;
+  const { operations, verified, sentence } = refutation;
   const keys = keysOf(at);
   const names = new Set(keys.map(nameOf));
   return {
@@ -28,7 +28,7 @@ export function cycleSighting(
       operations,
       impossible: at.id,
       alsoImpossible: [],
-      reasons: cycle.map(({ from, to, why, rule }): Reason => ({ before: from, after: to, why, rule })),
+      reasons: reasonsOf(refutation),
       verified,
     },
     at,

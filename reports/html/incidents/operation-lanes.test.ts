@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { writtenHistory } from '../../testing/written-history.ts';
+import { operationLanes } from './operation-lanes.ts';
+
+/** One write for each key; a reason leads from the first to the last. */
+function labels(keys: string): readonly string[] {
+  const { operations } = writtenHistory(
+    keys.split(' ').map((key, at) => ({ process: 0, f: 'write', key, input: at, from: at, to: at + 0.5 })),
+  );
+  const [before, after] = [operations[0]!.id, operations.at(-1)!.id];
+  const reasons = [{ before, after, why: '', rule: 'session' }];
+  const lanes = operationLanes({ operations, impossible: after, alsoImpossible: [], reasons }, 1e10, 'impossible');
+  return lanes.flatMap(({ items }) => items.map(({ label }) => label));
+}
+
+test('operations name their keys only if there are several', () => {
+  expect(labels('x x')).toEqual(['write 0', 'write 1']);
+  expect(labels('x y x')).toEqual(['x: write 0', 'y: write 1', 'x: write 2']);
+});
+
+test('a long proof is drawn without the keys that no reason mentions', () => {
+  expect(labels('x y y y x z z z x')).toEqual(['write 0', 'write 4', 'write 8']);
+});
