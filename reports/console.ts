@@ -183,11 +183,12 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
 function becauseLines(run: RunReport): readonly string[] {
   const [first, ...others] = incidentsOf(run);
   if (first === undefined) return [];
-  const { sentence, keyCount, models } = first;
+  const { sentence, keyCount, models, likelyCause } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
     said(sentence),
     placeOf(first, run),
+    ...(likelyCause === undefined ? [] : [`likely cause: ${said(likelyCause)}`]),
     ...(weakest === undefined ? [] : [`so even ${said(weakest)} is broken`]),
     ...(keyCount > 1 ? [`and ${counted(keyCount - 1, 'more key')} like it`] : []),
     ...(others.length > 0 ? [`and ${counted(others.length, 'more incident')}, see index.html`] : []),

@@ -11,6 +11,7 @@ export type {
   StoreDefinition,
   StoreNode,
 } from './stores/definition.ts';
+export type { Violation } from './protocol/violation.ts';
 export { program } from './stores/program.ts';
 export { Refused } from './stores/refused.ts';
 

@@ -7,7 +7,7 @@ export interface Ownership {
   readonly acquired: number;
   /** The releases that were accepted. */
   readonly released: number;
-  /** Sentences without a full stop, one for each case. */
+  /** Sentences without a full stop, one for each case. Those of `shared` are in the order of time. */
   readonly shared: readonly string[];
   readonly strange: readonly string[];
   readonly backwards: readonly string[];
@@ -26,23 +26,34 @@ export function ownershipIn(history: readonly Operation[]): Ownership {
   return {
     acquired: count('acquire'),
     released: count('release'),
-    shared: all.flatMap(sharedIn),
+    shared: all
+      .flatMap(sharedIn)
+      .toSorted((one, other) => one.returned - other.returned)
+      .map(({ text }) => text),
     strange: all.flatMap(strangeIn),
     backwards: all.flatMap(backwardsIn),
   };
 }
 
+interface Case {
+  readonly returned: number;
+  readonly text: string;
+}
+
 /** An owner surely holds a lock from the answer to its acquire until it asks for a release. */
-function sharedIn(operations: readonly Operation[]): readonly string[] {
+function sharedIn(operations: readonly Operation[]): readonly Case[] {
   const ends = new Map<Value, number>();
   for (const { f, input, called } of operations)
     if (f === 'release') ends.set(input, Math.min(called, ends.get(input) ?? Infinity));
   const endOf = ({ input }: Operation): number => ends.get(input) ?? Infinity;
-  const cases: string[] = [];
+  const cases: Case[] = [];
   let holder: Operation | undefined;
   for (const one of acquiresIn(operations).toSorted((a, b) => a.returned - b.returned)) {
     if (holder !== undefined && one.returned < endOf(holder))
-      cases.push(`${valueText(one.input)} got ${valueText(one.key)} while ${valueText(holder.input)} held it`);
+      cases.push({
+        returned: one.returned,
+        text: `${valueText(one.input)} got ${valueText(one.key)} while ${valueText(holder.input)} held it`,
+      });
     if (holder === undefined || endOf(one) > endOf(holder)) holder = one;
   }
   return cases;

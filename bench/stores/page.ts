@@ -62,7 +62,7 @@ function cells({ flags, expected, note, rows, lost }: Seen): readonly string[] {
   return [
     flags.length === 0 ? 'none' : `\`${flags.map(quote).join(' ')}\``,
     expected === 'broken' ? `**${verdict}**` : verdict,
-    worst?.holds.join(', ') ?? '',
+    worst?.holds.join(', ') || '–',
     served.all === 0 ? '–' : percent(served.ok, served.all),
     recovery === null ? '–' : duration(recovery),
     lost === null ? '–' : count(lost),

@@ -40,12 +40,18 @@ export function head(run: RunReport): Markup {
     <p class="lede">${incident?.sentence ?? sentences(reasons)}</p>
     ${incident === undefined ? calmCircumstances(run) : circumstances(incident, run)}
     <div class="command card" role="group" aria-label="The command that repeats this run">
-      <span>Repeat this run</span><code>${run.command}</code
+      <span>Repeat this run</span><code>${unbroken(run.command)}</code
       ><button class="button noprint" type="button" data-copy>Copy</button>
     </div>
     ${ladder(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
   </section>`;
 }
+
+/** Browsers would break a line after the dashes of a flag. */
+const unbroken = (command: string): Content =>
+  command
+    .split(/(?<= )(--[a-z-]{1,30})(?= |$)/)
+    .map((part, at) => (at % 2 === 1 ? html`<span class="flag">${part}</span>` : html`<span>${part}</span>`));
 
 const sentences = (reasons: readonly string[]): Content => reasons.slice(0, 8).map((reason) => html`${reason} `);
 

@@ -15,6 +15,7 @@ import { type Duration, milliseconds } from '../core/time.ts';
 import type { ClientContext, ClientMachine } from './client.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 import type { Dialect, Protocol, SystemOptions } from './protocol.ts';
+import type { Violation } from './violation.ts';
 
 /** Each isolation level has one name here: `strong-session-serializable` is `session-serializable`. */
 const isSecondName = (level: IsolationLevel): level is 'strong-session-serializable' =>
@@ -133,6 +134,8 @@ export interface OptionDefinition {
 /** What all systems have in common. */
 interface SystemBase {
   readonly name: string;
+  /** How reports spell it. Default: the name with a capital. */
+  readonly title?: string;
   readonly summary: string;
   client(context: ClientContext): ClientMachine;
   /**
@@ -142,6 +145,8 @@ interface SystemBase {
   claims(options: SystemOptions, nodes: readonly NodeId[], exchange?: Duration): readonly Claim[];
   /** Remarks about these options for readers of the report, in whole sentences. */
   remarks?(options: SystemOptions, nodes: readonly NodeId[]): readonly string[];
+  /** What is known about the system that would explain the violation, in whole sentences. */
+  likelyCause?(violation: Violation, options: SystemOptions): string | undefined;
   readonly options: readonly OptionDefinition[];
   /**
    * Options that are worth comparing with the defaults, in addition to each choice of each option: combinations, and
@@ -151,9 +156,7 @@ interface SystemBase {
   readonly bugs: readonly Bug[];
   /** The functions that its client supports. */
   readonly operations: readonly string[];
-  /**
-   * The data types whose transactions (`txn`) its client supports, as workloads name them in `decides`. Default: all.
-   */
+  /** The data types whose transactions (`txn`) its client supports, as `decides` of workloads names them. Default: all. */
   readonly transactions?: readonly string[];
   /** The roles that faults can target in addition to the primary, as `inspect` names them. Default: none. */
   readonly roles?: readonly string[];

@@ -7,6 +7,8 @@ import type { Counterexample, Operation, Value } from 'knossos-ts';
 export interface Incident {
   /** One sentence: who saw what, where, and what was wrong with the cluster at that time. */
   readonly sentence: string;
+  /** What is known about the system that would explain it. It is a hint, and the run has not proved it. */
+  readonly likelyCause?: string;
   /** The violated consistency models, the claimed ones first; empty for crashes and missing progress. */
   readonly models: readonly string[];
   /** Whether the system promised that this does not happen. */
@@ -84,7 +86,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** From this moment on the node had this role, by its own account. */
+/** From this moment on the node had this role, by its own account or as inspections saw it. */
 export interface RoleChange {
   readonly at: number;
   readonly node: string;

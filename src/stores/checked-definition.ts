@@ -9,6 +9,7 @@ import { defaultsOf } from './store-options.ts';
 
 const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   name: 'string',
+  title: 'string',
   summary: 'string',
   ports: 'object',
   command: 'function',
@@ -34,6 +35,7 @@ const kinds: { readonly [field in keyof Required<StoreDefinition>]: string } = {
   transactions: 'list',
   promise: 'string or function',
   isolation: 'string or function',
+  likelyCause: 'function',
 };
 
 const required = ['name', 'client', 'promise'] as const;

@@ -5,6 +5,7 @@ import { seconds } from '../core/time.ts';
 import type { ConnectionPlace, ServiceLaunch, ServicePlace, ServiceSystem } from '../protocol/system.ts';
 import { checkDefinition } from './checked-definition.ts';
 import type { StartedNode, StoreAddress, StoreClient, StoreDefinition, StoreNode } from './definition.ts';
+import { causeOf } from './likely-cause.ts';
 import { reach } from './reach.ts';
 import { SingleAttemptClient } from './single-attempt-client.ts';
 import { storeClaims } from './store-claims.ts';
@@ -23,8 +24,7 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
   const connectionOf = (connection: unknown): StoreConnection<C> => connection as StoreConnection<C>;
   return {
     kind: 'service',
-    name: store.name,
-    summary: store.summary ?? `The store ${store.name}.`,
+    ...descriptionOf(store),
     ports: { clients, peers: peers === undefined ? [] : [peers] },
     ...(store.packages === undefined ? {} : { packages: store.packages }),
     startWithin: seconds(store.startWithin ?? 30),
@@ -82,6 +82,18 @@ export function defineStore<C extends StoreClient>(store: StoreDefinition<C>): S
       return operations;
     },
     transactions: store.transactions ?? ['list-append'],
+  };
+}
+
+function descriptionOf<C extends StoreClient>(
+  store: StoreDefinition<C>,
+): Pick<ServiceSystem, 'name' | 'title' | 'summary' | 'likelyCause'> {
+  const { name, title, summary = `The store ${name}.` } = store;
+  return {
+    name,
+    ...(title === undefined ? {} : { title }),
+    summary,
+    likelyCause: (violation, { values }) => causeOf(store, violation, values),
   };
 }
 

@@ -2,6 +2,7 @@
 import type { Json } from '../core/json.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 import type { AnyConsistencyModel, AnyTransactionModel } from '../protocol/system.ts';
+import type { Violation } from '../protocol/violation.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
 
@@ -98,6 +99,8 @@ export interface StoreClient {
 export interface StoreDefinition<C extends StoreClient = StoreClient> {
   /** What `--system` calls it. */
   readonly name: string;
+  /** How reports spell it. Default: the name with a capital. */
+  readonly title?: string;
   readonly summary?: string;
   /** On these it listens where each node has an address of its own. Elsewhere harness assigns free ports. */
   readonly ports?: { readonly client: number; readonly peer?: number };
@@ -171,4 +174,9 @@ export interface StoreDefinition<C extends StoreClient = StoreClient> {
   readonly promise: AnyConsistencyModel | ((options: Options) => AnyConsistencyModel);
   /** What transactions may rely on, if `promise` is about single operations. Default: nothing. */
   readonly isolation?: AnyTransactionModel | ((options: Options) => AnyTransactionModel | undefined);
+  /**
+   * What is known about the store that would explain a violation, in whole sentences. Reports show it as the likely cause.
+   * It has no effect on the verdict.
+   */
+  likelyCause?(violation: Violation, options: Options): string | undefined;
 }

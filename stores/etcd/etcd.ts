@@ -12,6 +12,7 @@ const isAt = (peer: string, urls: readonly string[]): boolean => urls.includes(`
 
 export const etcd: ServiceSystem = defineStore({
   name: 'etcd',
+  title: 'etcd',
   summary: 'A key-value store on Raft: linearizable, unless its reads are serializable.',
   packages: ['etcd-server'],
   ports: { client: 2379, peer: 2380 },
@@ -41,6 +42,12 @@ export const etcd: ServiceSystem = defineStore({
   transactions: ['list-append', 'key-value'],
   promise: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
   isolation: 'strict-serializable',
+  likelyCause({ model, functions, faults }, { reads, lease }) {
+    if (functions.includes('acquire') && faults.length > 0)
+      return `The lease of the first owner ran out. etcd frees a lock if its lease is not renewed for ${lease} s, which fails while the owner's node is paused, down or cut off, and the owner is not told.`;
+    if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
+    return 'With serializable reads, a node answers from its own copy, also if it is behind or cut off.';
+  },
   async client({ url, options }) {
     const [{ Etcd3 }, { noop }] = await Promise.all([import('etcd3'), import('cockatiel')]);
     // By itself, the client repeats a write that may have happened, and then it may happen twice.

@@ -75,6 +75,12 @@ export const galera: ServiceSystem = defineStore({
   promise: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
   // Without it, an update may replace another one that it has not seen.
   isolation: ({ snapshots }) => (snapshots === true ? 'snapshot-isolation' : undefined),
+  likelyCause({ model, functions }, { syncWait, snapshots }) {
+    if (functions.includes('txn') && snapshots !== true)
+      return 'Without innodb_snapshot_isolation, a transaction may overwrite a row that has changed since it read it, so that an update is lost.';
+    if (model !== 'linearizable' || syncWait !== 0 || !functions.includes('read')) return undefined;
+    return 'With wsrep_sync_wait=0, a node answers reads before it has applied the commits of the others.';
+  },
   functions: ['read', 'write', 'cas', 'txn'],
   async client({ host, port }) {
     const { createConnection } = await import('mariadb');

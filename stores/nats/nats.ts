@@ -11,6 +11,7 @@ const isOutdated = (error: unknown): boolean => /wrong last sequence/.test(Strin
 
 export const nats: ServiceSystem = defineStore({
   name: 'nats',
+  title: 'NATS',
   summary: 'Key-value buckets of NATS JetStream: writes have one order, and reads may be old after a failover.',
   packages: ['nats-server'],
   ports: { client: 4222, peer: 6222 },
@@ -35,6 +36,14 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
     },
   },
   promise: ({ reads }) => (reads === 'any' ? 'eventual' : 'sequential'),
+  likelyCause({ model, functions, faults }, { reads }) {
+    if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
+    if (reads === 'any') return 'With direct gets, any replica answers from its own copy, also if it is behind.';
+    if (faults.length === 0 && functions.includes('cas'))
+      return 'NATS 2.9 may accept an update for a revision that a concurrent update has already replaced.';
+    const isStale = faults.length > 0 && model === 'linearizable' && functions.includes('read');
+    return isStale ? 'A leader answers reads without checking that it has not been replaced.' : undefined;
+  },
   functions: ['read', 'write', 'cas'],
   async client({ host, port, node, options: { reads } }) {
     const [{ connect }, { Kvm }, { jetstream }] = await Promise.all([

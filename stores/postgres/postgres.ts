@@ -27,6 +27,7 @@ const isAborted = (error: unknown): boolean => ['40001', '40P01'].includes((erro
 
 export const postgres: ServiceSystem = defineStore({
   name: 'postgres',
+  title: 'PostgreSQL',
   summary: 'PostgreSQL with synchronous standbys: serializable at the primary, which only an operator replaces.',
   packages: ['postgresql-15'],
   user: 'postgres',
@@ -49,6 +50,12 @@ export const postgres: ServiceSystem = defineStore({
   transactions: ['list-append', 'key-value'],
   promise: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
   isolation: ({ level }) => levels[String(level)],
+  likelyCause({ model, functions }, { reads, level }) {
+    if (functions.includes('txn') && model.endsWith('serializable') && level !== 'serializable')
+      return `At the level ${level}, two transactions may each miss what the other writes (write skew).`;
+    if (reads !== 'standby' || !functions.includes('read')) return undefined;
+    return 'A standby confirms a commit when it has stored it, and shows it to readers only after it has replayed it.';
+  },
   functions: ['read', 'write', 'cas', 'txn'],
   async client({ host, port, options: { reads, level } }) {
     const own = await connect({ host, port });

@@ -19,6 +19,7 @@ function peerPorts(address: string): string {
 
 export const zookeeper: ServiceSystem = defineStore({
   name: 'zookeeper',
+  title: 'ZooKeeper',
   summary: 'ZooKeeper: writes are linearizable, and reads may be old but never go back.',
   packages: ['zookeeper', 'default-jre-headless'],
   ports: { client: 2181, peer: 3888 },
@@ -49,6 +50,10 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
     `${folder}/zoo.cfg`,
   ],
   promise: 'sequential',
+  likelyCause: ({ model, functions }) =>
+    model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
+      ? 'Every ZooKeeper node answers reads from its own copy, also if it is behind or cut off.'
+      : undefined,
   functions: ['read', 'write', 'cas', 'insert'],
   async client({ host, port }) {
     const { createClient } = (await import('node-zookeeper-client')).default;

@@ -1,4 +1,4 @@
-/** Where an incident happened and what was wrong with the cluster at that time, in two short entries. */
+/** Where an incident happened and what was wrong with the cluster at that time, in two short entries, and its likely cause. */
 import { printable } from 'knossos-ts';
 import type { Incident } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
@@ -23,6 +23,7 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
       ${faults.length === 0 && html`<dd>none<small>No fault was active or had just ended.</small></dd>`}
       ${faults.slice(0, most.faults).map((fault) => html`<dd>${named(fault)}<small>${timeOf(fault, window.to)}</small></dd>`)}
       ${others > 0 && html`<dd class="more"><small>and ${counted(others, 'more fault')}</small></dd>`}`,
+    incident.likelyCause,
   );
 }
 
@@ -43,10 +44,17 @@ export function calmCircumstances({ plan, faults }: RunReport): Markup {
   );
 }
 
-const entries = (nodes: Markup, fault: Markup): Markup =>
+const entries = (nodes: Markup, fault: Markup, cause?: string): Markup =>
   html`<dl class="circumstances">
     <div data-says="nodes">${nodes}</div>
     <div data-says="fault">${fault}</div>
+    ${
+      cause !== undefined &&
+      html`<div class="cause" data-says="cause">
+        <dt>Likely cause, from what is known about this store</dt>
+        <dd>${clip(printable(cause), 600)}</dd>
+      </div>`
+    }
   </dl>`;
 
 function namesOf(nodes: readonly string[]): Content {

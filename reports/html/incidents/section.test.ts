@@ -97,3 +97,10 @@ test('what was not promised is not called wrong, and an older report says what i
   );
   expect(textOf(section(violated()))).not.toContain('harness analyze');
 });
+
+test('the first screen shows the likely cause as text', () => {
+  const { run, history } = violated();
+  const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
+  const [cause] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'cause');
+  expect(texts(cause!, 'dd')).toEqual(['A <b>lease</b> ran out.']);
+});

@@ -41,6 +41,9 @@ export const headStyle: string = css`
     min-width: 0;
     max-width: 76ch;
   }
+  .circumstances > .cause {
+    flex-basis: 100%;
+  }
   .verdict > .sub {
     margin-top: 12px;
   }
@@ -114,13 +117,16 @@ export const headStyle: string = css`
     align-items: center;
     padding: 9px 10px 9px 18px;
   }
-  .command span {
+  .command > span {
     font-size: 12.5px;
     color: var(--ink-2);
   }
   .command code {
     font-size: 12.5px;
     line-height: 1.5;
+  }
+  .command .flag {
+    white-space: nowrap;
   }
   .command code::before {
     content: '$ ';
@@ -163,7 +169,7 @@ export const headStyle: string = css`
       gap: 2px 10px;
       padding: 10px 12px 10px 14px;
     }
-    .command span {
+    .command > span {
       grid-column: 1 / -1;
     }
     /* One line, so that what went wrong stays near. */

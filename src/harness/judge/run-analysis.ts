@@ -3,6 +3,7 @@ import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
+import type { Violation } from '../../protocol/violation.ts';
 import { repeatCommand } from '../plan/command.ts';
 import { coverageOf } from './coverage.ts';
 import { failoverRemark } from './failover.ts';
@@ -81,6 +82,7 @@ export async function analyse(
     (model) => deciderOf(test.workload, model) !== undefined || (model === 'eventual' && replicas !== null),
   );
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.apart ?? [] };
+  const likelyCause = (violation: Violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan));
   return {
     schema: 1,
     name: recording.name,
@@ -88,8 +90,8 @@ export async function analyse(
     versions: recording.versions,
     plan: summaryOf(plan),
     command: repeatCommand(test, recording.program, recording.namedStore),
-    outcome: judge({ ...subjectOf(plan), models, findings, coverage, notes, decidable, unclaimed: unclaimed(test) }),
-    ...(await incidentsOf({ ...found, readLogs, dataType: keyType(test.workload) })),
+    outcome: judge({ ...subjectOf(test), models, findings, coverage, notes, decidable, unclaimed: unclaimed(test) }),
+    ...(await incidentsOf({ ...found, readLogs, likelyCause, dataType: keyType(test.workload) })),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, mostCounterexamples) })),
     ...(limits.onlyClaims === true ? {} : beyondClaims(recording, models, operations, limits)),
     ...(replicas === null ? {} : { convergence: replicas.report }),
@@ -171,7 +173,7 @@ function notesOf({ test, torn }: Recording, { operations, marks, faults, finalFr
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
     ...(plan.promise === undefined
       ? []
-      : [`Judged by --promise ${plan.promise}, and not by what ${system.name} promises.`]),
+      : [`Judged by --promise ${plan.promise}, and not by what ${titleOf(system)} promises.`]),
     ...(system.remarks?.(systemOptionsOf(plan), plan.nodes) ?? []),
     ...(workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? []),
   ];
@@ -212,8 +214,10 @@ function leaderChangesIn(marks: readonly MarkEvent[]): number | null {
 
 const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mark.phase === 'end';
 
-const subjectOf = ({ system, bug, promise }: RunPlan): Pick<Evidence, 'subject' | 'bug' | 'isGiven'> => {
-  const title = system.charAt(0).toUpperCase() + system.slice(1);
+const titleOf = ({ name, title }: Test['system']): string => title ?? name.charAt(0).toUpperCase() + name.slice(1);
+
+const subjectOf = ({ system, plan: { bug, promise } }: Test): Pick<Evidence, 'subject' | 'bug' | 'isGiven'> => {
+  const title = titleOf(system);
   const isGiven = promise !== undefined;
   return { subject: bug === null ? title : `${title} with the bug ${bug}`, bug, isGiven };
 };

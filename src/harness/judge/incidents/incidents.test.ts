@@ -211,3 +211,12 @@ it('names the nodes that made no progress, and not those that were only healthy'
   );
   expect(incidents).toMatchObject([{ sentence: text, nodes: ['n2'], evidence: { kind: 'progress' } }]);
 });
+
+it('asks the system for the likely cause, with the model, the functions and the faults of the incident', async () => {
+  const one = stale(operation('a', 'write', 2, 4, 4.1, 'n2'), operation('a', 'read', 1, 6, 6.1, 'n1'));
+  const faults = [...faultMarks(1, cut, 'n1 | n2', 2, 9), ...faultMarks(2, kill, 'n1', 20, 21)];
+  const { incidents } = await incidentsOf({ ...failures([one], faults), likelyCause: (told) => JSON.stringify(told) });
+  expect(incidents.map(({ likelyCause }) => likelyCause)).toEqual([
+    '{"model":"linearizable","functions":["write","read"],"faults":["partition"]}',
+  ]);
+});

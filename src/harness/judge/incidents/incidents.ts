@@ -7,6 +7,7 @@ import {
   impossibleOperations,
   keyedOperations,
 } from 'knossos-ts';
+import type { Violation } from '../../../protocol/violation.ts';
 import type { Incident, RoleChange, Stretch } from '../../../report/incident.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../store/marks.ts';
@@ -18,9 +19,10 @@ import { findingSightings } from './finding-sightings.ts';
 import { commonWindow, groupByMoment } from './grouping.ts';
 import { keySightings } from './key-sightings.ts';
 import { foreignTo, nameOf } from './keys.ts';
+import { withLeaders } from './leaders.ts';
 import { quietParts } from './quiet.ts';
 import { isDivergence, replicaSighting } from './replica-sighting.ts';
-import { type Excerpt, leadersIn, readRunLogs } from './run-logs.ts';
+import { type Excerpt, readRunLogs } from './run-logs.ts';
 import { type Sighting, momentOf } from './sighting.ts';
 import { isActiveIn, isOn, suspectsOf, withActiveFaults } from './suspects.ts';
 
@@ -37,6 +39,8 @@ export interface Failures {
   readonly readLogs: ReadLogs;
   /** What single keys were judged by; undefined if they were not. */
   readonly dataType: DataTypeName | undefined;
+  /** What the system knows about such a violation. */
+  readonly likelyCause?: (violation: Violation) => string | undefined;
   /** The time to look for more impossible operations of one incident, in milliseconds. Default 100. */
   readonly searchTime?: number;
 }
@@ -46,7 +50,7 @@ const most = { incidents: 20, keys: 20, others: 50 } as const;
 export async function incidentsOf(
   failures: Failures,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
-  const { faults, marks, operations, readLogs, dataType, searchTime = 100 } = failures;
+  const { marks, operations, readLogs, dataType, searchTime = 100 } = failures;
   const operationsOn = keyedOperations(operations);
   const groups = groupsOf(failures, operationsOn).slice(0, most.incidents);
   const isForeign = groups.length === 0 ? () => () => false : foreignTo(operations);
@@ -57,10 +61,10 @@ export async function incidentsOf(
   const { roles, excerpts } = await readRunLogs(readLogs, wanted);
   return {
     incidents: groups.map((group, index) => {
-      const incident = incidentOf(group, faults, excerpts[index] ?? { lines: [], leftOut: 0 });
+      const incident = incidentOf(group, failures, excerpts[index] ?? { lines: [], leftOut: 0 });
       return { ...incident, evidence: withOthers(incident.evidence, dataType, operationsOn, searchTime) };
     }),
-    roles: roles.length > 0 ? roles : leadersIn(marks),
+    roles: withLeaders(roles, marks),
   };
 }
 
@@ -113,12 +117,14 @@ const extended =
       ? sighting
       : { ...sighting, window: withActiveFaults(sighting.window, faults) };
 
-function incidentOf(group: Group, faults: readonly LoggedFault[], { lines, leftOut }: Excerpt): Incident {
+function incidentOf(group: Group, { faults, likelyCause }: Failures, { lines, leftOut }: Excerpt): Incident {
   const [first] = group;
   const window = commonWindow(group);
   const keys = [...new Map(group.flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
   const nodes = [...new Set(group.flatMap((one) => one.nodes))];
   const suspects = suspectsOf(window, first.nodes, faults);
+  const violation = violationOf(first, suspects);
+  const cause = violation && likelyCause?.(violation);
   return {
     // What did not succeed for a long time says itself which nodes were healthy.
     sentence:
@@ -129,6 +135,7 @@ function incidentOf(group: Group, faults: readonly LoggedFault[], { lines, leftO
             suspects.filter((fault) => isOn(involvedNodes(first), fault)),
             momentOf(first),
           ),
+    ...(cause === undefined ? {} : { likelyCause: cause }),
     models: [...new Set(group.flatMap(({ models }) => models))],
     promised: first.promised,
     window,
@@ -140,6 +147,16 @@ function incidentOf(group: Group, faults: readonly LoggedFault[], { lines, leftO
     log: lines,
     logLeftOut: leftOut,
     evidence: first.evidence,
+  };
+}
+
+/** Undefined unless operations show it. */
+function violationOf({ models: [model], evidence }: Sighting, suspects: readonly LoggedFault[]): Violation | undefined {
+  if (model === undefined || !('operations' in evidence)) return undefined;
+  return {
+    model,
+    functions: [...new Set(evidence.operations.map(({ f }) => f))],
+    faults: [...new Set(suspects.map(({ begin }) => begin.nemesis))],
   };
 }
 
