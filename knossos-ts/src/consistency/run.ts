@@ -20,11 +20,11 @@ import { buildIndex } from './index/build-index.ts';
 import type { HistoryIndex, Indexed } from './index/history-index.ts';
 import { recorded } from './index/recorded.ts';
 import { accuseDoubleSwap, accuseFirst } from './first-counterexample.ts';
-import { consistencyModels, maximal, type ConsistencyModel } from './models.ts';
+import { consistencyModels, type ConsistencyModel } from './models.ts';
 import { wantedBy, type ModelsOptions } from './options.ts';
 import { exhausted } from './sequential/exhausted.ts';
 import { modelsOf } from './stages.ts';
-import { judgeTransactional, notForTransactions } from './transactional.ts';
+import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions } from './transactional.ts';
 import { TimeLimit, clock } from './time-limit.ts';
 import type { ModelsAnalysis, ModelVerdict } from './verdict.ts';
 import { Verdicts, withoutSessions } from './verdicts.ts';
@@ -96,14 +96,9 @@ export class Run {
     }
   }
 
-  /** With concurrent ties, a history may be linearizable that is not in the order of its events. */
   #judgeTransactions(): void {
-    const { initial } = this.#options;
-    const options = { milliseconds: this.#time.left() / 2, ...(initial === undefined ? {} : { initial }) };
-    const found = judgeTransactional(this.events, options);
-    this.#transactions = found?.analysis;
-    for (const [model, verdict] of found?.verdicts ?? [])
-      if (verdict.valid === true || model !== 'linearizable' || !this.#hasTies) this.#verdicts.set(model, verdict);
+    this.#transactions = judgeTransactional(this.events, transactionOptions(this.#options, this.#time.left()));
+    if (this.#transactions !== undefined) addVerdicts(this.#verdicts, this.#transactions, this.#hasTies);
   }
 
   /** False if the time was up, because the unread part of the history may contain anything. */
@@ -241,7 +236,7 @@ export class Run {
     yield;
     if (indexed === undefined) return;
     const means = { initial: this.#options.initial ?? null, bytes: this.#budget.bytes, isLate: this.#time.again() };
-    yield* accuseFirst(this.#verdicts, [...this.#asked().keys()], this.#operations, means);
+    yield* accuseFirst(this.#verdicts, [...this.#verdicts.of(this.#wanted).keys()], this.#operations, means);
     if (indexed.kind === 'indexed') accuseDoubleSwap(this.#verdicts, indexed.index, this.#operations);
   }
 
@@ -255,13 +250,8 @@ export class Run {
         this.#verdicts.set(model, { valid: 'unknown', reason: 'ambiguous', detail: indexed.detail });
       }
     }
-    const verdicts = this.#asked();
-    const which = (valid: boolean): ConsistencyModel[] =>
-      [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));
     return {
-      verdicts,
-      holds: maximal(which(true)),
-      breaks: this.#verdicts.weakestBroken(which(false)),
+      ...this.#verdicts.summary(this.#wanted),
       linearizability: this.#analysis,
       milliseconds: clock() - this.#time.begun,
       ...(this.#transactions === undefined ? {} : { transactions: this.#transactions }),
@@ -285,15 +275,6 @@ export class Run {
             detail:
               'it is, if events with the same time may be exchanged; whether the order within each process allows that is not known',
           },
-    );
-  }
-
-  #asked(): Map<ConsistencyModel, ModelVerdict> {
-    return new Map(
-      consistencyModels.flatMap((model) => {
-        const verdict = this.#verdicts.get(model);
-        return this.#wanted.has(model) && verdict !== undefined ? [[model, verdict] as const] : [];
-      }),
     );
   }
 }

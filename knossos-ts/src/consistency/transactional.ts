@@ -9,35 +9,39 @@ import { checkTransactions } from '../transactions/check-transactions.ts';
 import { checkRegisterTransactions } from '../transactions/isolation/registers/check-register-transactions.ts';
 import { doesCompare, peek } from '../transactions/kind-of-history.ts';
 import type { ConsistencyModel } from './models.ts';
+import type { ModelsOptions } from './options.ts';
 import type { ModelVerdict } from './verdict.ts';
+import type { Verdicts } from './verdicts.ts';
 
-export interface Transactional {
-  readonly analysis: TransactionAnalysis;
-  /** Only what was decided. */
-  readonly verdicts: ReadonlyMap<ConsistencyModel, ModelVerdict>;
-}
+/** `left`: milliseconds. Half of them are kept for the search, which is needed if this check decides nothing. */
+export const transactionOptions = ({ initial }: ModelsOptions, left: number): TransactionOptions => ({
+  milliseconds: left / 2,
+  ...(initial === undefined ? {} : { initial }),
+});
 
 /** Undefined if the transactions cannot be judged by their dependencies. */
 export function judgeTransactional(
   events: readonly HistoryEvent[],
   options: TransactionOptions,
-): Transactional | undefined {
+): TransactionAnalysis | undefined {
   try {
     const isKnown = peek(events).kind === 'lists' || events.some(doesCompare);
-    const analysis = isKnown ? checkTransactions(events, options) : checkRegisterTransactions(events, options);
-    if (analysis === undefined) return undefined;
-    const verdicts = new Map<ConsistencyModel, ModelVerdict>();
-    for (const [model, name] of [
-      ['linearizable', 'strict-serializable'],
-      ['sequential', 'session-serializable'],
-    ] as const) {
-      const verdict = analysis.verdicts.get(name);
-      if (verdict !== undefined && verdict.valid !== 'unknown') verdicts.set(model, asModel(model, verdict));
-    }
-    return { analysis, verdicts };
+    return isKnown ? checkTransactions(events, options) : checkRegisterTransactions(events, options);
   } catch (error) {
     if (error instanceof HistoryError) return undefined;
     throw error;
+  }
+}
+
+/** Adds what was decided. With concurrent ties, a history may be linearizable that is not in the order of its events. */
+export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis, hasTies: boolean): void {
+  for (const [model, name] of [
+    ['linearizable', 'strict-serializable'],
+    ['sequential', 'session-serializable'],
+  ] as const) {
+    const verdict = analysis.verdicts.get(name);
+    if (verdict === undefined || verdict.valid === 'unknown') continue;
+    if (verdict.valid || model !== 'linearizable' || !hasTies) verdicts.set(model, asModel(model, verdict));
   }
 }
 

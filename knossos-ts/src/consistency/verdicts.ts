@@ -1,7 +1,7 @@
 /** Verdicts, including everything that follows from them. */
 import type { ModelCounterexample } from './evidence/edges.ts';
-import { consistencyModels, weakerThan, type ConsistencyModel } from './models.ts';
-import type { ModelVerdict } from './verdict.ts';
+import { consistencyModels, maximal, weakerThan, type ConsistencyModel } from './models.ts';
+import type { ModelsAnalysis, ModelVerdict } from './verdict.ts';
 
 /** If the processes of a history are not the sessions of clients. */
 export const withoutSessions: ModelVerdict = {
@@ -50,8 +50,23 @@ export class Verdicts {
     }
   }
 
-  /** The given violated models, without those that imply another one of them. */
-  weakestBroken(broken: readonly ConsistencyModel[]): ConsistencyModel[] {
-    return broken.filter((model) => !broken.some((other) => weakerThan(model).has(other)));
+  /** The verdicts of these models, strongest first. */
+  of(wanted: ReadonlySet<ConsistencyModel>): Map<ConsistencyModel, ModelVerdict> {
+    return new Map(
+      consistencyModels.flatMap((model) => {
+        const verdict = this.#verdicts.get(model);
+        return wanted.has(model) && verdict !== undefined ? [[model, verdict] as const] : [];
+      }),
+    );
+  }
+
+  /** The same, with the strongest models that hold and the weakest that are violated. */
+  summary(wanted: ReadonlySet<ConsistencyModel>): Pick<ModelsAnalysis, 'verdicts' | 'holds' | 'breaks'> {
+    const verdicts = this.of(wanted);
+    const which = (valid: boolean): ConsistencyModel[] =>
+      [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));
+    const broken = which(false);
+    const breaks = broken.filter((model) => !broken.some((other) => weakerThan(model).has(other)));
+    return { verdicts, holds: maximal(which(true)), breaks };
   }
 }

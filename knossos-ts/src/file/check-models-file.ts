@@ -9,7 +9,9 @@ import type { HistoryEvent } from '../history/operation.ts';
 import type { UnknownReason } from '../verdict.ts';
 import { checkModels } from '../consistency/check-models.ts';
 import { wantedBy, type ModelsOptions } from '../consistency/options.ts';
+import { TransactionStream } from '../consistency/transaction-stream.ts';
 import type { ModelsAnalysis, ModelVerdict } from '../consistency/verdict.ts';
+import { doesCompare, doesWrite, kindOf } from '../transactions/kind-of-history.ts';
 import { confirmedModels, isBrokenDirectly } from './confirmed.ts';
 import { EvidenceSeen } from './evidence-seen.ts';
 import type { FileAnalysis } from './file-options.ts';
@@ -50,7 +52,7 @@ async function checkPlain(path: string, options: ModelsFileOptions, begun: numbe
     { pace, limit },
     {
       judge: (open, most = Infinity) =>
-        judged(open(), options, { ...pace, deadline: Math.min(deadline, performance.now() + most) }, begun),
+        judged(open, options, { ...pace, deadline: Math.min(deadline, performance.now() + most) }, begun),
       unread: (reading, taken, reason) => ({
         ...unread(options, taken, reason),
         ...described(reading, taken, performance.now() - begun),
@@ -63,29 +65,37 @@ async function checkPlain(path: string, options: ModelsFileOptions, begun: numbe
   return whole.succeeded === 0 ? nothingJudgedFor(whole, whyNothing(whole.operations)) : whole;
 }
 
+/** `mayStream`: whether transactions are judged without keeping their events. If that fails, the file is read again. */
 async function judged(
-  reading: Reading,
+  open: () => Reading,
   options: ModelsFileOptions,
   pace: Pace,
   begun: number,
+  mayStream = true,
 ): Promise<ModelsFileAnalysis> {
+  const reading = open();
   const events: HistoryEvent[] = [];
   const seen = new EvidenceSeen();
+  let stream: TransactionStream | undefined;
+  let isBeforeWrites = mayStream;
   const taken = await take(reading, pace, (event) => {
     seen.add(event);
+    if (stream !== undefined) return stream.add(event);
     events.push(event);
+    if (!isBeforeWrites || !doesWrite(event)) return;
+    isBeforeWrites = false;
+    if (event.f !== 'txn' || doesCompare(event)) return;
+    stream = new TransactionStream(kindOf(event), options);
+    for (const earlier of events.splice(0)) stream.add(earlier);
   });
-  const readMilliseconds = performance.now() - begun;
+  const description = described(reading, taken, performance.now() - begun);
+  if (taken.stopped !== undefined) return { ...unread(options, taken, taken.stopped), ...description };
   const left = pace.deadline - performance.now();
-  const budget = left === Infinity ? options.budget : { ...options.budget, milliseconds: Math.max(left, 0) };
-  const analysis =
-    taken.stopped === undefined
-      ? await checkModels(events, { ...options, ...(budget === undefined ? {} : { budget }) })
-      : unread(options, taken, taken.stopped);
-  const description = described(reading, taken, readMilliseconds);
-  return taken.stopped === undefined
-    ? { ...analysis, ...description, ...seen.summary() }
-    : { ...analysis, ...description };
+  const limited =
+    left === Infinity ? options : { ...options, budget: { ...options.budget, milliseconds: Math.max(left, 0) } };
+  const analysis = stream === undefined ? await checkModels(events, limited) : stream.judge(limited);
+  if (analysis === undefined) return judged(open, options, pace, begun, false);
+  return { ...analysis, ...description, ...seen.summary() };
 }
 
 type Description = Omit<ModelsFileAnalysis, keyof ModelsAnalysis>;

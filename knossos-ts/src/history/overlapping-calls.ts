@@ -7,5 +7,6 @@ import type { HistoryEvent } from './operation.ts';
 /** The function of a nemesis event that marks the history. */
 export const overlappingCalls = 'overlapping-calls';
 
-export const hasOverlappingCalls = (events: readonly HistoryEvent[]): boolean =>
-  events.some(({ process, f }) => process === 'nemesis' && f === overlappingCalls);
+export const marksOverlap = ({ process, f }: HistoryEvent): boolean => process === 'nemesis' && f === overlappingCalls;
+
+export const hasOverlappingCalls = (events: readonly HistoryEvent[]): boolean => events.some(marksOverlap);

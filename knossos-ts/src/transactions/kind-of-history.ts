@@ -33,7 +33,8 @@ function* joined(begun: readonly HistoryEvent[], rest: Iterator<HistoryEvent>): 
 
 const isAppend = (name: Value): boolean => name === 'append' || name === ':append';
 
-const kindOf = (event: HistoryEvent): Peeked['kind'] =>
+/** What an event that writes shows about its history. */
+export const kindOf = (event: HistoryEvent): Peeked['kind'] =>
   isAppend(event.f) || partsIn(event).some(isAppend) ? 'lists' : 'registers';
 
 /** Where everybody only reads, an empty list is the initial value. */
@@ -47,7 +48,7 @@ const sawList = ({ type, f, value }: HistoryEvent): boolean =>
   isList(value) &&
   (f === 'read' || (f === 'txn' && value.some((part) => isList(part) && part[2] !== undefined && isList(part[2]))));
 
-const doesWrite = (event: HistoryEvent): boolean =>
+export const doesWrite = (event: HistoryEvent): boolean =>
   isAppend(event.f) || partsIn(event).some((name) => isAppend(name) || name === 'w' || name === 'c');
 
 /** Whether a transaction names the version that it expects. */

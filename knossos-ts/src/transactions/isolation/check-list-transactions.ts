@@ -8,7 +8,7 @@ import { transactionModels, type TransactionModel } from '../models.ts';
 import { isolationAnalysis, judgeLists, type JudgedLists } from './check-lists.ts';
 import { Accusing, JudgedPrefixes, proofAgainst } from './first-impossible.ts';
 import { levelOf } from './levels.ts';
-import { streamedLists, type ListHistory } from './list-history.ts';
+import { streamedLists } from './list-history.ts';
 import { ListTransactions } from './list-transactions.ts';
 
 /** In milliseconds. */
@@ -17,10 +17,33 @@ const leastForAccusing = 1_000;
 /** @throws HistoryError when the history is malformed, or contains anything but reads of lists and appends. */
 export function checkListTransactions(
   events: Iterable<HistoryEvent>,
-  { initial = null, milliseconds = 60_000 }: TransactionOptions,
+  options: TransactionOptions,
 ): TransactionAnalysis {
   const begun = performance.now();
-  const history = read(events);
+  const lists = new ListTransactions();
+  const isArray = Array.isArray(events);
+  const columns = new EventColumns(
+    isArray ? (events as readonly HistoryEvent[]) : undefined,
+    { ties: 'ordered' },
+    lists,
+  );
+  if (isArray) columns.advance(Infinity);
+  else for (const event of events) columns.add(event);
+  return checkListColumns(lists, columns, options, begun);
+}
+
+/** The same for events that `lists` has read from the columns. The time counts from `begun`. */
+export function checkListColumns(
+  lists: ListTransactions,
+  columns: EventColumns,
+  { initial = null, milliseconds = 60_000 }: TransactionOptions,
+  begun: number,
+): TransactionAnalysis {
+  if (lists.obstacle !== undefined) {
+    const index = columns.idOf(lists.obstacle.transaction);
+    throw new HistoryError(`Event ${index}: expected transactions over lists, found ${lists.obstacle.what}`, { index });
+  }
+  const history = streamedLists(lists, columns);
   if (initial !== null && !(isList(initial) && initial.length === 0))
     throw new HistoryError(`Lists must begin empty, but the initial value is ${showValue(initial)}`);
   const deadline = begun + milliseconds;
@@ -34,23 +57,6 @@ export function checkListTransactions(
     transactionModels.map((model) => [model, verdictOf(model, prefixes, judged, () => performance.now() > until)]),
   );
   return { verdicts, transactions: judged.happened, milliseconds: performance.now() - begun, isolation };
-}
-
-function read(events: Iterable<HistoryEvent>): ListHistory {
-  const lists = new ListTransactions();
-  const isArray = Array.isArray(events);
-  const columns = new EventColumns(
-    isArray ? (events as readonly HistoryEvent[]) : undefined,
-    { ties: 'ordered' },
-    lists,
-  );
-  if (isArray) columns.advance(Infinity);
-  else for (const event of events) columns.add(event);
-  if (lists.obstacle !== undefined) {
-    const index = columns.idOf(lists.obstacle.transaction);
-    throw new HistoryError(`Event ${index}: expected transactions over lists, found ${lists.obstacle.what}`, { index });
-  }
-  return streamedLists(lists, columns);
 }
 
 const detail = {

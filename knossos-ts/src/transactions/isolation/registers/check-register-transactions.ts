@@ -17,14 +17,24 @@ import { RegisterTransactions } from './register-transactions.ts';
 /** Undefined if something else is in the history, or no transaction. */
 export function checkRegisterTransactions(
   events: readonly HistoryEvent[],
+  options: TransactionOptions,
+): TransactionAnalysis | undefined {
+  const begun = performance.now();
+  const registers = new RegisterTransactions(options.initial ?? null);
+  const columns = new EventColumns(events, { ties: 'ordered' }, registers);
+  columns.advance(Infinity);
+  return checkRegisterColumns(registers, columns, options, begun);
+}
+
+/** The same for events that `registers` has read from the columns. The time counts from `begun`. */
+export function checkRegisterColumns(
+  registers: RegisterTransactions,
+  columns: EventColumns,
   { initial = null, milliseconds = 60_000 }: TransactionOptions,
+  begun: number,
 ): TransactionAnalysis | undefined {
   // Such a value names the initial values of some keys.
   if (typeof initial === 'object' && initial !== null && !isList(initial)) return undefined;
-  const begun = performance.now();
-  const registers = new RegisterTransactions(initial);
-  const columns = new EventColumns(events, { ties: 'ordered' }, registers);
-  columns.advance(Infinity);
   if (registers.obstacle !== undefined || !columns.has('txn')) return undefined;
   const { isolation, sources } = registerIsolation(
     streamedRegisters(registers, columns),

@@ -1,0 +1,68 @@
+/**
+ * Decides the models of transactions that arrive one event at a time, without keeping the events. That covers most
+ * histories of transactions. The others must be read again, for `checkModels`.
+ */
+import { defaultBudget } from '../check/options.ts';
+import { HistoryError } from '../history/history-error.ts';
+import type { HistoryEvent } from '../history/operation.ts';
+import { marksOverlap } from '../history/overlapping-calls.ts';
+import { EventColumns } from '../intake/event-columns.ts';
+import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
+import { checkListColumns } from '../transactions/isolation/check-list-transactions.ts';
+import { ListTransactions } from '../transactions/isolation/list-transactions.ts';
+import { checkRegisterColumns } from '../transactions/isolation/registers/check-register-transactions.ts';
+import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
+import type { Peeked } from '../transactions/kind-of-history.ts';
+import { consistencyModels } from './models.ts';
+import { wantedBy, type ModelsOptions } from './options.ts';
+import { addVerdicts, notForTransactions, transactionOptions } from './transactional.ts';
+import type { ModelsAnalysis } from './verdict.ts';
+import { Verdicts } from './verdicts.ts';
+
+export class TransactionStream {
+  readonly #reader: ListTransactions | RegisterTransactions;
+  readonly #columns: EventColumns;
+  #isJudgeable = true;
+
+  constructor(kind: Peeked['kind'], { initial = null }: ModelsOptions) {
+    this.#reader = kind === 'lists' ? new ListTransactions() : new RegisterTransactions(initial);
+    this.#columns = new EventColumns(undefined, { ties: 'ordered' }, this.#reader);
+  }
+
+  add(event: HistoryEvent): void {
+    this.#isJudgeable &&= !marksOverlap(event) && this.#reader.obstacle === undefined;
+    if (!this.#isJudgeable) return;
+    try {
+      this.#columns.add(event);
+    } catch (error) {
+      if (!(error instanceof HistoryError)) throw error;
+      this.#isJudgeable = false;
+    }
+  }
+
+  /** The same result as `checkModels`, or undefined if that takes the events. */
+  judge(options: ModelsOptions): ModelsAnalysis | undefined {
+    const begun = performance.now();
+    const wanted = wantedBy(options);
+    const { milliseconds } = { ...defaultBudget, ...options.budget };
+    const transactions = this.#isJudgeable ? this.#check(transactionOptions(options, milliseconds), begun) : undefined;
+    if (transactions === undefined) return undefined;
+    const verdicts = new Verdicts();
+    addVerdicts(verdicts, transactions, this.#columns.tied > 0 && options.ties !== 'ordered');
+    if (!verdicts.has('linearizable')) return undefined;
+    for (const model of consistencyModels) if (!verdicts.has(model)) verdicts.set(model, notForTransactions);
+    const summary = verdicts.summary(wanted);
+    return { ...summary, linearizability: undefined, milliseconds: performance.now() - begun, transactions };
+  }
+
+  #check(options: TransactionOptions, begun: number): TransactionAnalysis | undefined {
+    try {
+      return this.#reader instanceof ListTransactions
+        ? checkListColumns(this.#reader, this.#columns, options, begun)
+        : checkRegisterColumns(this.#reader, this.#columns, options, begun);
+    } catch (error) {
+      if (error instanceof HistoryError) return undefined;
+      throw error;
+    }
+  }
+}
