@@ -36,7 +36,7 @@ test('a violation of a custom data type is explained in its own words', () => {
   const { sentence, rejected, verified } = verdict.counterexample;
   expect({ sentence, rejected, verified }).toEqual({
     sentence:
-      'No order of these 3 operations explains what they saw: the longest that was found holds 2, and then the value is ticket 2 drawn last and process 2 cannot have called draw.',
+      'No order of these 3 operations explains what they saw: after 2 of them the value is ticket 2 drawn last, and then process 2 cannot have called draw.',
     rejected: { operation: 4, why: 'the next ticket is 3, and 2 was drawn' },
     verified: true,
   });

@@ -145,7 +145,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .does(4, 'read', null, 1)
       .ok(1, 'write')
       .ok(2, 'write'),
-    'No order of these 7 operations on key 17 explains what they saw: the longest that was found holds 6, and then the value is 2 and process 4 cannot have read 1 from key 17.',
+    'No order of these 7 operations on key 17 explains what they saw: after 6 of them the value is 2, and then process 4 cannot have read 1 from key 17.',
   ],
 ];
 

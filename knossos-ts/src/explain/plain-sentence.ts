@@ -29,7 +29,8 @@ export function plainSentence(
   const none = `No order of ${these}${counted(operations.length, 'operation')}${named} explains what they saw`;
   if (order === undefined) return `${none} by the time ${who} ${deed(impossible, words)}.`;
   const left = stepsOf(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
-  return `${none}: the longest that was found holds ${count(order.length)}, and then the ${state} is ${left} and ${who} cannot have ${perfect(impossible, words)}.`;
+  const when = order.length === 0 ? 'at the beginning' : `after ${count(order.length)} of them`;
+  return `${none}: ${when} the ${state} is ${left}, and then ${who} cannot have ${perfect(impossible, words)}.`;
 }
 
 /** The words of `deed` after "cannot have". Only two verbs change. */

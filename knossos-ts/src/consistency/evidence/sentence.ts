@@ -42,7 +42,7 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: Names): string 
   return undefined;
 }
 
-/** The sentence for a cas that swapped a value which another cas or a write had replaced. */
+/** The sentence for a cas that swapped, and another cas or a write for which it leaves no place. */
 function swapSentence(cycle: readonly Edge[], byId: Names): string | undefined {
   const edge = cycle.find(({ rule }) => rule === 'read-before-overwrite');
   const back = cycle.find((other) => other !== edge);
@@ -59,8 +59,9 @@ function swapSentence(cycle: readonly Edge[], byId: Names): string | undefined {
     return `Two cas operations both swapped ${old}${keyOf(swap, 'on')}, which held it only once: ${both.join(', and ')}.`;
   }
   if (back.rule !== 'seen-before-source') return undefined;
-  const since = edge.because.length === 0 ? '' : `it came after ${old} was written, and `;
-  return `${describe(swap)}, although ${nameOf(rival)} had replaced ${old} by then: ${since}${named(back.read ?? 'initial', byId)} came after it.`;
+  // Any of the three may be the one that is wrong.
+  const read = named(back.read ?? 'initial', byId);
+  return `${nameOf(rival).replace(/^p/, 'P')} fits neither before nor after ${nameOf(swap)}: before, it would have replaced the ${old} that the cas found; after, it would have replaced the ${showValue(writtenBy(swap) ?? null)} that ${read} found later.`;
 }
 
 const nodeOf = ({ node }: Operation): string => (node === undefined ? '' : ` at node ${node}`);

@@ -35,10 +35,10 @@ test('a violation that came earlier stays the explanation', () => {
   });
 });
 
-test('a swap of a value that a write had replaced names that write', () => {
+test('a write that fits on neither side of a swap is explained without blaming one of them', () => {
   expect(sequential('w x 1; w x 3; r x 2', '; c x 1 2')).toMatchObject({
     sentence:
-      "Process 1 did a cas of 1 to 2 on key x, although process 0's write of 3 to x had replaced 1 by then: it came after 1 was written, and process 0's read of 2 from x came after it.",
+      "Process 0's write of 3 to x fits neither before nor after process 1's cas of 1 to 2 on x: before, it would have replaced the 1 that the cas found; after, it would have replaced the 2 that process 0's read of 2 from x found later.",
     verified: true,
   });
 });

@@ -1,6 +1,6 @@
 /** One sentence for each anomaly that one or two transactions show without a cycle. */
-import type { Operation } from '../../history/operation.ts';
-import { showKey, showValue } from '../../history/value.ts';
+import type { Operation, Value } from '../../history/operation.ts';
+import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
 import type { Finding } from './findings.ts';
 import type { TransactionColumns } from './transaction-columns.ts';
 
@@ -36,14 +36,39 @@ export function sentenceOf(
       return `${second} read ${name} up to ${what}, and so only a part of what ${first} appended there`;
     case 'future-read':
       return `${first} read its own append to ${name} before it made it`;
-    case 'incompatible-order':
+    case 'incompatible-order': {
+      const fork = forkIn(finding.transactions.map(operation), columns.keys[finding.key]!);
       return second === ''
-        ? `${first} read ${name} twice, and neither list continues the other`
-        : `${first} and ${second} read ${name} in two orders: neither list continues the other`;
+        ? `${first} read ${name} twice: ${fork}`
+        : `${first} and ${second} read ${name} in two orders: ${fork}`;
+    }
     case 'internal':
       return `${first} contradicts itself: a read of ${name} does not show what it had read and appended there before`;
     case 'lost-update':
     default:
       return `${first} and ${second} appended to ${name} on top of the same list, so one of them replaced the other`;
   }
+}
+
+/** Where two reads of the key by these transactions begin to differ. */
+function forkIn(operations: readonly Operation[], key: Value): string {
+  const lists = operations.flatMap((operation) => listsRead(operation, key));
+  const longest = lists.reduce((one, other) => (other.length > one.length ? other : one), []);
+  for (const list of lists) {
+    const at = list.findIndex((element, place) => !sameValue(element, longest[place]!));
+    if (at < 0) continue;
+    const [one, other] = lists.filter((read) => read === list || read === longest).map((read) => showValue(read[at]!));
+    const where = at === 0 ? 'at the beginning' : `after ${showValue(list[at - 1]!)}`;
+    return `${where}, one list has ${one} and the other ${other}`;
+  }
+  return 'neither list continues the other';
+}
+
+function listsRead({ f, output }: Operation, key: Value): readonly (readonly Value[])[] {
+  if (!isList(output)) return [];
+  if (f !== 'txn') return [output];
+  return output.flatMap((part) => {
+    const [, of = null, list = null] = isList(part) ? part : [];
+    return isList(list) && sameValue(of, key) ? [list] : [];
+  });
 }
