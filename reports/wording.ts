@@ -84,12 +84,16 @@ export function call({ f, input, type, output }: Operation, limit = 40): string 
 function transaction(input: readonly Value[], output: Value): string {
   const { parts, current } = (output ?? {}) as { readonly [name: string]: Value | undefined };
   const answered = Array.isArray(output) ? output : parts;
-  const done = (Array.isArray(answered) ? (answered as readonly Value[]) : input).map(partOf).join(', ');
+  const done = (
+    Array.isArray(answered)
+      ? (answered as readonly Value[]).map((part) => partOf(part, true))
+      : input.map((part) => partOf(part))
+  ).join(', ');
   if (!Array.isArray(current)) return done;
   return `${done}: refused, ${(current as readonly Value[]).map((one) => partOf(one).replace(/^if /, '')).join(', ')}`;
 }
 
-function partOf(part: Value): string {
+function partOf(part: Value, isAnswered = false): string {
   if (!Array.isArray(part)) return shown(part);
   const [f = null, key = null, value = null] = part as readonly Value[];
   const on = shownKey(key);
@@ -97,8 +101,8 @@ function partOf(part: Value): string {
   if (f === 'c') return `if ${on} is ${shown(value)}`;
   if (f === 'append') return `append ${shown(value)} to ${on}`;
   if (f !== 'r' && f !== 'read') return shown(part);
-  if (value === null) return `read ${on}`;
-  const { value: held, version } = value as { readonly [name: string]: Value | undefined };
+  if (value === null && !isAnswered) return `read ${on}`;
+  const { value: held, version } = (value ?? {}) as { readonly [name: string]: Value | undefined };
   return held === undefined || version === undefined
     ? `read ${on} = ${shown(value)}`
     : `read ${on} = ${shown(held)} (${shown(version)})`;

@@ -111,7 +111,7 @@ describe('the first screen', () => {
       'Invalid',
       'Raft promised linearizable and did not keep it.',
       'Process 7 read 41 from key 17 at node n1, which a partition ',
-      'Node n1 at 18.9362 s n3: leader, term 3, since 18.4531 s Fau',
+      'Seen at n1 at 18.9362 s after write 42 at n3 n3: leader, ter',
       'Repeat this run harness test --system raft --nemesis partiti',
       'Linearizable claimed, violated 21 of 51 keys violated Strong',
       '21 of 51 keys have reads that no order can explain.',

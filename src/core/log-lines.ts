@@ -56,7 +56,7 @@ export function roleText(inspection: Pick<Inspection, 'role' | 'term' | 'leads'>
 
 /** The role of a node that was killed, has crashed or has exited. */
 export const downText: string = roleText({ role: 'down' });
-/** The role of somebody else's program that runs: nobody knows more. */
+/** The role of somebody else's program that runs, until it tells more. */
 export const upText: string = roleText({ role: 'up' });
 
 export const lifeText = (life: number, system: string, bug: string | null): string =>

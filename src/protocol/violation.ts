@@ -6,4 +6,6 @@ export interface Violation {
   readonly functions: readonly string[];
   /** The nemeses whose faults were active or had just ended: `partition`, `power`. */
   readonly faults: readonly string[];
+  /** Whether another node had become the leader meanwhile. */
+  readonly failover: boolean;
 }

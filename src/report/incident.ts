@@ -13,7 +13,7 @@ export interface Incident {
   readonly models: readonly string[];
   /** Whether the system promised that this does not happen. */
   readonly promised: boolean;
-  /** From the last correct state to the first wrong one. */
+  /** From the last correct state to the first wrong one, or from the fault in which a `deposed` leader was replaced. */
   readonly window: Stretch;
   /** Parts of the window in which nothing happened that belongs to the story. Drawings leave them out. */
   readonly quiet: readonly Stretch[];
@@ -22,6 +22,8 @@ export interface Incident {
   readonly keyCount: number;
   /** The nodes that answered wrongly, differ, crashed or made no progress. */
   readonly nodes: readonly string[];
+  /** Present if a node of the evidence served the key as a leader after it was replaced. `nodes` is then that node. */
+  readonly deposed?: Deposed;
   /** The faults that were active in the window or had just ended, by their ids in `RunReport.faults`. */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended' }[];
   /**
@@ -31,6 +33,13 @@ export interface Incident {
   readonly log: readonly LogLine[];
   readonly logLeftOut: number;
   readonly evidence: Evidence;
+}
+
+export interface Deposed {
+  readonly node: string;
+  readonly successor: string;
+  /** When the successor began to lead, in nanoseconds since the run began. */
+  readonly since: number;
 }
 
 /** Nanoseconds since the run began. */
@@ -86,7 +95,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-/** From this moment on the node had this role, by its own account or as inspections saw it. */
+/** From this moment on the node had this role, by its own account. */
 export interface RoleChange {
   readonly at: number;
   readonly node: string;

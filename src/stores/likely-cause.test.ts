@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { causeOf } from './likely-cause.ts';
 
-const violation = { model: 'linearizable', functions: ['read'], faults: ['pause'] };
+const violation = { model: 'linearizable', functions: ['read'], faults: ['pause'], failover: false };
 const cause = (likelyCause: (...given: never[]) => unknown) =>
   causeOf({ name: 'mykv', likelyCause: likelyCause as () => string }, violation, { lease: 2 });
 

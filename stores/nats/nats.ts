@@ -36,13 +36,16 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
     },
   },
   promise: ({ reads }) => (reads === 'any' ? 'eventual' : 'sequential'),
-  likelyCause({ model, functions, faults }, { reads }) {
+  likelyCause({ functions, faults, failover }, { reads }) {
     if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
-    if (reads === 'any') return 'With direct gets, any replica answers from its own copy, also if it is behind.';
-    if (faults.length === 0 && functions.includes('cas'))
+    const isRead = functions.includes('read');
+    if (isRead && reads === 'any')
+      return 'With direct gets, any replica answers from its own copy, also if it is behind.';
+    if (functions.includes('cas') && !failover)
       return 'NATS 2.9 may accept an update for a revision that a concurrent update has already replaced.';
-    const isStale = faults.length > 0 && model === 'linearizable' && functions.includes('read');
-    return isStale ? 'A leader answers reads without checking that it has not been replaced.' : undefined;
+    return isRead && faults.length > 0
+      ? 'A leader answers reads without checking that it has not been replaced.'
+      : undefined;
   },
   functions: ['read', 'write', 'cas'],
   async client({ host, port, node, options: { reads } }) {

@@ -51,8 +51,10 @@ export const postgres: ServiceSystem = defineStore({
   promise: ({ reads }) => (reads === 'standby' ? 'monotonic-writes' : 'linearizable'),
   isolation: ({ level }) => levels[String(level)],
   likelyCause({ model, functions }, { reads, level }) {
-    if (functions.includes('txn') && model.endsWith('serializable') && level !== 'serializable')
-      return `At the level ${level}, two transactions may each miss what the other writes (write skew).`;
+    if (functions.includes('txn') && level === 'read committed' && !model.endsWith('committed'))
+      return 'At the level read committed, each statement of a transaction sees the commits of others up to its own start.';
+    if (functions.includes('txn') && level === 'repeatable read' && model.endsWith('serializable'))
+      return 'At the level repeatable read, two transactions may each miss what the other writes (write skew).';
     if (reads !== 'standby' || !functions.includes('read')) return undefined;
     return 'A standby confirms a commit when it has stored it, and shows it to readers only after it has replayed it.';
   },

@@ -39,10 +39,10 @@ sentinel down-after-milliseconds main 1000\nsentinel failover-timeout main 5000\
     fsync: { value: 'always', choices: ['always', 'everysec'], summary: 'When writes reach the disk (appendfsync).' },
   },
   promise: 'eventual',
-  likelyCause({ faults }, { fsync }) {
+  likelyCause({ faults, failover }, { fsync }) {
     if (faults.includes('power') && fsync === 'everysec')
       return 'With appendfsync everysec, Redis acknowledges writes up to a second before they are on disk.';
-    if (faults.length === 0) return undefined;
+    if (!failover) return undefined;
     return 'A failover. Sentinel may promote a replica that lacks acknowledged writes. The old primary serves its clients until it learns of the new one, and then discards what it has accepted meanwhile.';
   },
   functions: ['read', 'write', 'cas', 'add', 'elements'],

@@ -3,7 +3,7 @@ import { printable } from 'knossos-ts';
 import type { Incident } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { faultsOf } from '../../incidents.ts';
-import { clip, counted, duration, moment, tally, faultName } from '../../wording.ts';
+import { call, clip, counted, duration, moment, tally, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { lastChange } from './last-change.ts';
@@ -13,11 +13,13 @@ const most = { faults: 3, nodes: 9 } as const;
 export function circumstances(incident: Incident, run: RunReport): Markup {
   const { window, nodes } = incident;
   const change = lastChange(incident, run.roles ?? []);
+  const other = elsewhere(incident);
   const faults = faultsOf(incident, run);
   const others = faults.length - most.faults;
   return entries(
-    html`<dt>${nodes.length === 1 ? 'Node' : 'Nodes'}</dt>
+    html`<dt>${nodesTitle(incident)}</dt>
       <dd>${namesOf(nodes.length > 0 ? nodes : run.plan.nodes)}<small>at ${moment(window.to)}</small></dd>
+      ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
       ${change !== null && html`<dd class="more" data-says="change"><small>${change}</small></dd>`}`,
     html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
       ${faults.length === 0 && html`<dd>none<small>No fault was active or had just ended.</small></dd>`}
@@ -25,6 +27,21 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
       ${others > 0 && html`<dd class="more"><small>and ${counted(others, 'more fault')}</small></dd>`}`,
     incident.likelyCause,
   );
+}
+
+/** The node that gave an impossible answer need not be the one that has caused it. */
+function nodesTitle({ nodes, evidence, deposed }: Incident): string {
+  if ('operations' in evidence && deposed === undefined) return 'Seen at';
+  return nodes.length === 1 ? 'Node' : 'Nodes';
+}
+
+/** The last operation before the impossible one, if another node has answered it. */
+function elsewhere({ evidence, deposed }: Incident): string | null {
+  if (evidence.kind !== 'key' || deposed !== undefined) return null;
+  const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
+  const before = evidence.operations.findLast((one) => one !== wrong && one.type === 'ok');
+  if (before?.node === undefined || before.node === wrong?.node) return null;
+  return `after ${call(before, 24)} at ${clip(printable(before.node), 40)}`;
 }
 
 /** The same for a run in which nothing happened. */

@@ -1,12 +1,17 @@
 /**
  * What changed last in the cluster before an incident was over, which is often its cause: records that were lost, a new
- * leader, or a node that came back. Where nothing changed, the last line that an accused node logged.
+ * leader, or a node that came back. Where nothing changed and no cause is known, the last line that an accused node logged.
  */
 import { printable } from 'knossos-ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import { clip, moment } from '../../wording.ts';
 
-export function lastChange({ window, nodes, log }: Incident, roles: readonly RoleChange[]): string | null {
+export function lastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
+  const { window, nodes, log, deposed, likelyCause } = incident;
+  if (deposed !== undefined) {
+    const [node, successor] = [deposed.node, deposed.successor].map((name) => clip(printable(name), 40));
+    return `${node} still served as leader after ${successor} had taken over at ${moment(deposed.since)}`;
+  }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && hasLost(text));
   if (loss !== undefined) return lineOf(loss);
   const meanwhile = roles.filter(({ at }) => at >= window.from && at < window.to);
@@ -16,6 +21,7 @@ export function lastChange({ window, nodes, log }: Incident, roles: readonly Rol
     meanwhile.at(-1);
   if (change !== undefined)
     return `${clip(printable(change.node), 40)}: ${roleName(change)}, since ${moment(change.at)}`;
+  if (likelyCause !== undefined) return null;
   const line = log.findLast(({ node, at }) => at <= window.to && nodes.includes(node)) ?? log.at(-1);
   return line === undefined ? null : lineOf(line);
 }

@@ -27,10 +27,14 @@ export const nodeLanes = (incident: Incident, run: RunReport, drawn: Stretch): r
   drawnNodes(incident, run, drawn).map((node) => ({
     kind: 'node',
     name: laneName(node),
-    accused: incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node),
+    accused: incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node) && isShown(incident, node),
     more: '',
     items: rolesOf(node, run.roles ?? [], drawn),
   }));
+
+/** Other keys of the incident may have failed at nodes that have no part in this drawing. */
+const isShown = ({ evidence }: Incident, node: string): boolean =>
+  !('operations' in evidence) || evidence.operations.some((operation) => (operation.node ?? node) === node);
 
 /** Roles that nodes took within the stretch, or had at its beginning. */
 const rolesIn = (roles: readonly RoleChange[], { from, to }: Stretch): readonly RoleChange[] =>

@@ -14,15 +14,20 @@ const afterwards = 0.5;
 
 export type Told = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
 
-/** The operations that are drawn, by invocation. Impossible ones soon afterwards show that it went on. */
+/**
+ * The operations that are drawn, by invocation. Impossible ones soon afterwards show that it went on, unless another node
+ * answered them: that one may be right.
+ */
 export function drawnOperations(told: Told): readonly Operation[] {
   const { impossible, alsoImpossible } = told;
   const story = withoutDetours(told).filter(({ id }, index) => index < mostOperations || id === impossible);
   const known = new Set(story.map(({ id }) => id));
   const start = story.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
-  const end = story.find(({ id }) => id === impossible)?.completedAt ?? start;
+  const wrong = story.find(({ id }) => id === impossible);
+  const end = wrong?.completedAt ?? start;
   const soon = alsoImpossible.filter(
-    ({ id, invokedAt }) => !known.has(id) && invokedAt <= end + (end - start) * afterwards,
+    ({ id, node, invokedAt }) =>
+      !known.has(id) && node === wrong?.node && invokedAt <= end + (end - start) * afterwards,
   );
   return [...story, ...soon.slice(0, mostOthers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
 }

@@ -41,7 +41,7 @@ export function sceneOf(incident: Incident, run: RunReport, history: readonly Hi
     },
     notes: [
       ...(hidden ? [`${counted(hidden, 'more operation')} left out.`] : []),
-      ...(later ? [`${counted(later, 'later operation')} on the same keys cannot be explained either.`] : []),
+      ...(later ? [`${counted(later, 'more operation')} on the same keys cannot be explained either.`] : []),
       ...(leftOut > 0 ? [`${counted(leftOut, 'more fault')} at that time: see the table of faults.`] : []),
     ],
   };

@@ -73,6 +73,9 @@ export const headStyle: string = css`
     gap: 8px 28px;
     font-size: 13px;
   }
+  .rung small::before {
+    content: '· ';
+  }
   .rung {
     display: flex;
     gap: 8px;

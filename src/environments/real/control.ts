@@ -13,15 +13,20 @@ const timeoutMs = 1_000;
 const setUpTimeoutMs = 30_000;
 const changeTimeoutMs = 3_000;
 
+/** Called with the answer to each inspection, or with null if there was none. */
+type Inspected = (node: NodeId, inspection: Inspection | null) => void;
+
 export class Control {
   readonly #connection: ClientConnection;
   readonly #asked = new Map<
     Attempt,
     { readonly resolve: (body: ResponseBody) => void; readonly reject: (error: Error) => void }
   >();
+  readonly #inspected: Inspected;
   #attempts = 0;
 
-  constructor(world: World) {
+  constructor(world: World, inspected: Inspected = () => {}) {
+    this.#inspected = inspected;
     this.#connection = world.connect('harness' as ClientId, {
       reply: (attempt, body) => {
         if (body.type === 'error') this.#asked.get(attempt)?.reject(new Error((body as ErrorBody).text));
@@ -32,8 +37,13 @@ export class Control {
   }
 
   async inspect(node: NodeId): Promise<Inspection> {
-    const { inspection } = await this.#ask(node, { type: 'harness/inspect' });
-    return inspection as unknown as Inspection;
+    let inspection: Inspection | null = null;
+    try {
+      inspection = (await this.#ask(node, { type: 'harness/inspect' }))['inspection'] as unknown as Inspection;
+      return inspection;
+    } finally {
+      this.#inspected(node, inspection);
+    }
   }
 
   /** Resolves when a service that starts for the first time serves. */

@@ -105,7 +105,7 @@ export class RealCluster implements Cluster {
           )
         : framesTo(addressOf);
     this.world = new RealWorld(realClock(platform.epoch), open);
-    this.#control = new Control(this.world);
+    this.#control = new Control(this.world, (node, inspection) => this.#nodes.get(node)?.logRole(inspection));
     this.#nodes = new Map(
       deployment.nodes.map((name) => [
         name,

@@ -57,7 +57,7 @@ class StubbornLife implements Life {
   }
 }
 
-function stage(begun: Promise<unknown> = Promise.resolve()) {
+function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
   const lives: StubbornLife[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];
@@ -88,6 +88,7 @@ function stage(begun: Promise<unknown> = Promise.resolve()) {
       texts.push(text);
     },
     timeoutsMs: { start: 300, change: 60 },
+    ...more,
   });
   const become = (wanted: Wanted): Promise<string> => {
     state.wanted = wanted;
@@ -209,4 +210,23 @@ describe('a node that exits unexpectedly', () => {
           'Its log ends with\n    ready\n    Error: boom at commit\n        at store.mjs:19:9',
       ]);
   });
+});
+
+it('logs each change of the role of a service, and silence only if no fault explains it', async () => {
+  const { node, become, state } = stage(undefined, { service: 'mykv' });
+  await become('running');
+
+  for (const role of ['node', 'follower', 'follower', 'leader']) node.logRole({ role });
+  state.wanted = 'stopped';
+  node.logRole(null);
+  state.wanted = 'running';
+  node.logRole({ role: 'leader' });
+  node.logRole(null);
+
+  expect(readFileSync(join(folder, 'node.log'), 'utf8').match(/\[.*/g)).toEqual([
+    '[up]',
+    '[follower]',
+    '[leader, leads]',
+    '[up]',
+  ]);
 });

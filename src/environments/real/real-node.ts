@@ -6,7 +6,8 @@
  */
 import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { downText, foreignLifeText, upText } from '../../core/log-lines.ts';
+import type { Inspection } from '../../core/inspection.ts';
+import { downText, foreignLifeText, roleText, upText } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { interruption } from './exits.ts';
 import { noteInLog, withLog } from './node-log.ts';
@@ -85,6 +86,8 @@ export class RealNode {
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
   /** Why the node exited although it was not killed. */
   #failed: string | null = null;
+  /** The role in the log of a service. */
+  #role = upText;
   #closed = false;
   #changes: Promise<unknown> = Promise.resolve();
 
@@ -107,6 +110,17 @@ export class RealNode {
   async observe(): Promise<Wanted> {
     const life = this.#life ?? this.#dying;
     return life === null ? 'down' : await life.observe();
+  }
+
+  /**
+   * Logs the role of a service when it changes. Our own nodes do that themselves. Without an answer the role is unknown,
+   * unless a fault explains the silence.
+   */
+  logRole(inspection: Inspection | null): void {
+    if (this.#options.service === undefined || this.#life === null || this.#closed) return;
+    if (inspection === null && !this.well) return;
+    const role = inspection === null || inspection.role === 'node' ? upText : roleText(inspection);
+    if (role !== this.#role) this.#note((this.#role = role));
   }
 
   /** Brings the node into the desired state. Returns what was observed, and rejects if it failed. */
@@ -143,6 +157,7 @@ export class RealNode {
     const { service } = this.#options;
     // Comes before all that the program writes, which is not running yet.
     if (service !== undefined) this.#note(foreignLifeText(this.#lives, service, new Date().toISOString()), upText);
+    this.#role = upText;
     this.#life = life;
     const gone = life.exited.then((exit) => {
       this.#exited(life, exit);

@@ -44,3 +44,10 @@ test('a cycle over two keys stays a cycle', () => {
     'write y 1 > read x 0: session',
   ]);
 });
+
+test('two swaps of the initial value keep their cycle, since no write comes before them', () => {
+  expect(reasons('c x 0 1', '; c x 0 2')).toEqual([
+    'cas x [0,1] > cas x [0,2]: read-before-overwrite',
+    'cas x [0,2] > cas x [0,1]: read-before-overwrite',
+  ]);
+});

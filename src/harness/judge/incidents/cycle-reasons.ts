@@ -11,18 +11,22 @@ type AnyEdge = Refutation['cycle'][number];
  */
 export function reasonsOf({ cycle, operations }: Pick<Refutation, 'cycle' | 'operations'>): readonly Reason[] {
   const concluded = cycle.filter(isConcluded);
-  const isOfOneKey = new Set(operations.map(({ key }) => key)).size === 1;
   const isStory =
-    (concluded.length === 1 || (concluded.length === 2 && cycle.length === 2 && isOfOneKey)) &&
-    !concluded.some(({ because }) => because.some(isConcluded));
-  if (!isStory) return cycle.map(reasonOf);
-  const facts = cycle.flatMap((edge) => (isConcluded(edge) ? premisesOf(edge) : [reasonOf(edge)]));
-  const distinct = new Map(facts.map((fact) => [`${fact.before} ${fact.after}`, fact]));
-  return inOrderOfTime(
-    [...distinct.values()].filter(({ before }) => before !== 'initial'),
-    operations,
-  );
+    !concluded.some(({ because }) => because.some(isConcluded)) &&
+    (concluded.length === 1 || (concluded.length === 2 && cycle.length === 2));
+  const facts = isStory ? cycle.flatMap((edge) => (isConcluded(edge) ? premisesOf(edge) : [reasonOf(edge)])) : [];
+  const story = distinct(facts);
+  if (story.length > 0) return inOrderOfTime(story, operations);
+  // Without these, the read that makes the cycle would have no arrow.
+  const reads = concluded.filter(({ rule }) => rule === 'seen-before-source').map(observationOf);
+  return [...cycle.map(reasonOf), ...distinct(reads)];
 }
+
+/** Without those that begin at the initial value, which is not drawn. */
+const distinct = (reasons: readonly Reason[]): readonly Reason[] =>
+  [...new Map(reasons.map((one) => [`${one.before} ${one.after}`, one])).values()].filter(
+    ({ before }) => before !== 'initial',
+  );
 
 const isConcluded = (edge: AnyEdge): edge is Edge =>
   edge.rule === 'seen-before-source' || edge.rule === 'read-before-overwrite';
@@ -30,10 +34,12 @@ const isConcluded = (edge: AnyEdge): edge is Edge =>
 const reasonOf = ({ from, to, why, rule }: AnyEdge): Reason => ({ before: from, after: to, why, rule });
 
 /** The path that an edge rests on, and what its read observed. */
-function premisesOf({ rule, from, to, read, because }: Edge): readonly Reason[] {
+const premisesOf = (edge: Edge): readonly Reason[] => [...edge.because.map(reasonOf), observationOf(edge)];
+
+function observationOf({ rule, from, to, read, because }: Edge): Reason {
   const source = rule === 'seen-before-source' ? to : (because[0]?.from ?? 'initial');
   const why = 'the second observed what the first had written';
-  return [...because.map(reasonOf), { before: source, after: read ?? from, why, rule: 'reads-from' }];
+  return { before: source, after: read ?? from, why, rule: 'reads-from' };
 }
 
 function inOrderOfTime(reasons: readonly Reason[], operations: readonly Operation[]): readonly Reason[] {

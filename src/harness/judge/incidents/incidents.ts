@@ -13,18 +13,16 @@ import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../store/marks.ts';
 import type { ReadLogs } from '../../store/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
-import { inCircumstances } from './circumstances.ts';
 import { cycleSighting } from './cycle-sightings.ts';
 import { findingSightings } from './finding-sightings.ts';
 import { commonWindow, groupByMoment } from './grouping.ts';
 import { keySightings } from './key-sightings.ts';
-import { foreignTo, nameOf } from './keys.ts';
-import { withLeaders } from './leaders.ts';
-import { quietParts } from './quiet.ts';
+import { type Group, incidentOf } from './incident-of.ts';
+import { foreignTo } from './keys.ts';
 import { isDivergence, replicaSighting } from './replica-sighting.ts';
-import { type Excerpt, readRunLogs } from './run-logs.ts';
+import { leadersIn, readRunLogs } from './run-logs.ts';
 import { type Sighting, momentOf } from './sighting.ts';
-import { isActiveIn, isOn, suspectsOf, withActiveFaults } from './suspects.ts';
+import { withActiveFaults } from './suspects.ts';
 
 export interface Failures {
   /** With the counterexamples of all violated keys. */
@@ -45,7 +43,7 @@ export interface Failures {
   readonly searchTime?: number;
 }
 
-const most = { incidents: 20, keys: 20, others: 50 } as const;
+const most = { incidents: 20, others: 50 } as const;
 
 export async function incidentsOf(
   failures: Failures,
@@ -61,10 +59,14 @@ export async function incidentsOf(
   const { roles, excerpts } = await readRunLogs(readLogs, wanted);
   return {
     incidents: groups.map((group, index) => {
-      const incident = incidentOf(group, failures, excerpts[index] ?? { lines: [], leftOut: 0 });
+      const incident = incidentOf(
+        group,
+        { ...failures, roles, operationsOn },
+        excerpts[index] ?? { lines: [], leftOut: 0 },
+      );
       return { ...incident, evidence: withOthers(incident.evidence, dataType, operationsOn, searchTime) };
     }),
-    roles: withLeaders(roles, marks),
+    roles: roles.length > 0 ? roles : leadersIn(marks),
   };
 }
 
@@ -84,8 +86,6 @@ function withOthers(
   others.delete(evidence.impossible);
   return { ...evidence, alsoImpossible: all.filter(({ id }) => others.has(id)) };
 }
-
-type Group = readonly [Sighting, ...Sighting[]];
 
 /** Broken promises first, then what failed by itself, then models that were never promised; by time in each. */
 function groupsOf(
@@ -116,72 +116,3 @@ const extended =
     sighting.evidence.kind === 'progress'
       ? sighting
       : { ...sighting, window: withActiveFaults(sighting.window, faults) };
-
-function incidentOf(group: Group, { faults, likelyCause }: Failures, { lines, leftOut }: Excerpt): Incident {
-  const [first] = group;
-  const window = commonWindow(group);
-  const keys = [...new Map(group.flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
-  const nodes = [...new Set(group.flatMap((one) => one.nodes))];
-  const suspects = suspectsOf(window, first.nodes, faults);
-  const violation = violationOf(first, suspects);
-  const cause = violation && likelyCause?.(violation);
-  return {
-    // What did not succeed for a long time says itself which nodes were healthy.
-    sentence:
-      first.evidence.kind === 'progress'
-        ? first.sentence
-        : inCircumstances(
-            first.sentence,
-            suspects.filter((fault) => isOn(involvedNodes(first), fault)),
-            momentOf(first),
-          ),
-    ...(cause === undefined ? {} : { likelyCause: cause }),
-    models: [...new Set(group.flatMap(({ models }) => models))],
-    promised: first.promised,
-    window,
-    quiet: quietParts(window, busyParts(first, suspects, lines)),
-    keys: keys.slice(0, most.keys),
-    keyCount: keys.length,
-    nodes,
-    faults: suspects.map((fault) => ({ id: fault.begin.id, state: isActiveIn(fault, window) ? 'active' : 'ended' })),
-    log: lines,
-    logLeftOut: leftOut,
-    evidence: first.evidence,
-  };
-}
-
-/** Undefined unless operations show it. */
-function violationOf({ models: [model], evidence }: Sighting, suspects: readonly LoggedFault[]): Violation | undefined {
-  if (model === undefined || !('operations' in evidence)) return undefined;
-  return {
-    model,
-    functions: [...new Set(evidence.operations.map(({ f }) => f))],
-    faults: [...new Set(suspects.map(({ begin }) => begin.nemesis))],
-  };
-}
-
-const moment = (time: number): Stretch => ({ from: time, to: time });
-
-/** A fault of other nodes may have nothing to do with it, so the sentence does not name it. */
-const involvedNodes = ({ nodes, evidence }: Sighting): readonly string[] => [
-  ...nodes,
-  ...('operations' in evidence ? evidence.operations.flatMap(({ node }) => node ?? []) : []),
-];
-
-/** What a drawing must show: the operations of the evidence, faults that begin or end, and changes of roles. */
-function busyParts(
-  { evidence, at }: Sighting,
-  suspects: readonly LoggedFault[],
-  lines: Excerpt['lines'],
-): readonly Stretch[] {
-  const operations = 'operations' in evidence ? evidence.operations : [];
-  return [
-    ...operations.map(({ invokedAt, completedAt, type }) => ({
-      from: invokedAt,
-      to: type === 'info' ? invokedAt : completedAt,
-    })),
-    ...suspects.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(moment)),
-    ...lines.filter(({ text }) => text.startsWith('[')).map((line) => moment(line.at)),
-    moment(typeof at === 'number' ? at : at.completedAt),
-  ];
-}

@@ -1,5 +1,6 @@
 /** What the node logs say about a run: the roles of the nodes, and the lines that belong to each incident. */
 import type { LogLine, RoleChange, Stretch } from '../../../report/incident.ts';
+import type { MarkEvent } from '../../store/marks.ts';
 import type { ReadLogs } from '../../store/node-logs.ts';
 
 /** More lines than this say nothing more about an incident. */
@@ -63,3 +64,9 @@ class Tail {
 /** Stable, so that the lines of a node keep their order. */
 const byTime = <One extends { readonly at: number }>(all: readonly One[]): readonly One[] =>
   all.toSorted((one, other) => one.at - other.at);
+
+/** What the history knows without logs: who led, as regular inspections saw it. */
+export const leadersIn = (marks: readonly MarkEvent[]): readonly RoleChange[] =>
+  marks.flatMap(({ at, mark }) =>
+    mark.mark === 'leader' ? [{ at, node: mark.node, role: 'leader', term: mark.term, leads: true }] : [],
+  );

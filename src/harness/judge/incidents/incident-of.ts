@@ -1,0 +1,123 @@
+/** Makes one incident of sightings that have a common cause: its sentence, its nodes, and the faults to blame. */
+import type { Operation, Value } from 'knossos-ts';
+import type { Violation } from '../../../protocol/violation.ts';
+import type { Deposed, Incident, RoleChange, Stretch } from '../../../report/incident.ts';
+import type { LoggedFault } from '../fault-log.ts';
+import { inCircumstances } from './circumstances.ts';
+import { commonWindow } from './grouping.ts';
+import { nameOf } from './keys.ts';
+import { quietParts } from './quiet.ts';
+import type { Excerpt } from './run-logs.ts';
+import { type Sighting, momentOf } from './sighting.ts';
+import { isActiveIn, isOn, suspectsOf } from './suspects.ts';
+import { deposedIn, hasTakeover } from './takeovers.ts';
+
+export type Group = readonly [Sighting, ...Sighting[]];
+
+export interface Surroundings {
+  readonly faults: readonly LoggedFault[];
+  /** From the logs, by time. */
+  readonly roles: readonly RoleChange[];
+  readonly operationsOn: (key: Value) => readonly Operation[];
+  readonly likelyCause?: (violation: Violation) => string | undefined;
+}
+
+const mostKeys = 20;
+
+export function incidentOf(group: Group, surroundings: Surroundings, { lines, leftOut }: Excerpt): Incident {
+  const [first] = group;
+  const common = commonWindow(group);
+  const keys = [...new Map(group.flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
+  const deposed = deposedOf(first, common, surroundings);
+  const { window, suspects } = blamed(common, first.nodes, deposed, surroundings.faults);
+  const violation = violationOf(first, suspects, deposed !== undefined || hasTakeover(window, surroundings.roles));
+  const likelyCause = violation && surroundings.likelyCause?.(violation);
+  const named = suspects.filter((fault) => isOn(involvedNodes(first), fault));
+  return {
+    // What did not succeed for a long time says itself which nodes were healthy.
+    sentence:
+      first.evidence.kind === 'progress' ? first.sentence : inCircumstances(first.sentence, named, momentOf(first)),
+    ...(likelyCause === undefined ? {} : { likelyCause }),
+    models: [...new Set(group.flatMap(({ models }) => models))],
+    promised: first.promised,
+    window,
+    quiet: quietParts(window, busyParts(first, suspects, lines, deposed)),
+    keys: keys.slice(0, mostKeys),
+    keyCount: keys.length,
+    nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
+    ...(deposed === undefined ? {} : { deposed }),
+    faults: suspects.map((fault) => ({ id: fault.begin.id, state: isActiveIn(fault, window) ? 'active' : 'ended' })),
+    log: lines,
+    logLeftOut: leftOut,
+    evidence: first.evidence,
+  };
+}
+
+function deposedOf(sighting: Sighting, window: Stretch, { roles, operationsOn }: Surroundings): Deposed | undefined {
+  const { evidence, keys } = sighting;
+  if (!('operations' in evidence)) return undefined;
+  const nodes = new Set(involvedNodes(sighting));
+  const served = [...evidence.operations, ...keys.flatMap((key) => operationsOn(key))].filter(
+    ({ type, node = '', completedAt }) =>
+      type === 'ok' && nodes.has(node) && completedAt >= window.from && completedAt <= window.to,
+  );
+  return deposedIn(served, roles);
+}
+
+/** A replaced leader may serve for long before it shows. The fault in which it was replaced is then the first suspect. */
+function blamed(
+  window: Stretch,
+  nodes: readonly string[],
+  deposed: Deposed | undefined,
+  faults: readonly LoggedFault[],
+): { readonly window: Stretch; readonly suspects: readonly LoggedFault[] } {
+  const [cause] = deposed === undefined ? [] : suspectsOf(moment(deposed.since), [deposed.node], faults);
+  if (deposed === undefined || cause === undefined || !isOn([deposed.node], cause))
+    return { window, suspects: suspectsOf(window, nodes, faults) };
+  const whole = { from: Math.min(window.from, cause.begunAt), to: window.to };
+  const others = suspectsOf(whole, [deposed.node], faults).filter((fault) => fault !== cause);
+  return { window: whole, suspects: [cause, ...others] };
+}
+
+/** Undefined unless operations show it. */
+function violationOf(
+  { models: [model], evidence }: Sighting,
+  suspects: readonly LoggedFault[],
+  failover: boolean,
+): Violation | undefined {
+  if (model === undefined || !('operations' in evidence)) return undefined;
+  return {
+    model,
+    functions: [...new Set(evidence.operations.map(({ f }) => f))],
+    faults: [...new Set(suspects.map(({ begin }) => begin.nemesis))],
+    failover,
+  };
+}
+
+const moment = (time: number): Stretch => ({ from: time, to: time });
+
+/** A fault of other nodes may have nothing to do with it, so the sentence does not name it. */
+const involvedNodes = ({ nodes, evidence }: Sighting): readonly string[] => [
+  ...nodes,
+  ...('operations' in evidence ? evidence.operations.flatMap(({ node }) => node ?? []) : []),
+];
+
+/** What a drawing must show: the operations of the evidence, faults that begin or end, and changes of roles. */
+function busyParts(
+  { evidence, at }: Sighting,
+  suspects: readonly LoggedFault[],
+  lines: Excerpt['lines'],
+  deposed: Deposed | undefined,
+): readonly Stretch[] {
+  const operations = 'operations' in evidence ? evidence.operations : [];
+  return [
+    ...operations.map(({ invokedAt, completedAt, type }) => ({
+      from: invokedAt,
+      to: type === 'info' ? invokedAt : completedAt,
+    })),
+    ...suspects.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(moment)),
+    ...lines.filter(({ text }) => text.startsWith('[')).map((line) => moment(line.at)),
+    ...(deposed === undefined ? [] : [moment(deposed.since)]),
+    moment(typeof at === 'number' ? at : at.completedAt),
+  ];
+}
