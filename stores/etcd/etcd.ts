@@ -44,7 +44,7 @@ export const etcd: ServiceSystem = defineStore({
   isolation: 'strict-serializable',
   likelyCause({ model, functions, faults }, { reads, lease }) {
     if (functions.includes('acquire') && faults.length > 0)
-      return `The lease of the first owner ran out. etcd frees a lock if its lease is not renewed for ${lease} s, which fails while the owner's node is paused, down or cut off, and the owner is not told.`;
+      return `The lease of the first owner ran out. etcd frees a lock if its lease is not renewed for ${lease} s, which fails while the owner's node or the leader is paused, down or cut off, and the owner is not told.`;
     if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
     return 'With serializable reads, a node answers from its own copy, also if it is behind or cut off.';
   },

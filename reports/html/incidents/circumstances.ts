@@ -37,10 +37,11 @@ function nodesTitle({ nodes, evidence, deposed }: Incident): string {
 
 /** The last operation before the impossible one, if another node has answered it. */
 function elsewhere({ evidence, deposed }: Incident): string | null {
-  if (evidence.kind !== 'key' || deposed !== undefined) return null;
+  if (evidence.kind !== 'key') return null;
   const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
   const before = evidence.operations.findLast((one) => one !== wrong && one.type === 'ok');
   if (before?.node === undefined || before.node === wrong?.node) return null;
+  if (deposed !== undefined) return before.node === deposed.node ? `had answered ${call(before, 24)}` : null;
   return `after ${call(before, 24)} at ${clip(printable(before.node), 40)}`;
 }
 

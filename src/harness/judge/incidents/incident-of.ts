@@ -30,7 +30,9 @@ export function incidentOf(group: Group, surroundings: Surroundings, { lines, le
   const keys = [...new Map(group.flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
   const deposed = deposedOf(first, common, surroundings);
   const { window, suspects } = blamed(common, first.nodes, deposed, surroundings.faults);
-  const violation = violationOf(first, suspects, deposed !== undefined || hasTakeover(window, surroundings.roles));
+  const from = Math.min(window.from, ...suspects.map(({ begunAt }) => begunAt));
+  const failover = deposed !== undefined || hasTakeover({ from, to: window.to }, surroundings.roles);
+  const violation = violationOf(first, suspects, failover);
   const likelyCause = violation && surroundings.likelyCause?.(violation);
   const named = suspects.filter((fault) => isOn(involvedNodes(first), fault));
   return {

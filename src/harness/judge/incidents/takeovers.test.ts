@@ -23,6 +23,7 @@ test('a leader is deposed from the takeover until it steps down', () => {
 test('a leader that restarts as one is still the old leader', () => {
   const restart = roles('0 n1 leader', '3 n1', '5 n2 leader', '7 n1 up', '8 n1 leader');
   expect(['n1', 'n2'].map((node) => deposedIn(served(9, node), restart)?.node)).toEqual(['n1', undefined]);
+  expect(deposedIn(served(7.5, 'n1'), restart)?.node).toBe('n1');
 });
 
 test('a leader that wins a later term is not deposed', () => {
@@ -30,6 +31,6 @@ test('a leader that wins a later term is not deposed', () => {
 });
 
 test('neither the first leader nor its return is a takeover', () => {
-  const all = roles('1 n1 leader', '2 n1', '3 n1 leader', '5 n2 leader');
-  expect([4, 5].map((to) => hasTakeover({ from: 0, to }, all))).toEqual([false, true]);
+  const all = roles('1e9 n1 leader', '2e9 n1', '3e9 n1 leader', '9e9 n2 leader');
+  expect([4e9, 8.5e9].map((to) => hasTakeover({ from: 0, to }, all))).toEqual([false, true]);
 });

@@ -14,6 +14,8 @@ export function deposedIn(served: readonly Operation[], roles: readonly RoleChan
   const tenures = new Map<string, { readonly since: RoleChange; readonly leads: boolean }>();
   let latest: RoleChange | undefined;
   let next = 0;
+  /** An inspection may see the role only after the node has served in it. */
+  const willLead = (node: string): boolean => roles.slice(next).find((change) => change.node === node)?.leads === true;
   const take = (change: RoleChange): void => {
     const since = tenures.get(change.node)?.since;
     if (change.leads) {
@@ -27,14 +29,20 @@ export function deposedIn(served: readonly Operation[], roles: readonly RoleChan
   for (const { node, invokedAt } of served.toSorted((one, other) => one.invokedAt - other.invokedAt)) {
     for (; (roles[next]?.at ?? Infinity) <= invokedAt; next++) take(roles[next] as RoleChange);
     if (node === undefined || latest === undefined || latest.node === node) continue;
-    if (tenures.get(node)?.leads === true && tenures.get(latest.node)?.leads === true)
-      return { node, successor: latest.node, since: latest.at };
+    const own = tenures.get(node);
+    const leads = own !== undefined && (own.leads || (own.since.term === null && willLead(node)));
+    if (leads && tenures.get(latest.node)?.leads === true) return { node, successor: latest.node, since: latest.at };
   }
   return undefined;
 }
 
+/** A new leader is noticed at the next inspection, in nanoseconds. */
+const noticedWithin = 1e9;
+
 /** Whether a node began to lead in this time after another one had led. */
 export function hasTakeover({ from, to }: Stretch, roles: readonly RoleChange[]): boolean {
   const leaders = roles.filter(({ leads }) => leads);
-  return leaders.some(({ at, node }, place) => at >= from && at <= to && (leaders[place - 1]?.node ?? node) !== node);
+  return leaders.some(
+    ({ at, node }, place) => at >= from && at <= to + noticedWithin && (leaders[place - 1]?.node ?? node) !== node,
+  );
 }
