@@ -8,7 +8,7 @@ import type { RunReport } from '../report/run-report.ts';
 import { type Recording, analyse } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
 import { drive } from './drive/drive.ts';
-import { spareMemory } from './frugal-heap.ts';
+import { endStage, spareMemory } from './frugal-heap.ts';
 import { faultLog } from './judge/fault-log.ts';
 import { Journal, fileSink } from './store/journal.ts';
 import { marksOf } from './store/marks.ts';
@@ -93,7 +93,7 @@ export async function finish(
   folder: RunFolder | null,
 ): Promise<FinishedRun> {
   const { events } = recording;
-  spareMemory(events.length);
+  endStage(events.length);
   const warnings: string[] = [];
   let unkept: string | null = null;
   // A folder that cannot be written to (a full disk, a read-only copy) must not cost the verdict.
@@ -182,6 +182,8 @@ async function record(
       journal,
       signal,
       onProgress: (progress) => {
+        const { ok, fail, info } = progress.counts;
+        spareMemory(2 * (ok + fail + info));
         log.follow(progress);
         onProgress?.(progress);
       },
