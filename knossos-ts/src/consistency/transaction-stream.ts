@@ -16,8 +16,20 @@ import type { Peeked } from '../transactions/kind-of-history.ts';
 import { consistencyModels } from './models.ts';
 import { wantedBy, type ModelsOptions } from './options.ts';
 import { addVerdicts, notForTransactions, transactionOptions } from './transactional.ts';
-import type { ModelsAnalysis } from './verdict.ts';
+import type { ModelsAnalysis, ModelVerdict } from './verdict.ts';
 import { Verdicts } from './verdicts.ts';
+
+export interface Streamed {
+  readonly analysis: ModelsAnalysis;
+  /** Whether `checkModels` would say the same. Otherwise it may decide more. */
+  readonly isFinal: boolean;
+}
+
+const unsearched: ModelVerdict = {
+  valid: 'unknown',
+  reason: 'time',
+  detail: 'only a search can decide it, which did not fit into the time or the memory',
+};
 
 export class TransactionStream {
   readonly #reader: ListTransactions | RegisterTransactions;
@@ -40,8 +52,8 @@ export class TransactionStream {
     }
   }
 
-  /** The same result as `checkModels`, or undefined if that takes the events. */
-  judge(options: ModelsOptions): ModelsAnalysis | undefined {
+  /** Undefined if nothing can be said without the events. */
+  judge(options: ModelsOptions): Streamed | undefined {
     const begun = performance.now();
     const wanted = wantedBy(options);
     const { milliseconds } = { ...defaultBudget, ...options.budget };
@@ -49,10 +61,12 @@ export class TransactionStream {
     if (transactions === undefined) return undefined;
     const verdicts = new Verdicts();
     addVerdicts(verdicts, transactions, this.#columns.tied > 0 && options.ties !== 'ordered');
-    if (!verdicts.has('linearizable')) return undefined;
+    const isFinal = verdicts.has('linearizable') || (!wanted.has('linearizable') && verdicts.has('sequential'));
+    if (!isFinal) verdicts.set('linearizable', unsearched);
     for (const model of consistencyModels) if (!verdicts.has(model)) verdicts.set(model, notForTransactions);
     const summary = verdicts.summary(wanted);
-    return { ...summary, linearizability: undefined, milliseconds: performance.now() - begun, transactions };
+    const analysis = { ...summary, linearizability: undefined, milliseconds: performance.now() - begun, transactions };
+    return { analysis, isFinal };
   }
 
   #check(options: TransactionOptions, begun: number): TransactionAnalysis | undefined {

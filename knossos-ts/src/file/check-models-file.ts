@@ -2,7 +2,6 @@
  * Checks which consistency models the history in a file satisfies. The file is read as a whole, because the keys are
  * not independent for these models.
  */
-import { getHeapStatistics } from 'node:v8';
 import { count } from '../explain/words.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
@@ -16,6 +15,7 @@ import { confirmedModels, isBrokenDirectly } from './confirmed.ts';
 import { EvidenceSeen } from './evidence-seen.ts';
 import type { FileAnalysis } from './file-options.ts';
 import { judgeInOrder } from './judge-in-order.ts';
+import { heapLimit } from './memory.ts';
 import { nothingJudgedFor, whyNothing } from './nothing-judged.ts';
 import type { Reading } from './ordered-file.ts';
 import { take, type Pace, type Taken } from './paced-reading.ts';
@@ -45,7 +45,7 @@ export async function checkModelsFile(path: string, options: ModelsFileOptions):
 async function checkPlain(path: string, options: ModelsFileOptions, begun: number): Promise<ModelsFileAnalysis> {
   const deadline = begun + (options.budget?.milliseconds ?? Infinity);
   const pace: Pace = { deadline, signal: options.signal };
-  const limit = getHeapStatistics().heap_size_limit / 32;
+  const limit = heapLimit() / 32;
   const analysis = await judgeInOrder<ModelsFileAnalysis>(
     path,
     options,
@@ -93,10 +93,18 @@ async function judged(
   const left = pace.deadline - performance.now();
   const limited =
     left === Infinity ? options : { ...options, budget: { ...options.budget, milliseconds: Math.max(left, 0) } };
-  const analysis = stream === undefined ? await checkModels(events, limited) : stream.judge(limited);
-  if (analysis === undefined) return judged(open, options, pace, begun, false);
-  return { ...analysis, ...description, ...seen.summary() };
+  const whole = (analysis: ModelsAnalysis): ModelsFileAnalysis => ({ ...analysis, ...description, ...seen.summary() });
+  if (stream === undefined) return whole(await checkModels(events, limited));
+  const streamed = stream.judge(limited);
+  if (streamed === undefined) return judged(open, options, pace, begun, false);
+  if (streamed.isFinal) return whole(streamed.analysis);
+  const again = await judged(open, options, { ...pace, mostHeap: heapLimit() / 3 }, begun, false);
+  const isBetter = again.transactions !== undefined && decidedIn(again) >= decidedIn(streamed.analysis);
+  return isBetter ? again : whole(streamed.analysis);
 }
+
+const decidedIn = ({ verdicts }: ModelsAnalysis): number =>
+  [...verdicts.values()].filter(({ valid }) => valid !== 'unknown').length;
 
 type Description = Omit<ModelsFileAnalysis, keyof ModelsAnalysis>;
 

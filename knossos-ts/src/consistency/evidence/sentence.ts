@@ -31,6 +31,12 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: Names): string 
   const rest = cycle.filter((other) => other !== edge);
   if (edge.rule === 'seen-before-source') {
     const newer = named(edge.from, byId);
+    const last = throughSwaps(edge);
+    const reader = byId.get(last.read ?? -1);
+    if (last !== edge && reader !== undefined) {
+      const origin = `${named(edge.to, byId)}, which is older${route(rest, byId)}`;
+      return `${describe(reader)}, although ${knowledge(reader, last.because, byId)(newer)}, and only cas operations lead to that value from ${origin}.`;
+    }
     const knew = knowledge(read, edge.because, byId);
     const older = edge.to === 'initial' ? 'was there' : 'came';
     return `${describe(read)}, although ${knew(newer)}, and ${named(edge.to, byId)} ${older} before that${route(rest, byId)}.`;
@@ -40,6 +46,13 @@ function staleSentence(edge: Edge, cycle: readonly Edge[], byId: Names): string 
     return `${describe(read)}, without what ${missing} had put there${route(rest, byId)}.`;
   }
   return undefined;
+}
+
+/** A write may be known to precede a cas only because it precedes a read of what that cas wrote. Returns the last such edge. */
+function throughSwaps(edge: Edge): Edge {
+  let last = edge;
+  while (last.because.length === 1 && last.because[0]?.rule === 'seen-before-source') last = last.because[0];
+  return last;
 }
 
 /** The sentence for a cas that swapped, and another cas or a write for which it leaves no place. */
@@ -87,7 +100,8 @@ function knowledge({ f }: Operation, because: readonly Edge[], byId: Names): (ne
   if (because.length === 2 && first?.rule === 'reads-from' && second?.rule === 'session') {
     return (newer) => `it had already observed what ${newer} left`;
   }
-  return (newer) => `${newer} came before that ${f}${route(because, byId)}`;
+  const came = because.some(({ read }) => read !== undefined) ? 'must have come' : 'came';
+  return (newer) => `${newer} ${came} before that ${f}${route(because, byId)}`;
 }
 
 /** The intermediate operations of a path. */

@@ -42,3 +42,11 @@ test('a write that fits on neither side of a swap is explained without blaming o
     verified: true,
   });
 });
+
+test('a read of a value that swaps have made of an older one is told from that read', () => {
+  expect(sequential('w x 1; w x 5; w y 7', '; c x 1 2; c x 2 3; r y 7; r x 3')).toMatchObject({
+    sentence:
+      "Process 1 read 3 from key x, although process 0's write of 5 to x came before that read (by way of process 0's write of 7 to y, then process 1's read of 7 from y), and only cas operations lead to that value from process 0's write of 1 to x, which is older.",
+    accused: '1 read',
+  });
+});
