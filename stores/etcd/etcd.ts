@@ -42,9 +42,13 @@ export const etcd: ServiceSystem = defineStore({
   transactions: ['list-append', 'key-value'],
   promise: ({ reads }) => (reads === 'serializable' ? 'sequential' : 'linearizable'),
   isolation: 'strict-serializable',
-  likelyCause({ model, functions, faults }, { reads, lease }) {
+  likelyCause({ model, functions, faults, failover }, { reads, lease }) {
+    const why =
+      failover && faults.includes('pause')
+        ? `A leader that was paused takes all leases for expired when it resumes, and revokes them. A lease also ends if its owner cannot renew it for ${lease} s.`
+        : `That happens if it is not renewed for ${lease} s, because the owner's node is paused, down or cut off.`;
     if (functions.includes('acquire') && faults.length > 0)
-      return `The lease of the first owner ran out. etcd frees a lock if its lease is not renewed for ${lease} s, which fails while the owner's node or the leader is paused, down or cut off, and the owner is not told.`;
+      return `The lease of the first owner ended, and it was not told. ${why}`;
     if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
     return 'With serializable reads, a node answers from its own copy, also if it is behind or cut off.';
   },

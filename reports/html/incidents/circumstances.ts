@@ -18,7 +18,11 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
   const others = faults.length - most.faults;
   return entries(
     html`<dt>${nodesTitle(incident)}</dt>
-      <dd>${namesOf(nodes.length > 0 ? nodes : run.plan.nodes)}<small>at ${moment(window.to)}</small></dd>
+      <dd>
+        ${namesOf(nodes.length > 0 ? nodes : run.plan.nodes)}<small
+          >${incident.deposed === undefined ? 'at' : 'noticed at'} ${moment(window.to)}</small
+        >
+      </dd>
       ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
       ${change !== null && html`<dd class="more" data-says="change"><small>${change}</small></dd>`}`,
     html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
@@ -39,9 +43,10 @@ function nodesTitle({ nodes, evidence, deposed }: Incident): string {
 function elsewhere({ evidence, deposed }: Incident): string | null {
   if (evidence.kind !== 'key') return null;
   const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
-  const before = evidence.operations.findLast((one) => one !== wrong && one.type === 'ok');
+  const before = evidence.operations.findLast((one) => one.type === 'ok' && one.completedAt <= (wrong?.invokedAt ?? 0));
   if (before?.node === undefined || before.node === wrong?.node) return null;
-  if (deposed !== undefined) return before.node === deposed.node ? `had answered ${call(before, 24)}` : null;
+  if (deposed !== undefined)
+    return before.node === deposed.node ? `had answered ${call(before, 24)} at ${moment(before.completedAt)}` : null;
   return `after ${call(before, 24)} at ${clip(printable(before.node), 40)}`;
 }
 

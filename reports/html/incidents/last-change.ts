@@ -14,7 +14,10 @@ export function lastChange(incident: Incident, roles: readonly RoleChange[]): st
   }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && hasLost(text));
   if (loss !== undefined) return lineOf(loss);
-  const meanwhile = roles.filter(({ at }) => at >= window.from && at < window.to);
+  // A store that is merely `up` has not answered an inspection, unless it was down.
+  const isNews = ({ node, role }: RoleChange, place: number): boolean =>
+    role !== 'up' || roles.slice(0, place).findLast((change) => change.node === node)?.role === '';
+  const meanwhile = roles.filter((one, place) => one.at >= window.from && one.at < window.to && isNews(one, place));
   const change =
     meanwhile.findLast(({ leads }) => leads) ??
     meanwhile.findLast(({ node }) => nodes.includes(node)) ??

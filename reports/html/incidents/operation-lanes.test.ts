@@ -15,7 +15,7 @@ function labels(keys: string): readonly string[] {
 
 test('operations name their keys only if there are several', () => {
   expect(labels('x x')).toEqual(['write 0', 'write 1']);
-  expect(labels('x y x')).toEqual(['x: write 0', 'y: write 1', 'x: write 2']);
+  expect(labels('x y x')).toEqual(['write 0 (x)', 'write 1 (y)', 'write 2 (x)']);
 });
 
 test('a long proof is drawn without the keys that no reason mentions', () => {

@@ -107,7 +107,7 @@ export function namesAmong(operations: readonly Operation[]): (operation: Operat
   const hasKeys = new Set(operations.map(keyOf)).size > 1;
   return (operation) => {
     if (operation.f === 'txn') return `txn #${operation.id}`;
-    return hasKeys ? `${shownKey(operation.key, 12)}: ${call(operation, 18)}` : call(operation, 18);
+    return hasKeys ? `${call(operation, 18)} (${shownKey(operation.key, 12)})` : call(operation, 18);
   };
 }
 

@@ -22,7 +22,7 @@ export const logFilesIn = (folder: string, nodes: readonly string[]): RunReport[
     .map((node) => ({ path: logPath(node), summary: `what happened to ${node}` }));
 
 /**
- * `folder`: of the run; null if nothing was kept. `startedAt`: ISO 8601. `warn`: called for each log that cannot be read,
+ * `folder`: of the run; null if nothing was kept. `startedAt`: ISO 8601. `warn`: called once for each log that cannot be read,
  * or only in part. The verdict does not depend on logs.
  */
 export function logsIn(
@@ -31,6 +31,11 @@ export function logsIn(
   startedAt: string,
   warn: (text: string) => void = () => {},
 ): ReadLogs {
+  const warned = new Set<string>();
+  const warnOnce = (text: string): void => {
+    if (!warned.has(text)) warn(text);
+    warned.add(text);
+  };
   return async (take) => {
     if (folder === null) return;
     for (const node of nodes) {
@@ -39,9 +44,9 @@ export function logsIn(
       const read = logReader(nodeId(node), Date.parse(startedAt));
       try {
         const isWhole = readLines(path, mostBytes, (line) => take(read(line)));
-        if (!isWhole) warn(`${logPath(node)} is very long: only its first ${mostBytes / 2 ** 20} MB were read.`);
+        if (!isWhole) warnOnce(`${logPath(node)} is very long: only its first ${mostBytes / 2 ** 20} MB were read.`);
       } catch (error) {
-        warn(`${logPath(node)} could not be read: ${messageOf(error)}`);
+        warnOnce(`${logPath(node)} could not be read: ${messageOf(error)}`);
       }
     }
   };

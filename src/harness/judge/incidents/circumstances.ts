@@ -31,7 +31,7 @@ export function circumstance(fault: LoggedFault, at: number): string {
   const [was, had] = begin.nodes.length === 1 ? ['was', 'had'] : ['were', 'had'];
   switch (begin.fault.kind) {
     case 'partition':
-      return cutOff(begin.targets, over);
+      return cutOff(begin.targets, over, at < fault.active.from && fault.proof.held);
     case 'kill':
       if (begin.fault.power === true)
         return over ? `after ${nodes} ${had} lost power` : `while ${nodes} ${was} without power`;
@@ -65,9 +65,9 @@ const removed = (nodes: string, over: boolean): string =>
 
 /**
  * The sides of a plain partition are `n1 (primary) n2 | n3 n4 n5`, those of one that cuts one direction `n1 -/-> n2`. The
- * liveness phase names one side: `n3 for good`.
+ * liveness phase names one side: `n3 for good`. `isBeginning`: it was ordered, and not yet proved.
  */
-function cutOff(targets: string, over: boolean): string {
+function cutOff(targets: string, over: boolean, isBeginning: boolean): string {
   const [, from = '', how, to = ''] = /^(.*?)(?: (\||-\/->) (.*)| for good)$/.exec(targets) ?? [];
   const [one, other] = [wordsOf(from), how === undefined ? ['the others'] : wordsOf(to)];
   if (one === null || other === null)
@@ -75,7 +75,7 @@ function cutOff(targets: string, over: boolean): string {
   const [left, right] = [namesOf(one), namesOf(other)];
   if (how === '-/->')
     return over ? `after ${left} had been unable to reach ${right}` : `while ${left} could not reach ${right}`;
-  const verb = one.length === 1 ? 'was' : 'were';
+  const verb = `${one.length === 1 ? 'was' : 'were'}${isBeginning ? ' being' : ''}`;
   return over ? `after ${left} had been cut off from ${right}` : `while ${left} ${verb} cut off from ${right}`;
 }
 

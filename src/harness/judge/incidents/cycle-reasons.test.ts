@@ -51,3 +51,14 @@ test('two swaps of the initial value keep their cycle, since no write comes befo
     'cas x [0,2] > cas x [0,1]: read-before-overwrite',
   ]);
 });
+
+test('conclusions from conclusions are told by their facts, too', () => {
+  expect(reasons('w x 1; w x 5; w y 7', '; c x 1 2; r y 7; r y 7; r x 2')).toEqual([
+    'write x 1 > write x 5: session',
+    'write x 1 > cas x [1,2]: reads-from',
+    'write x 5 > write y 7: session',
+    'write y 7 > read y 7: reads-from',
+    'read y 7 > read x 2: session',
+    'cas x [1,2] > read x 2: reads-from',
+  ]);
+});

@@ -5,18 +5,18 @@ import type { Refutation } from '../../../report/run-report.ts';
 
 type AnyEdge = Refutation['cycle'][number];
 
+/** More arrows would be harder to follow than the cycle. */
+const mostFacts = 10;
+
 /**
  * An edge that was concluded from others points back in time, and hides the read that matters. Where the sentence tells a
  * story, the reasons are therefore the facts of that story, in the order of time. Otherwise they are the edges of the cycle.
  */
 export function reasonsOf({ cycle, operations }: Pick<Refutation, 'cycle' | 'operations'>): readonly Reason[] {
   const concluded = cycle.filter(isConcluded);
-  const isStory =
-    !concluded.some(({ because }) => because.some(isConcluded)) &&
-    (concluded.length === 1 || (concluded.length === 2 && cycle.length === 2));
-  const facts = isStory ? cycle.flatMap((edge) => (isConcluded(edge) ? premisesOf(edge) : [reasonOf(edge)])) : [];
-  const story = distinct(facts);
-  if (story.length > 0) return inOrderOfTime(story, operations);
+  const isStory = concluded.length === 1 || (concluded.length === 2 && cycle.length === 2);
+  const story = isStory ? factsOf(cycle) : [];
+  if (story.length > 0 && story.length <= mostFacts) return inOrderOfTime(story, operations);
   // Without these, the read that makes the cycle would have no arrow.
   const reads = concluded.filter(({ rule }) => rule === 'seen-before-source').map(observationOf);
   return [...cycle.map(reasonOf), ...distinct(reads)];
@@ -33,8 +33,12 @@ const isConcluded = (edge: AnyEdge): edge is Edge =>
 
 const reasonOf = ({ from, to, why, rule }: AnyEdge): Reason => ({ before: from, after: to, why, rule });
 
-/** The path that an edge rests on, and what its read observed. */
-const premisesOf = (edge: Edge): readonly Reason[] => [...edge.because.map(reasonOf), observationOf(edge)];
+/** Replaces each concluded edge by the path that it rests on, and by what its read observed. */
+function factsOf(cycle: readonly AnyEdge[]): readonly Reason[] {
+  const all = new Set(cycle);
+  for (const edge of all) if (isConcluded(edge)) for (const premise of edge.because) all.add(premise);
+  return distinct(Array.from(all, (edge) => (isConcluded(edge) ? observationOf(edge) : reasonOf(edge))));
+}
 
 function observationOf({ rule, from, to, read, because }: Edge): Reason {
   const source = rule === 'seen-before-source' ? to : (because[0]?.from ?? 'initial');

@@ -7,7 +7,6 @@ import { inCircumstances } from './circumstances.ts';
 import { commonWindow } from './grouping.ts';
 import { nameOf } from './keys.ts';
 import { quietParts } from './quiet.ts';
-import type { Excerpt } from './run-logs.ts';
 import { type Sighting, momentOf } from './sighting.ts';
 import { isActiveIn, isOn, suspectsOf } from './suspects.ts';
 import { deposedIn, hasTakeover } from './takeovers.ts';
@@ -18,20 +17,45 @@ export interface Surroundings {
   readonly faults: readonly LoggedFault[];
   /** From the logs, by time. */
   readonly roles: readonly RoleChange[];
+  /** The same if they name leaders; otherwise those that the history names. */
+  readonly leaders: readonly RoleChange[];
   readonly operationsOn: (key: Value) => readonly Operation[];
   readonly likelyCause?: (violation: Violation) => string | undefined;
 }
 
+/** The sightings of one moment, and the later ones that the same deposed leader has caused. */
+export interface Case {
+  readonly group: Group;
+  readonly later: Sighting[];
+  readonly deposed: Deposed | undefined;
+}
+
 const mostKeys = 20;
 
-export function incidentOf(group: Group, surroundings: Surroundings, { lines, leftOut }: Excerpt): Incident {
+/** Returns at most `most` cases, in the order of their groups. */
+export function casesOf(groups: readonly Group[], surroundings: Surroundings, most: number): readonly Case[] {
+  const cases: Case[] = [];
+  for (const group of groups) {
+    const deposed = deposedOf(group[0], commonWindow(group), surroundings);
+    const known =
+      deposed && cases.find((one) => one.deposed?.node === deposed.node && one.deposed.since === deposed.since);
+    if (known !== undefined) for (const one of group) known.later.push(one);
+    else if (cases.length < most) cases.push({ group, later: [], deposed });
+    else break;
+  }
+  return cases;
+}
+
+export function incidentOf(
+  { group, later, deposed }: Case,
+  surroundings: Surroundings,
+): Omit<Incident, 'log' | 'logLeftOut'> {
   const [first] = group;
   const common = commonWindow(group);
-  const keys = [...new Map(group.flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
-  const deposed = deposedOf(first, common, surroundings);
+  const keys = [...new Map([...group, ...later].flatMap((one) => one.keys).map((key) => [nameOf(key), key])).values()];
   const { window, suspects } = blamed(common, first.nodes, deposed, surroundings.faults);
   const from = Math.min(window.from, ...suspects.map(({ begunAt }) => begunAt));
-  const failover = deposed !== undefined || hasTakeover({ from, to: window.to }, surroundings.roles);
+  const failover = deposed !== undefined || hasTakeover({ from, to: window.to }, surroundings.leaders);
   const violation = violationOf(first, suspects, failover);
   const likelyCause = violation && surroundings.likelyCause?.(violation);
   const named = suspects.filter((fault) => isOn(involvedNodes(first), fault));
@@ -43,14 +67,12 @@ export function incidentOf(group: Group, surroundings: Surroundings, { lines, le
     models: [...new Set(group.flatMap(({ models }) => models))],
     promised: first.promised,
     window,
-    quiet: quietParts(window, busyParts(first, suspects, lines, deposed)),
+    quiet: quietParts(window, busyParts(first, suspects, surroundings.roles)),
     keys: keys.slice(0, mostKeys),
     keyCount: keys.length,
     nodes: deposed === undefined ? [...new Set(group.flatMap((one) => one.nodes))] : [deposed.node],
     ...(deposed === undefined ? {} : { deposed }),
     faults: suspects.map((fault) => ({ id: fault.begin.id, state: isActiveIn(fault, window) ? 'active' : 'ended' })),
-    log: lines,
-    logLeftOut: leftOut,
     evidence: first.evidence,
   };
 }
@@ -108,8 +130,7 @@ const involvedNodes = ({ nodes, evidence }: Sighting): readonly string[] => [
 function busyParts(
   { evidence, at }: Sighting,
   suspects: readonly LoggedFault[],
-  lines: Excerpt['lines'],
-  deposed: Deposed | undefined,
+  roles: readonly RoleChange[],
 ): readonly Stretch[] {
   const operations = 'operations' in evidence ? evidence.operations : [];
   return [
@@ -118,8 +139,7 @@ function busyParts(
       to: type === 'info' ? invokedAt : completedAt,
     })),
     ...suspects.flatMap(({ begunAt, endedAt }) => [begunAt, ...(endedAt === null ? [] : [endedAt])].map(moment)),
-    ...lines.filter(({ text }) => text.startsWith('[')).map((line) => moment(line.at)),
-    ...(deposed === undefined ? [] : [moment(deposed.since)]),
+    ...roles.map((change) => moment(change.at)),
     moment(typeof at === 'number' ? at : at.completedAt),
   ];
 }

@@ -223,6 +223,7 @@ it('asks the system for the likely cause, with the model, the functions and the 
 
 it('blames the replaced leader and the fault in which it was replaced, however late it shows', async () => {
   const lost = stale(operation('a', 'write', 2, 30, 30.1, 'n1'), operation('a', 'read', 1, 31, 31.1, 'n2'));
+  const again = stale(operation('b', 'write', 2, 35, 35.1, 'n1'), operation('b', 'read', 1, 36, 36.1, 'n2'));
   const faults = [...faultMarks(1, cut, 'n1 | n2', 4, 10), ...faultMarks(2, kill, 'n1', 20, 24)];
   const readLogs: ReadLogs = async (take) => {
     for (const [at, node] of [
@@ -231,11 +232,12 @@ it('blames the replaced leader and the fault in which it was replaced, however l
     ] as const)
       take({ at: instant(at * second), node, text: '[leader, leads]', role: { role: 'leader', leads: true } });
   };
-  const { incidents } = await incidentsOf(failures([lost], faults, { readLogs }));
+  const { incidents } = await incidentsOf(failures([lost, again], faults, { readLogs }));
   expect(incidents).toMatchObject([
     {
       sentence: 'After n1 had been cut off from n2, process 1 read the past.',
       nodes: ['n1'],
+      keys: ['a', 'b'],
       deposed: { node: 'n1', successor: 'n2', since: 6 * second },
       window: { from: 4 * second },
       faults: [{ id: 1 }, { id: 2 }],

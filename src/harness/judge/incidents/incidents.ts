@@ -15,12 +15,12 @@ import type { ReadLogs } from '../../store/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { cycleSighting } from './cycle-sightings.ts';
 import { findingSightings } from './finding-sightings.ts';
-import { commonWindow, groupByMoment } from './grouping.ts';
+import { groupByMoment } from './grouping.ts';
 import { keySightings } from './key-sightings.ts';
-import { type Group, incidentOf } from './incident-of.ts';
+import { type Group, casesOf, incidentOf } from './incident-of.ts';
 import { foreignTo } from './keys.ts';
 import { isDivergence, replicaSighting } from './replica-sighting.ts';
-import { leadersIn, readRunLogs } from './run-logs.ts';
+import { leadersIn, readExcerpts, readRoles } from './run-logs.ts';
 import { type Sighting, momentOf } from './sighting.ts';
 import { withActiveFaults } from './suspects.ts';
 
@@ -50,23 +50,27 @@ export async function incidentsOf(
 ): Promise<{ readonly incidents: readonly Incident[]; readonly roles: readonly RoleChange[] }> {
   const { marks, operations, readLogs, dataType, searchTime = 100 } = failures;
   const operationsOn = keyedOperations(operations);
-  const groups = groupsOf(failures, operationsOn).slice(0, most.incidents);
-  const isForeign = groups.length === 0 ? () => () => false : foreignTo(operations);
-  const wanted = groups.map((group) => ({
-    window: withLead(commonWindow(group)),
-    isForeign: isForeign(group.flatMap(({ keys }) => keys)),
+  const logged = await readRoles(readLogs);
+  const leaders = logged.some(({ leads }) => leads) ? logged : leadersIn(marks);
+  const surroundings = { ...failures, roles: logged, leaders, operationsOn };
+  const roles = logged.length > 0 ? logged : leaders;
+  const cases = casesOf(groupsOf(failures, operationsOn), surroundings, most.incidents);
+  if (cases.length === 0) return { incidents: [], roles };
+  const incidents = cases.map((one) => incidentOf(one, surroundings));
+  const isForeign = foreignTo(operations);
+  const wanted = incidents.map(({ window }, index) => ({
+    window: withLead(window),
+    isForeign: isForeign(cases[index]?.group.flatMap(({ keys }) => keys) ?? []),
   }));
-  const { roles, excerpts } = await readRunLogs(readLogs, wanted);
+  const excerpts = await readExcerpts(readLogs, wanted);
   return {
-    incidents: groups.map((group, index) => {
-      const incident = incidentOf(
-        group,
-        { ...failures, roles, operationsOn },
-        excerpts[index] ?? { lines: [], leftOut: 0 },
-      );
-      return { ...incident, evidence: withOthers(incident.evidence, dataType, operationsOn, searchTime) };
-    }),
-    roles: roles.length > 0 ? roles : leadersIn(marks),
+    incidents: incidents.map((incident, index) => ({
+      ...incident,
+      log: excerpts[index]?.lines ?? [],
+      logLeftOut: excerpts[index]?.leftOut ?? 0,
+      evidence: withOthers(incident.evidence, dataType, operationsOn, searchTime),
+    })),
+    roles,
   };
 }
 

@@ -20,27 +20,27 @@ export interface Wanted {
   readonly isForeign: (text: string) => boolean;
 }
 
-/** One pass over the logs for all incidents together. */
-export async function readRunLogs(
-  read: ReadLogs,
-  wanted: readonly Wanted[],
-): Promise<{ readonly roles: readonly RoleChange[]; readonly excerpts: readonly Excerpt[] }> {
+/** By time. */
+export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> {
   const roles: RoleChange[] = [];
+  await read(({ at, node, role }) => {
+    if (role === undefined) return;
+    const name = role.role === 'down' ? '' : role.role;
+    roles.push({ at, node, role: name, term: role.term ?? null, leads: role.leads });
+  });
+  return byTime(roles);
+}
+
+/** One pass over the logs for all incidents together. */
+export async function readExcerpts(read: ReadLogs, wanted: readonly Wanted[]): Promise<readonly Excerpt[]> {
   const excerpts = wanted.map((): Tail => new Tail());
-  await read(({ at, node, text, role }) => {
-    if (role !== undefined) {
-      const name = role.role === 'down' ? '' : role.role;
-      roles.push({ at, node, role: name, term: role.term ?? null, leads: role.leads });
-    }
+  await read(({ at, node, text }) => {
     if (stackFrame.test(text)) return;
     for (const [index, { window, isForeign }] of wanted.entries()) {
       if (at >= window.from && at <= window.to && !isForeign(text)) excerpts[index]?.add({ at, node, text });
     }
   });
-  return {
-    roles: byTime(roles),
-    excerpts: excerpts.map((tail) => tail.excerpt()),
-  };
+  return excerpts.map((tail) => tail.excerpt());
 }
 
 /** Keeps the last lines of each node, because logs may be long and are read one after the other. */
