@@ -36,7 +36,8 @@ function measured(...words: readonly string[]): { seconds: number; mebibytes: nu
 
 interface Row {
   readonly title: string;
-  readonly model: DataTypeName;
+  /** `all`: `--models all`, which finds the isolation levels. */
+  readonly model: DataTypeName | 'all';
   readonly runs: number;
   /** The file to check, if it is not the one with the JSON lines. */
   readonly path?: string;
@@ -45,8 +46,11 @@ interface Row {
 
 function printRow({ title, model, runs, path = file, planted }: Row): void {
   const pairs = Array.from({ length: runs }, () => {
-    const ours = measured(program, 'check', path, '--model', model, '--output', 'json', '--time-limit', '600');
-    mustBeRight(JSON.parse(ours.stdout) as FileAnalysis, planted);
+    const flag = model === 'all' ? '--models' : '--model';
+    const ours = measured(program, 'check', path, flag, model, '--output', 'json', '--time-limit', '600');
+    const found = JSON.parse(ours.stdout) as FileAnalysis & { readonly holds?: readonly string[] };
+    if (model !== 'all') mustBeRight(found, planted);
+    else if (found.holds?.[0] !== 'linearizable') throw new Error('Expected a valid history.');
     return { ...ours, parse: measured(yardstick, file).seconds };
   });
   const median = (of: (pair: (typeof pairs)[number]) => number): number =>
@@ -112,7 +116,10 @@ const tables: { readonly [name: string]: () => void } = {
     printRow({ title: 'JSON lines, 10,000,000', model, runs: 3 });
   },
   transactions() {
-    for (const write of ['append', 'w'] as const) printSizes({ ...usual, write });
+    for (const write of ['append', 'w'] as const) {
+      printSizes({ ...usual, write });
+      printRow({ title: 'the same, `--models all`', model: 'all', runs: 5 });
+    }
   },
   anomalies() {
     writeEvents(transactions({ ...usual, write: 'append' }, million));
