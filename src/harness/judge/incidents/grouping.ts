@@ -5,8 +5,10 @@
  */
 import type { Sighting } from './sighting.ts';
 
-/** The first of each group is the one that came to light first. */
-export function groupByMoment(sightings: readonly Sighting[]): readonly (readonly [Sighting, ...Sighting[]])[] {
+/** Its first sighting is the one that came to light first. */
+export type Group = readonly [Sighting, ...Sighting[]];
+
+export function groupByMoment(sightings: readonly Sighting[]): readonly Group[] {
   const groups: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings.toSorted((one, other) => one.window.to - other.window.to)) {
     const group = groups.find(([first]) => sighting.window.from <= first.window.to);
@@ -17,6 +19,6 @@ export function groupByMoment(sightings: readonly Sighting[]): readonly (readonl
 }
 
 /** The time that all of them have in common: from the last correct state to the first wrong one. */
-export function commonWindow([first, ...others]: readonly [Sighting, ...Sighting[]]): Sighting['window'] {
+export function commonWindow([first, ...others]: Group): Sighting['window'] {
   return { from: Math.max(first.window.from, ...others.map(({ window }) => window.from)), to: first.window.to };
 }

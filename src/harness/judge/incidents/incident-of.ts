@@ -4,14 +4,12 @@ import type { Violation } from '../../../protocol/violation.ts';
 import type { Deposed, Incident, RoleChange, Stretch } from '../../../report/incident.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { inCircumstances } from './circumstances.ts';
-import { commonWindow } from './grouping.ts';
+import { type Group, commonWindow } from './grouping.ts';
 import { nameOf } from './keys.ts';
 import { quietParts } from './quiet.ts';
 import { type Sighting, momentOf } from './sighting.ts';
 import { isActiveIn, isOn, suspectsOf } from './suspects.ts';
 import { deposedIn, hasTakeover } from './takeovers.ts';
-
-export type Group = readonly [Sighting, ...Sighting[]];
 
 export interface Surroundings {
   readonly faults: readonly LoggedFault[];
@@ -24,7 +22,7 @@ export interface Surroundings {
 }
 
 /** The sightings of one moment, and the later ones that the same deposed leader has caused. */
-export interface Case {
+export interface Episode {
   readonly group: Group;
   readonly later: Sighting[];
   readonly deposed: Deposed | undefined;
@@ -32,22 +30,22 @@ export interface Case {
 
 const mostKeys = 20;
 
-/** Returns at most `most` cases, in the order of their groups. */
-export function casesOf(groups: readonly Group[], surroundings: Surroundings, most: number): readonly Case[] {
-  const cases: Case[] = [];
+/** Returns at most `most` episodes, in the order of their groups. */
+export function episodesOf(groups: readonly Group[], surroundings: Surroundings, most: number): readonly Episode[] {
+  const episodes: Episode[] = [];
   for (const group of groups) {
     const deposed = deposedOf(group[0], commonWindow(group), surroundings);
     const known =
-      deposed && cases.find((one) => one.deposed?.node === deposed.node && one.deposed.since === deposed.since);
+      deposed && episodes.find((one) => one.deposed?.node === deposed.node && one.deposed.since === deposed.since);
     if (known !== undefined) for (const one of group) known.later.push(one);
-    else if (cases.length < most) cases.push({ group, later: [], deposed });
+    else if (episodes.length < most) episodes.push({ group, later: [], deposed });
     else break;
   }
-  return cases;
+  return episodes;
 }
 
 export function incidentOf(
-  { group, later, deposed }: Case,
+  { group, later, deposed }: Episode,
   surroundings: Surroundings,
 ): Omit<Incident, 'log' | 'logLeftOut'> {
   const [first] = group;

@@ -15,9 +15,9 @@ import type { ReadLogs } from '../../store/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { cycleSighting } from './cycle-sightings.ts';
 import { findingSightings } from './finding-sightings.ts';
-import { groupByMoment } from './grouping.ts';
+import { type Group, groupByMoment } from './grouping.ts';
 import { keySightings } from './key-sightings.ts';
-import { type Group, casesOf, incidentOf } from './incident-of.ts';
+import { episodesOf, incidentOf } from './incident-of.ts';
 import { foreignTo } from './keys.ts';
 import { isDivergence, replicaSighting } from './replica-sighting.ts';
 import { leadersIn, readExcerpts, readRoles } from './run-logs.ts';
@@ -54,13 +54,13 @@ export async function incidentsOf(
   const leaders = logged.some(({ leads }) => leads) ? logged : leadersIn(marks);
   const surroundings = { ...failures, roles: logged, leaders, operationsOn };
   const roles = logged.length > 0 ? logged : leaders;
-  const cases = casesOf(groupsOf(failures, operationsOn), surroundings, most.incidents);
-  if (cases.length === 0) return { incidents: [], roles };
-  const incidents = cases.map((one) => incidentOf(one, surroundings));
+  const episodes = episodesOf(groupsOf(failures, operationsOn), surroundings, most.incidents);
+  if (episodes.length === 0) return { incidents: [], roles };
+  const incidents = episodes.map((one) => incidentOf(one, surroundings));
   const isForeign = foreignTo(operations);
   const wanted = incidents.map(({ window }, index) => ({
     window: withLead(window),
-    isForeign: isForeign(cases[index]?.group.flatMap(({ keys }) => keys) ?? []),
+    isForeign: isForeign(episodes[index]?.group.flatMap(({ keys }) => keys) ?? []),
   }));
   const excerpts = await readExcerpts(readLogs, wanted);
   return {
