@@ -45,10 +45,10 @@ export const etcd: ServiceSystem = defineStore({
   likelyCause({ model, functions, faults, failover }, { reads, lease }) {
     const why =
       failover && faults.includes('pause')
-        ? `A leader that was paused takes all leases for expired when it resumes, and revokes them. A lease also ends if its owner cannot renew it for ${lease} s.`
+        ? `When a paused leader resumes, it may revoke leases that it wrongly considers expired. A lease also ends if its owner cannot renew it for ${lease} s.`
         : `That happens if it is not renewed for ${lease} s, because the owner's node is paused, down or cut off.`;
     if (functions.includes('acquire') && faults.length > 0)
-      return `The lease of the first owner ended, and it was not told. ${why}`;
+      return `The first owner lost its lease without being told. ${why}`;
     if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
     return 'With serializable reads, a node answers from its own copy, also if it is behind or cut off.';
   },
