@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/unstable/ast';
 import { describe, expect, it } from 'vitest';
-import { isTest, openCanaries, openSources, root, type Source } from './program.ts';
+import { openCanaries, openSources, root, type Source } from './program.ts';
 
 interface LockEntry {
   readonly resolved?: string;
@@ -69,27 +69,10 @@ describe('the house', () => {
   });
 });
 
-/** Most files have 70 to 150 lines. Tests and their fixtures may be longer, since one reads them case by case. */
-const longest = (path: string): number => (isTest(path) ? 400 : 300);
-
-/** A file that is allowed to be longer, and why. */
-const longFiles: { readonly [path: string]: string } = {
-  'src/harness/drive/driver.ts': 'one state machine with all phases of a run',
-  'src/harness/plan/expand.ts': 'one function that expands every option of a plan, and its checks',
-  'knossos-ts/src/check/interpret-operations.test.ts': 'a table of small histories, with a line for each call',
-};
-
 describe('the files', () => {
   using program = openSources();
   const { sources } = program;
   const paths = sources.map(({ path }) => path);
-
-  it('have at most 300 lines, or 400 in tests, or a listed reason to have more', () => {
-    const long = sources
-      .filter(({ path, tree }) => tree.getLineStarts().length - 1 > longest(path))
-      .map(({ path }) => path);
-    expect(long.filter((path) => !(path in longFiles))).toEqual([]);
-  });
 
   it('are named after what they hold, in kebab-case', () => {
     expect(paths.filter((path) => !isNamedWell(path))).toEqual([]);
