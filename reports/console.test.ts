@@ -12,22 +12,24 @@ const plain = { folder: 'store/raft-register-partition+kill+pause/20261120T13450
 const controls = /(?!\n)[\p{Cc}\p{Cf}]/u;
 
 test('a violation is reported, from the verdict to the command that repeats it', () => {
-  expect(summaryText(violated().run, plain)).toBe(`
-✗ Raft promised linearizable and did not keep it.
-  21 of 51 keys have reads that no order can explain.
+  expect(summaryText(violated().run, plain)).toMatchInlineSnapshot(`
+    "
+    ✗ Raft promised linearizable and did not keep it.
+      21 of 51 keys have reads that no order can explain.
 
-  models      ✗ linearizable  claimed, violated: 21 of 51 keys violated
-              ✓ sequential    not claimed, held: one order explains all 51 keys
-  operations  9,787: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
-              read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
-              60.0 s of operations, checked in 90.0 ms; 4 leader changes
-  faults      3 of 3 proven, 3 of 3 healed: 1 partition, 1 kill, 1 pause
-  because     Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.
-              18.94 s, node n1, during partition n1 (primary) n2 | n3 n4 n5
-              and 19 more keys like it
-              and 1 more incident, see index.html
-  report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
-  repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42`);
+      models      ✗ linearizable  claimed, violated: 21 of 51 keys violated
+                  ✓ sequential    not claimed, held: one order explains all 51 keys
+      operations  9,787: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
+                  read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
+                  60.0 s of operations, checked in 90.0 ms; 4 leader changes
+      faults      3 of 3 proven, 3 of 3 healed: 1 partition, 1 kill, 1 pause
+      because     Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.
+                  18.94 s, node n1, during partition n1 (primary) n2 | n3 n4 n5
+                  and 19 more keys like it
+                  and 1 more incident, see index.html
+      report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
+      repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
+  `);
 });
 
 test('lost writes are counted', () => {

@@ -98,12 +98,12 @@ test('a transaction shows what it compared, wrote and read, and why it was refus
   const sight: Value = { value: 80, version: 2 };
   const of = (output: Value) => call(operation({ f: 'txn', key: null, input: transfer, output }), 200);
 
-  expect(of(null)).toBe('txn if alice is 3, alice := 70, read bob');
-  expect(of({ committed: true, parts: [...transfer.slice(0, 2), ['r', 'bob', sight]] })).toBe(
-    'txn if alice is 3, alice := 70, read bob = 80 (2)',
+  expect(of(null)).toMatchInlineSnapshot(`"txn if alice is 3, alice := 70, read bob"`);
+  expect(of({ committed: true, parts: [...transfer.slice(0, 2), ['r', 'bob', sight]] })).toMatchInlineSnapshot(
+    `"txn if alice is 3, alice := 70, read bob = 80 (2)"`,
   );
-  expect(of({ committed: false, current: [['c', 'alice', 4]] })).toBe(
-    'txn if alice is 3, alice := 70, read bob: refused, alice is 4',
+  expect(of({ committed: false, current: [['c', 'alice', 4]] })).toMatchInlineSnapshot(
+    `"txn if alice is 3, alice := 70, read bob: refused, alice is 4"`,
   );
   const lists = [
     ['append', 'k1', 3],
@@ -148,22 +148,22 @@ test('a tally counts names in the order of their first appearance', () => {
 });
 
 test('Delta-atomicity is a sentence for every result', () => {
-  expect(deltaText({ kind: 'delta', nanoseconds: 44.2e6 })).toBe(
-    'Had all reads begun 44.2 ms earlier, the run would be linearizable (Delta-atomicity).',
+  expect(deltaText({ kind: 'delta', nanoseconds: 44.2e6 })).toMatchInlineSnapshot(
+    `"Had all reads begun 44.2 ms earlier, the run would be linearizable (Delta-atomicity)."`,
   );
-  expect(deltaText({ kind: 'delta', nanoseconds: 0 })).toBe(
-    'Delta-atomicity: 0, since the run is linearizable as it is.',
+  expect(deltaText({ kind: 'delta', nanoseconds: 0 })).toMatchInlineSnapshot(
+    `"Delta-atomicity: 0, since the run is linearizable as it is."`,
   );
   expect(deltaText({ kind: 'none' })).toContain('staleness is not the only problem');
-  expect(deltaText({ kind: 'unknown', seconds: 10 })).toBe(
-    'Delta-atomicity is unknown: it was not decided within 10.0 s.',
+  expect(deltaText({ kind: 'unknown', seconds: 10 })).toMatchInlineSnapshot(
+    `"Delta-atomicity is unknown: it was not decided within 10.0 s."`,
   );
 });
 
 test('a fault is named by its nemesis, and one of the liveness phase by what it was', () => {
   expect(faultName({ nemesis: 'partition', kind: 'partition', targets: 'n1 | n2' })).toBe('partition n1 | n2');
-  expect(faultName({ nemesis: 'liveness', kind: 'kill', targets: 'n1 n2 for good' })).toBe(
-    'kill n1 n2, in the liveness phase',
+  expect(faultName({ nemesis: 'liveness', kind: 'kill', targets: 'n1 n2 for good' })).toMatchInlineSnapshot(
+    `"kill n1 n2, in the liveness phase"`,
   );
 });
 

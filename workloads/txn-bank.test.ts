@@ -115,10 +115,16 @@ test('a wrong total is reported, with the process that read it and the time', ()
     { ...call, index: 1, time: 3e9, type: 'ok', value: { committed: true, parts } },
   ];
 
-  expect(txnBank.remarks?.(pairOperations(events), { accounts: 2, balance: 100 })).toEqual([
-    'The total of all accounts is 200, but 1 of 1 times that it was read it was not: process 3 found 170 at 2.00 s.',
-  ]);
-  expect(txnBank.remarks?.([], defaults)).toEqual(['Nobody has read all accounts at once.']);
+  expect(txnBank.remarks?.(pairOperations(events), { accounts: 2, balance: 100 })).toMatchInlineSnapshot(`
+    [
+      "The total of all accounts is 200, but 1 of 1 times that it was read it was not: process 3 found 170 at 2.00 s.",
+    ]
+  `);
+  expect(txnBank.remarks?.([], defaults)).toMatchInlineSnapshot(`
+    [
+      "Nobody has read all accounts at once.",
+    ]
+  `);
 });
 
 test('one process opens all accounts, and another one tries again when the outcome is unknown', () => {

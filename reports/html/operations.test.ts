@@ -26,7 +26,9 @@ test('the section carries every operation, and says where else they are', async 
 
 test('a run without operations says so, and has no list', () => {
   const root = section({ run: calm().run, history: [] });
-  expect(textOf(root)).toBe('Operations There is nothing to list. The clients invoked no operation.');
+  expect(textOf(root)).toMatchInlineSnapshot(
+    `"Operations There is nothing to list. The clients invoked no operation."`,
+  );
   expect(having(root, 'data-run')).toEqual([]);
 });
 
@@ -41,10 +43,10 @@ test('where there is no room for all operations, the page says how many are show
   const { run, history } = valid();
   const introduction = (operations: number): string =>
     textOf(having(section({ run, history }, { characters: 1e6, operations }), 'data-introduction')[0]!);
-  expect(introduction(10)).toBe(
-    'Shown: 10 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. Every failed, open and stale operation and everything around incidents is kept.',
+  expect(introduction(10)).toMatchInlineSnapshot(
+    `"Shown: 10 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. Every failed, open and stale operation and everything around incidents is kept."`,
   );
-  expect(introduction(2)).toBe(
-    'Shown: 2 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. There is not even room for all that failed, are open or stale.',
+  expect(introduction(2)).toMatchInlineSnapshot(
+    `"Shown: 2 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. There is not even room for all that failed, are open or stale."`,
   );
 });

@@ -81,24 +81,23 @@ test('the models are listed with their standing, and in one line what follows fr
     const [section] = named(read(fixture), 'section').filter(({ attributes }) => attributes.get('id') === 'models');
     return named(section!, 'li').map(textOf);
   };
-  expect(models(unpromised()).slice(0, 3)).toEqual([
-    'Linearizable: not kept 21 of 51 keys violated',
-    'Sequential: held, claimed nothing in the whole history breaks it',
-    'held: 1 weaker (pram)',
-  ]);
+  expect(models(unpromised()).slice(0, 3)).toMatchInlineSnapshot(`
+    [
+      "Linearizable: not kept 21 of 51 keys violated",
+      "Sequential: held, claimed nothing in the whole history breaks it",
+      "held: 1 weaker (pram)",
+    ]
+  `);
   const [, sequential, least, staleness, convergence] = models(forgetful());
   expect(sequential).toBe('Sequential: violated, claimed read-your-writes is broken');
-  expect(least).toBe(
-    'Read-your-writes: not kept broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42.',
+  expect(least).toMatchInlineSnapshot(
+    `"Read-your-writes: not kept broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
   );
-  expect(staleness).toBe(
-    'Staleness: 380 of 4,410 reads behind Writes missed: p50 0, p99 3, max 9. For how long: p50 0 ns, p99 44.2 ms, max 165 ms. ' +
-      'Had all reads begun 188 ms earlier, the run would be linearizable (Delta-atomicity). ' +
-      'Stale reads by the writes that they missed 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 ' +
-      'Stale reads by how long the first of those had been complete up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10',
+  expect(staleness).toMatchInlineSnapshot(
+    `"Staleness: 380 of 4,410 reads behind Writes missed: p50 0, p99 3, max 9. For how long: p50 0 ns, p99 44.2 ms, max 165 ms. Had all reads begun 188 ms earlier, the run would be linearizable (Delta-atomicity). Stale reads by the writes that they missed 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by how long the first of those had been complete up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
   );
-  expect(convergence).toBe(
-    'Convergence: 10 of 10 keys the same at all 5 nodes 0 acknowledged writes lost without a successor. 202 ms after healing, at the latest.',
+  expect(convergence).toMatchInlineSnapshot(
+    `"Convergence: 10 of 10 keys the same at all 5 nodes 0 acknowledged writes lost without a successor. 202 ms after healing, at the latest."`,
   );
 });
 
@@ -107,24 +106,28 @@ describe('the first screen', () => {
     named(read(fixture), 'section')[0]!.children.flatMap((child) => textOf(child).slice(0, 60));
 
   test('says what happened, where, and because of which fault, before it gives the command and the models', () => {
-    expect(order(violated())).toEqual([
-      'Invalid',
-      'Raft promised linearizable and did not keep it.',
-      'Process 7 read 41 from key 17 at node n1, which a partition ',
-      'Seen at n1 at 18.9362 s after write 42 at n3 n3: leader, ter',
-      'Repeat this run harness test --system raft --nemesis partiti',
-      'Linearizable claimed, violated 21 of 51 keys violated Strong',
-      '21 of 51 keys have reads that no order can explain.',
-    ]);
+    expect(order(violated())).toMatchInlineSnapshot(`
+      [
+        "Invalid",
+        "Raft promised linearizable and did not keep it.",
+        "Process 7 read 41 from key 17 at node n1, which a partition ",
+        "Seen at n1 at 18.9362 s after write 42 at n3 n3: leader, ter",
+        "Repeat this run harness test --system raft --nemesis partiti",
+        "Linearizable claimed, violated 21 of 51 keys violated Strong",
+        "21 of 51 keys have reads that no order can explain.",
+      ]
+    `);
   });
 
   test('has the same order where nothing happened', () => {
-    expect(order(calm()).slice(1, 5)).toEqual([
-      'Raft kept its promise: linearizable.',
-      'All 51 keys have an order that explains them. 3,615 operatio',
-      'Nodes n1 n2 n3 n4 n5 environment local Faults none nothing w',
-      'Repeat this run harness test --system raft --nemesis partiti',
-    ]);
+    expect(order(calm()).slice(1, 5)).toMatchInlineSnapshot(`
+      [
+        "Raft kept its promise: linearizable.",
+        "All 51 keys have an order that explains them. 3,615 operatio",
+        "Nodes n1 n2 n3 n4 n5 environment local Faults none nothing w",
+        "Repeat this run harness test --system raft --nemesis partiti",
+      ]
+    `);
   });
 });
 
@@ -157,18 +160,20 @@ describe('the faults', () => {
       named(read(valid()), 'tr')
         .slice(1)
         .map((row) => textOf(row)),
-    ).toEqual([
-      'partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in all. First write 12.4 ms after healing.',
-      'kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in all. No write took effect after healing.',
-      'pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in all. First write 1.20 s after healing.',
-    ]);
+    ).toMatchInlineSnapshot(`
+      [
+        "partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in all. First write 12.4 ms after healing.",
+        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in all. No write took effect after healing.",
+        "pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in all. First write 1.20 s after healing.",
+      ]
+    `);
   });
 
   test('of an older report count what began meanwhile', () => {
     const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
     expect(first).toMatch(/ 97\.0 % 1,533 of 1,580 ok 310 of 355 writes done, again 12\.4 ms after healing$/);
-    expect(second).toBe(
-      'kill minority n2 n5 from 33.12 s to the end no probe answered within 2 s not proved: the run ended before it was healed not proved: 85.0 % 702 of 826 ok 98 of 220 writes done, never again',
+    expect(second).toMatchInlineSnapshot(
+      `"kill minority n2 n5 from 33.12 s to the end no probe answered within 2 s not proved: the run ended before it was healed not proved: 85.0 % 702 of 826 ok 98 of 220 writes done, never again"`,
     );
   });
 

@@ -15,11 +15,13 @@ const texts = (root: StrictElement, name: string): readonly string[] =>
 
 test('each plot has a title and its main finding as text, and the menu has every incident and fault', () => {
   const root = section(violated());
-  expect(texts(root, 'figcaption')).toEqual([
-    'Latency Half of the reads took 5.13 ms or less, half of the writes 7.10 ms, half of the cas operations 50.0 ms; 2 operations got no answer.',
-    'Latency quantiles of successful operations 99 % of the successful operations took 7.78 ms or less without faults, and 297 ms or less during them.',
-    'Operations per second, and the share that was served 0 % of the writes succeeded while nodes were paused. Clients waited up to 14.5 s without any success, from 38.62 s on.',
-  ]);
+  expect(texts(root, 'figcaption')).toMatchInlineSnapshot(`
+    [
+      "Latency Half of the reads took 5.13 ms or less, half of the writes 7.10 ms, half of the cas operations 50.0 ms; 2 operations got no answer.",
+      "Latency quantiles of successful operations 99 % of the successful operations took 7.78 ms or less without faults, and 297 ms or less during them.",
+      "Operations per second, and the share that was served 0 % of the writes succeeded while nodes were paused. Clients waited up to 14.5 s without any success, from 38.62 s on.",
+    ]
+  `);
   expect(texts(root, 'option')).toEqual([
     'Zoom to…',
     '17.95 s: 20 keys',

@@ -17,35 +17,43 @@ const faults = [{ from: 4, to: 6, kind: 'partition', name: 'partition n1 | n2' }
 const nothing = plotted([read(1, 1, 2, 'fail')]);
 
 test('latencies: the median of each function, and how many got no answer', () => {
-  expect(latencyFinding(plotted(operations))).toBe(
-    'Half of the reads took 4.00 ms or less, half of the writes 10.0 ms; 1 operation got no answer.',
+  expect(latencyFinding(plotted(operations))).toMatchInlineSnapshot(
+    `"Half of the reads took 4.00 ms or less, half of the writes 10.0 ms; 1 operation got no answer."`,
   );
   expect(latencyFinding(nothing)).toBe('No operation succeeded.');
 });
 
 test('quantiles: calm times and times with faults are compared', () => {
-  expect(quantilesFinding(plotted(operations, { faults }))).toBe(
-    '99 % of the successful operations took 10.0 ms or less without faults, and 900 ms or less during them.',
+  expect(quantilesFinding(plotted(operations, { faults }))).toMatchInlineSnapshot(
+    `"99 % of the successful operations took 10.0 ms or less without faults, and 900 ms or less during them."`,
   );
-  expect(quantilesFinding(plotted(operations))).toBe('99 % of the successful operations took 900 ms or less.');
-  expect(quantilesFinding(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] }))).toBe(
-    '99 % of the successful operations took 900 ms or less, all of them during faults.',
+  expect(quantilesFinding(plotted(operations))).toMatchInlineSnapshot(
+    `"99 % of the successful operations took 900 ms or less."`,
   );
+  expect(
+    quantilesFinding(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] })),
+  ).toMatchInlineSnapshot(`"99 % of the successful operations took 900 ms or less, all of them during faults."`);
   expect(quantilesFinding(nothing)).toBe('No operation succeeded.');
 });
 
 test('rate: the worst faults for writes, and the longest time without any success', () => {
   const share = (ok: number, all: number) => ({ ...partition, writes: { ok, all, againAfter: null } });
   const run = plotted(operations, { faults });
-  expect(rateFinding(run, [share(30, 40), { ...share(60, 60), kind: 'kill' }, share(1, 60)])).toBe(
-    '31.0 % of the writes succeeded during partitions. Clients waited up to 3.10 s without any success, from 5.90 s on.',
+  expect(rateFinding(run, [share(30, 40), { ...share(60, 60), kind: 'kill' }, share(1, 60)])).toMatchInlineSnapshot(
+    `"31.0 % of the writes succeeded during partitions. Clients waited up to 3.10 s without any success, from 5.90 s on."`,
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
   expect(rateFinding(run, [{ ...share(40, 40), served }])).toMatch(/^10.0 % of the writes/);
-  expect(rateFinding(run, [share(0, 3)])).toBe('Clients waited up to 3.10 s without any success, from 5.90 s on.');
+  expect(rateFinding(run, [share(0, 3)])).toMatchInlineSnapshot(
+    `"Clients waited up to 3.10 s without any success, from 5.90 s on."`,
+  );
   const quiet = [read(1, 1, 1.1), read(1, 5, 5.6), read(1, 8, 8.1)];
-  expect(rateFinding(plotted(quiet), [])).toBe('Clients waited up to 600 ms without any success, from 5.00 s on.');
-  expect(rateFinding(plotted([read(1, 1, 1.1)]), [])).toBe('Successes were never more than 100 ms apart.');
+  expect(rateFinding(plotted(quiet), [])).toMatchInlineSnapshot(
+    `"Clients waited up to 600 ms without any success, from 5.00 s on."`,
+  );
+  expect(rateFinding(plotted([read(1, 1, 1.1)]), [])).toMatchInlineSnapshot(
+    `"Successes were never more than 100 ms apart."`,
+  );
   expect(rateFinding(nothing, [])).toBe('No operation succeeded.');
 });
 
@@ -61,6 +69,6 @@ test('looks at each operation only a few times, also if nobody waits between the
     [],
   );
 
-  expect(sentence).toBe('Successes were never more than 1.00 ms apart.');
+  expect(sentence).toMatchInlineSnapshot(`"Successes were never more than 1.00 ms apart."`);
   expect(looks).toBeLessThan(5 * length);
 });

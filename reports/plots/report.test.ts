@@ -58,7 +58,9 @@ test('a machine that cannot draw says so, and nothing else happens', async () =>
   const report = plotsReportWith(() => Promise.reject(new Error('Cannot find native binding.')));
   await report.write(run, history, files);
   expect(written.size).toBe(0);
-  expect(printed).toEqual([
-    'No plots were drawn as PNG files, because this machine cannot do it: Cannot find native binding.',
-  ]);
+  expect(printed).toMatchInlineSnapshot(`
+    [
+      "No plots were drawn as PNG files, because this machine cannot do it: Cannot find native binding.",
+    ]
+  `);
 });

@@ -11,7 +11,7 @@ test('the error of a plan that could not be run is shown in full, with its advic
 });
 
 test('a run that has a report shows only the first line', () => {
-  expect(sentenceOf({ sentence, failures: 1, seeds: { first: 1, count: 1, failed: 1 } })).toBe(
-    'The engine has no image kv:1:',
+  expect(sentenceOf({ sentence, failures: 1, seeds: { first: 1, count: 1, failed: 1 } })).toMatchInlineSnapshot(
+    `"The engine has no image kv:1:"`,
   );
 });

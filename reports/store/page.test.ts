@@ -39,12 +39,16 @@ const matrices = [
 ];
 
 test('after three matrices, the second with a planted bug, the page says what failed and what recovered', () => {
-  expect(headline(read(matrices.slice(0, 2)))).toBe('The planted bug was found, and everything else passes.');
+  expect(headline(read(matrices.slice(0, 2)))).toMatchInlineSnapshot(
+    `"The planted bug was found, and everything else passes."`,
+  );
   const root = read(matrices, false);
   expect(headline(root)).toBe('Everything passes: raft × partition has recovered.');
-  expect(texts(root, 'ul', 'notable')).toEqual([
-    'raft × partition linearizable held recovered Before, on 2 Jan 2027, 02:00 UTC: linearizable broken. Process 0 read 6 from key k2. (first of 4 failures)',
-  ]);
+  expect(texts(root, 'ul', 'notable')).toMatchInlineSnapshot(`
+    [
+      "raft × partition linearizable held recovered Before, on 2 Jan 2027, 02:00 UTC: linearizable broken. Process 0 read 6 from key k2. (first of 4 failures)",
+    ]
+  `);
   const [third, second, first] = byClass(root, 'table', 'grid');
   const marked = (grid: StrictElement | undefined): readonly string[] =>
     byClass(grid ?? root, 'div', 'result').map((one) => texts(one, 'span', 'change').join());
@@ -59,7 +63,7 @@ test('a seed of a cell that is repeated by hand is no plan of its own, and one t
   const many = { seeds: { first: 1, count: 20, failed: 3 } };
   const fails = { ...cells[1], exitCode: 1 } as const;
   const before = recordOf(1, [{ ...fails, ...many }, ...cells.slice(2)], 'matrix');
-  expect(headline(read([before, recordOf(2, [fails])]))).toBe('raft × kill fails, as before.');
+  expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot(`"raft × kill fails, as before."`);
   expect(headline(read([before, recordOf(2, [cells[1] ?? {}])]))).toBe('raft × kill fails.');
   const mended = recordOf(3, [{ ...cells[1], ...many }, ...cells.slice(2)], 'matrix');
   expect(headline(read([before, recordOf(2, [fails]), mended]))).toBe('Everything passes: raft × kill has recovered.');
@@ -93,7 +97,9 @@ test('the newest failures come first, then what lasts, what recovered and what d
     'craq × kill linearizable held throughput 9.5/s, usually 95.0/s',
   ]);
   expect(texts(root, 'small', 'worse')).toEqual(['▼ usually 95.0/s']);
-  expect(headline(read([...steady, recordOf(10, [slow])]))).toBe('Everything passes, but 1 plan did worse than usual.');
+  expect(headline(read([...steady, recordOf(10, [slow])]))).toMatchInlineSnapshot(
+    `"Everything passes, but 1 plan did worse than usual."`,
+  );
 });
 
 test('links lead to runs that are there, and nowhere else', () => {
@@ -135,15 +141,21 @@ test('every text stays text', () => {
 
 test('a planted bug that was not found is no success', () => {
   const missed = { ...broken, exitCode: 0, kind: 'valid' } as const;
-  expect(headline(read([recordOf(1, [missed])]))).toBe('Nothing fails, but 1 plan did not find the planted bug.');
+  expect(headline(read([recordOf(1, [missed])]))).toMatchInlineSnapshot(
+    `"Nothing fails, but 1 plan did not find the planted bug."`,
+  );
 });
 
 test('a matrix that was killed does not look complete', () => {
   const titles = cells.map(({ title = '' }) => title);
   const matrix = { asked: {}, cells: titles, rows: [0, 1, 2], skipped: [], left: [3] };
   const root = read([{ ...recordOf(1, cells.slice(0, 3), 'matrix'), matrix }]);
-  expect(headline(root)).toBe('Nothing fails, but 1 cell of the last matrix did not run.');
-  expect(texts(root, 'details', 'skipped')).toEqual(['1 cell did not run The matrix was interrupted. craq × kill']);
+  expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails, but 1 cell of the last matrix did not run."`);
+  expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
+    [
+      "1 cell did not run The matrix was interrupted. craq × kill",
+    ]
+  `);
   expect(textOf(root)).toContain('3 of 4 cells passed, in');
 });
 
@@ -152,22 +164,28 @@ test('a matrix that still runs does not look interrupted', () => {
     { title: 'craq × kill', brief: 'not run', sentence: 'The matrix was interrupted.', repeat: null },
   ] as const;
   const root = read([{ ...recordOf(1, cells.slice(0, 3), 'matrix'), gaps, isOpen: true }]);
-  expect(headline(root)).toBe('Nothing fails so far, with 1 cell of the last matrix still to run.');
+  expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails so far, with 1 cell of the last matrix still to run."`);
   expect(textOf(root)).toContain('3 of 4 cells passed so far, in');
-  expect(texts(root, 'details', 'skipped')).toEqual([
-    '1 cell still to run The matrix had not ended when this page was written. If it was killed, continue it: craq × kill',
-  ]);
+  expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
+    [
+      "1 cell still to run The matrix had not ended when this page was written. If it was killed, continue it: craq × kill",
+    ]
+  `);
 });
 
 test('a matrix that was interrupted before its first cell had ended is listed', () => {
   const matrix = { asked: {}, cells: ['raft × kill'], rows: [], skipped: [], left: [0] };
   const root = read([{ ...recordOf(1, [], 'matrix'), matrix }]);
-  expect(headline(root)).toBe('Nothing fails, but 1 cell of the last matrix did not run.');
-  expect(texts(root, 'details', 'skipped')).toEqual(['1 cell did not run The matrix was interrupted. raft × kill']);
+  expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails, but 1 cell of the last matrix did not run."`);
+  expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
+    [
+      "1 cell did not run The matrix was interrupted. raft × kill",
+    ]
+  `);
 });
 
 test('a store without results has a page, too', () => {
-  expect(headline(read([]))).toBe('No run has ended yet.');
+  expect(headline(read([]))).toMatchInlineSnapshot(`"No run has ended yet."`);
 });
 
 test('says when older results are left out', () => {

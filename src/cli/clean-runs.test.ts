@@ -36,7 +36,12 @@ describe('harness clean --runs', () => {
       `Deleted STORE/${first}\nDeleted STORE/${second}\n2 runs: 74 bytes came free.`,
     ]);
     expect([first, second, third].map((name) => existsSync(join(store, name)))).toEqual([false, false, true]);
-    expect(await run(...given)).toEqual([0, 'No run to delete.']);
+    expect(await run(...given)).toMatchInlineSnapshot(`
+      [
+        0,
+        "No run to delete.",
+      ]
+    `);
     expect(await run(...given, '--include-newest', '--json')).toEqual([
       0,
       JSON.stringify(
@@ -112,10 +117,12 @@ describe('harness runs', () => {
   });
 
   test('says what is wrong with the arguments', async () => {
-    expect(await run('runs', '--store', store)).toEqual([
-      254,
-      'There are no results in STORE. Choose another folder with --store.',
-    ]);
+    expect(await run('runs', '--store', store)).toMatchInlineSnapshot(`
+      [
+        254,
+        "There are no results in STORE. Choose another folder with --store.",
+      ]
+    `);
     expect(await run('runs', '--verdict', 'fail')).toEqual([
       254,
       expect.stringContaining('Unknown verdict "fail". Did you mean failed?'),

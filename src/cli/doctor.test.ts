@@ -14,19 +14,22 @@ describe('what the doctor says', () => {
       facts: ['Images: made from node:22-bookworm-slim.'],
       faults: [can('partition', 'dropped'), cannot('packets:delay', 'no netem', 'sudo modprobe sch_netem')],
     });
-    expect(text).toBe(`--env docker can be used
-  Docker 27.
-  Images: made from node:22-bookworm-slim.
-  yes  partition       dropped
-   no  packets:delay   no netem
-                       Fix: sudo modprobe sch_netem`);
+    expect(text).toMatchInlineSnapshot(`
+      "--env docker can be used
+        Docker 27.
+        Images: made from node:22-bookworm-slim.
+        yes  partition       dropped
+         no  packets:delay   no netem
+                             Fix: sudo modprobe sch_netem"
+    `);
   });
 
   it('says what to do about an environment that cannot be used', () => {
-    expect(fitnessText(unfit('docker', 'No engine: there is no socket.', 'Install Docker.')))
-      .toBe(`--env docker cannot be used
-  No engine: there is no socket.
-  Fix: Install Docker.`);
+    expect(fitnessText(unfit('docker', 'No engine: there is no socket.', 'Install Docker.'))).toMatchInlineSnapshot(`
+      "--env docker cannot be used
+        No engine: there is no socket.
+        Fix: Install Docker."
+    `);
   });
 
   it('breaks long lines where they begin again under their first word', () => {
@@ -49,19 +52,21 @@ describe('harness doctor', () => {
 
   it('ends with 2 where the environment that was asked about cannot be used, and says what to do', async () => {
     vi.stubEnv('DOCKER_HOST', 'unix:///nowhere/docker.sock');
-    expect(await asked('docker')).toEqual({
-      code: 2,
-      found: [
-        {
-          environment: 'docker',
-          usable: false,
-          summary: 'No engine: there is no socket at unix:///nowhere/docker.sock.',
-          advice: 'Check DOCKER_HOST, or unset it to use the engine of this machine.',
-          facts: [],
-          faults: [],
-        },
-      ],
-    });
+    expect(await asked('docker')).toMatchInlineSnapshot(`
+      {
+        "code": 2,
+        "found": [
+          {
+            "advice": "Check DOCKER_HOST, or unset it to use the engine of this machine.",
+            "environment": "docker",
+            "facts": [],
+            "faults": [],
+            "summary": "No engine: there is no socket at unix:///nowhere/docker.sock.",
+            "usable": false,
+          },
+        ],
+      }
+    `);
   });
 
   it('tries a process of this machine, and finds that it can be paused and killed', async () => {

@@ -36,13 +36,18 @@ test('cells that were not run are in the log, the annotations, the summary, the 
   expect(matrixText(record)).toContain(
     'Not run\n  raft × kill; raft × <b>pause</b>:\n    The matrix was interrupted.\n',
   );
-  expect(heardBy(lines.join('\n')).filter(({ command }) => command === 'warning')).toEqual([
-    {
-      command: 'warning',
-      properties: 'title=2 not run',
-      data: 'raft × kill\nraft × <b>pause</b>\nThe matrix was interrupted.\ncontinue: harness matrix --resume',
-    },
-  ]);
+  expect(heardBy(lines.join('\n')).filter(({ command }) => command === 'warning')).toMatchInlineSnapshot(`
+    [
+      {
+        "command": "warning",
+        "data": "raft × kill
+    raft × <b>pause</b>
+    The matrix was interrupted.
+    continue: harness matrix --resume",
+        "properties": "title=2 not run",
+      },
+    ]
+  `);
   expect(read('summary.md')).toMatchInlineSnapshot(`
     "### ? harness matrix: 2 not run, 1 passed
 

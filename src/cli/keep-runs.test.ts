@@ -32,9 +32,11 @@ describe('keeping what failed', () => {
       unkept: null,
       report: { trace: trace(seed === 7 ? 'b' : 'a') },
     }));
-    expect(notes).toEqual([
-      'Seed 7 took different steps when it was run again. Find the first difference with --check-determinism.',
-    ]);
+    expect(notes).toMatchInlineSnapshot(`
+      [
+        "Seed 7 took different steps when it was run again. Find the first difference with --check-determinism.",
+      ]
+    `);
   });
 
   it('says why the folder of one is incomplete', async () => {
@@ -49,7 +51,11 @@ describe('keeping what failed', () => {
       if (seed === 4) throw new Error('the disk is full');
       return { folder, unkept: null, report: { trace: trace('a') } };
     });
-    expect(notes).toEqual(['The run of seed 4 could not be kept: the disk is full']);
+    expect(notes).toMatchInlineSnapshot(`
+      [
+        "The run of seed 4 could not be kept: the disk is full",
+      ]
+    `);
     expect(printed).toEqual(['  kept        seed 7: store/x']);
   });
 });

@@ -30,9 +30,12 @@ describe('progress', () => {
     const { view, written, clock } = await viewing(false);
     clock.now = 6_000;
     view.show({ ...progress, phase: 'quiesce', active: [] });
-    expect(written).toEqual([
-      '93 operations (90 ok, 2 fail, 1 info) · no fault · waiting until the cluster has recovered\n',
-    ]);
+    expect(written).toMatchInlineSnapshot(`
+      [
+        "93 operations (90 ok, 2 fail, 1 info) · no fault · waiting until the cluster has recovered
+      ",
+      ]
+    `);
   });
 
   it('is one block on a terminal, and gone at the end', async () => {

@@ -37,7 +37,16 @@ describe('a pool of threads', () => {
         6,
       );
       expect(results.map(({ kind }) => kind)).toEqual(['finding', 'finding', 'finding', 'valid', 'valid', 'valid']);
-      expect(results.map(({ compared }) => compared)).toEqual([true, true, true, false, false, false]);
+      expect(results.map(({ compared }) => compared)).toMatchInlineSnapshot(`
+        [
+          true,
+          true,
+          true,
+          false,
+          false,
+          false,
+        ]
+      `);
       expect(results[0]?.headline).toMatch(
         /^It took different steps when it was run again: trace thread \d, then thread \d\.$/,
       );

@@ -32,11 +32,13 @@ describe('an interruptible command', () => {
   it('stops at the first signal, and names it unless it was Ctrl-C', async () => {
     expect(await after()).toBeNull();
     expect(await after(['SIGINT', 0])).toMatch(/^AbortError/);
-    expect(await after(['SIGTERM', 0])).toBe('Interruption: The harness received SIGTERM.');
-    expect(notes).toEqual([
-      'Stopping. Interrupt again to exit at once.',
-      'The harness received SIGTERM. Stopping. Interrupt again to exit at once.',
-    ]);
+    expect(await after(['SIGTERM', 0])).toMatchInlineSnapshot(`"Interruption: The harness received SIGTERM."`);
+    expect(notes).toMatchInlineSnapshot(`
+      [
+        "Stopping. Interrupt again to exit at once.",
+        "The harness received SIGTERM. Stopping. Interrupt again to exit at once.",
+      ]
+    `);
   });
 
   it('treats signals in quick succession as one, because timeout, npx and a closing terminal repeat theirs', async () => {
@@ -60,7 +62,9 @@ describe('an interruptible command', () => {
 
   it('exits at once at the second signal', async () => {
     await expect(after(['SIGINT', 0], ['SIGINT', 3_000])).rejects.toThrow('exit 130');
-    expect(notes.at(-1)).toBe('Exiting at once. Nodes that still run are cleaned up in the background.');
+    expect(notes.at(-1)).toMatchInlineSnapshot(
+      `"Exiting at once. Nodes that still run are cleaned up in the background."`,
+    );
   });
 });
 

@@ -49,7 +49,9 @@ describe('an event that a system names', () => {
 test('the records that survived a crash are counted, and those that did not where they are known', () => {
   expect(survivalText(7, 0)).toBe('7 records survived');
   expect(survivalText(7, 0, 7)).toBe('7 records survived');
-  expect(survivalText(7, 5, 12)).toBe('7 of 12 records survived, 5 bytes of a torn tail were cut off');
+  expect(survivalText(7, 5, 12)).toMatchInlineSnapshot(
+    `"7 of 12 records survived, 5 bytes of a torn tail were cut off"`,
+  );
 });
 
 describe('the reader of a log', () => {

@@ -6,7 +6,7 @@ test('an error for a misspelt name suggests the nearest name and lists all known
   const error = unknownName('system', 'rfat', ['raft', 'craq']);
 
   expect(error).toBeInstanceOf(UsageError);
-  expect(error.message).toBe('Unknown system "rfat". Did you mean raft? Known: craq, raft.');
+  expect(error.message).toMatchInlineSnapshot(`"Unknown system "rfat". Did you mean raft? Known: craq, raft."`);
 });
 
 test('a name that is similar to none gets no suggestion', () => {

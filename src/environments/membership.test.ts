@@ -157,18 +157,28 @@ test('a transfer that did not succeed is repeated', () => {
     answer: () => done,
     leader: (count) => (count < 2 ? led(n2, 4 + count) : led(n3, 6)),
   });
-  expect(asked).toEqual(['n2 hand over to n3', 'n2 hand over to n3']);
+  expect(asked).toMatchInlineSnapshot(`
+    [
+      "n2 hand over to n3",
+      "n2 hand over to n3",
+    ]
+  `);
   expect(result).toMatchObject({ ok: true });
   expect(seconds).toBeCloseTo(1.1, 5);
 });
 
 test('a node that already leads, or became leader without a transfer, proves nothing', () => {
-  expect(lead({ answer: () => done, leader: () => led(n3, 4) })).toEqual({
-    asked: [],
-    result: { ok: false, error: 'n3 led already, so nobody was asked to hand over to it' },
-    seconds: 0,
-    open: 0,
-  });
+  expect(lead({ answer: () => done, leader: () => led(n3, 4) })).toMatchInlineSnapshot(`
+    {
+      "asked": [],
+      "open": 0,
+      "result": {
+        "error": "n3 led already, so nobody was asked to hand over to it",
+        "ok": false,
+      },
+      "seconds": 0,
+    }
+  `);
   const refused = lead({
     answer: () => errorBody(11, 'not now'),
     leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)),

@@ -50,16 +50,18 @@ const textOf = (some: readonly Measurement[]): string => capText(some).join('\n'
 
 test('what promises a strong model and keeps it is consistent, what answers nearly everything is available', () => {
   const list = capText(all).filter((line) => line.startsWith('- ') || line.startsWith('  - '));
-  expect(list).toEqual([
-    '- **Consistent, and not available**:',
-    '  - strict `defaults`: 0% served',
-    '  - reader `defaults`: 47% served',
-    '- **Available, and not consistent**:',
-    '  - lax `defaults`: held pram, eventual',
-    '- **Neither**:',
-    '  - lucky `defaults`: 75% served',
-    '- **Both**: none, as the theorem has it.',
-  ]);
+  expect(list).toMatchInlineSnapshot(`
+    [
+      "- **Consistent, and not available**:",
+      "  - strict \`defaults\`: 0% served",
+      "  - reader \`defaults\`: 47% served",
+      "- **Available, and not consistent**:",
+      "  - lax \`defaults\`: held pram, eventual",
+      "- **Neither**:",
+      "  - lucky \`defaults\`: 75% served",
+      "- **Both**: none, as the theorem has it.",
+    ]
+  `);
 });
 
 test('a store that nobody asked while it was split is not available for that', () => {
@@ -94,6 +96,6 @@ test('functions that differ are listed, and 100% is every single one', () => {
 
 test('recovery is the median and the worst', () => {
   expect(recoveryText({ recoveries: [0.9, 0.1, 0.3].map(seconds) })).toBe('0.3, 0.9');
-  expect(recoveryText({ recoveries: [seconds(0.1), null] })).toBe('0.1, not before the next');
+  expect(recoveryText({ recoveries: [seconds(0.1), null] })).toMatchInlineSnapshot(`"0.1, not before the next"`);
   expect(recoveryText({ recoveries: [] })).toBe('-');
 });

@@ -47,16 +47,18 @@ describe('a seed that is run twice', () => {
     const violated = { kind: 'violated' as const, headline: 'Broken.', reasons: ['k1'], ...hash('x') };
     const found = await runTwice(twin(violated, common), twin(hash('y'), [step(1e6, 'c')]))(5);
     expect(found).toMatchObject({ kind: 'violated', headline: 'Broken.' });
-    expect(found.reasons[0]).toBe('It took different steps when it was run again: trace x, then y.');
+    expect(found.reasons[0]).toMatchInlineSnapshot(`"It took different steps when it was run again: trace x, then y."`);
     expect(found.reasons.at(-1)).toBe('k1');
   });
 
   it('is a finding also when the recorded runs agree', async () => {
     const found = await runTwice(twin(hash('x'), common), twin(hash('y'), common))(5);
     expect(found.kind).toBe('finding');
-    expect(found.reasons).toEqual([
-      'Two more runs took the same steps, so the difference comes from outside, and only sometimes.',
-    ]);
+    expect(found.reasons).toMatchInlineSnapshot(`
+      [
+        "Two more runs took the same steps, so the difference comes from outside, and only sometimes.",
+      ]
+    `);
   });
 });
 

@@ -32,7 +32,7 @@ describe('a scoreboard that is there', () => {
     const { settings: now, entries, note } = resume(ours, request());
     expect(now).toEqual(settings);
     expect(bugs(entries)).toEqual(['blot', 'smear']);
-    expect(note).toBe('Resuming scoreboard.json after one campaign. Use --fresh to start over.');
+    expect(note).toMatchInlineSnapshot(`"Resuming scoreboard.json after one campaign. Use --fresh to start over."`);
   });
 
   it('is started over, in one line, when other code made it', () => {

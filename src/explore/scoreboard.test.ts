@@ -106,10 +106,12 @@ describe('the scoreboard', () => {
     expect(entries[0]?.twins).toEqual([
       { first: 1, runs: 300, accused: [50, 100, 150, 200, 250, 300], conclusiveShare: 1 },
     ]);
-    expect(notes[1]).toBe(
-      'ledger blot, campaign 1 of 1: the correct twin was ACCUSED in 6 of 300 runs: seeds 50, 100, 150, 200, 250, 300\n' +
-        '  correct --seed 50\n  correct --seed 100\n  correct --seed 150',
-    );
+    expect(notes[1]).toMatchInlineSnapshot(`
+      "ledger blot, campaign 1 of 1: the correct twin was ACCUSED in 6 of 300 runs: seeds 50, 100, 150, 200, 250, 300
+        correct --seed 50
+        correct --seed 100
+        correct --seed 150"
+    `);
   });
 
   it('gives a campaign up at its limit of time, and only the campaign', async () => {

@@ -62,12 +62,16 @@ describe('a batch', () => {
 
   it('is unknown when a seed could not be decided', () => {
     const mixed = seeds(10, (seed) => (seed === 4 ? { kind: 'unknown', reasons: ['out of time.'] } : {}));
-    expect(batchReport(addUp(mixed), 10, []).outcome).toEqual({
-      kind: 'unknown',
-      exitCode: 2,
-      headline: '1 of 10 seeds could not be decided.',
-      reasons: ['Seed 4: out of time.'],
-    });
+    expect(batchReport(addUp(mixed), 10, []).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "headline": "1 of 10 seeds could not be decided.",
+        "kind": "unknown",
+        "reasons": [
+          "Seed 4: out of time.",
+        ],
+      }
+    `);
   });
 
   it('is inconclusive, and says what was judged, when no checker can decide what is claimed', () => {
@@ -94,12 +98,17 @@ describe('a batch', () => {
     const some = (bad: number): readonly SeedResult[] =>
       seeds(10, (seed) => (seed <= bad ? { kind: 'inconclusive', reasons: ['No cas ever swapped.'] } : {}));
     expect(batchReport(addUp(some(2)), 10, []).outcome.kind).toBe('valid');
-    expect(batchReport(addUp(some(3)), 10, []).outcome).toEqual({
-      kind: 'inconclusive',
-      exitCode: 2,
-      headline: 'The batch proved too little.',
-      reasons: ['Only 70.0% of the seeds were conclusive; at least 80.0% must be.', 'Seed 1: No cas ever swapped.'],
-    });
+    expect(batchReport(addUp(some(3)), 10, []).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "headline": "The batch proved too little.",
+        "kind": "inconclusive",
+        "reasons": [
+          "Only 70.0% of the seeds were conclusive; at least 80.0% must be.",
+          "Seed 1: No cas ever swapped.",
+        ],
+      }
+    `);
   });
 
   it('needs each nemesis proven and each kind of operation ok in some seed', () => {
@@ -109,10 +118,12 @@ describe('a batch', () => {
         { name: 'read ok', met: seed === 7 },
       ],
     }));
-    expect(batchReport(addUp(idle), 10, ['kill', 'pause']).outcome.reasons).toEqual([
-      'No fault of pause was proven in any seed.',
-      'No seed met: cas swapped.',
-    ]);
+    expect(batchReport(addUp(idle), 10, ['kill', 'pause']).outcome.reasons).toMatchInlineSnapshot(`
+      [
+        "No fault of pause was proven in any seed.",
+        "No seed met: cas swapped.",
+      ]
+    `);
   });
 
   it('is inconclusive when it was interrupted, or ran nothing', () => {
@@ -130,15 +141,17 @@ describe('a seed that was run again', () => {
   it('is a finding when it took different steps', () => {
     const report = batchReport(addUp(seeds(2)), 2, []);
     expect(checkedAgain(report, result(1), result(1))).toBe(report);
-    expect(checkedAgain(report, result(1), other).outcome).toEqual({
-      kind: 'finding',
-      exitCode: 1,
-      headline: 'Seed 1 gave two different runs: trace x, then y.',
-      reasons: [
-        'Something in the system or in the harness does not depend on the seed alone.',
-        'All 2 seeds kept the promise.',
-      ],
-    });
+    expect(checkedAgain(report, result(1), other).outcome).toMatchInlineSnapshot(`
+      {
+        "exitCode": 1,
+        "headline": "Seed 1 gave two different runs: trace x, then y.",
+        "kind": "finding",
+        "reasons": [
+          "Something in the system or in the harness does not depend on the seed alone.",
+          "All 2 seeds kept the promise.",
+        ],
+      }
+    `);
   });
 
   it('does not hide a violation', () => {

@@ -73,10 +73,12 @@ describe('a schedule', () => {
     const schedule = { ...scheduleOf(cutOffN3, [1, 3], [7, 9]), timesFrom: undefined };
     const { verdict, timesOf } = await ran(slowStart, { schedule });
     expect(timesOf('end')).toEqual([6, 9]);
-    expect(verdict).toEqual([
-      'inconclusive',
-      'The set-up took 6.02 s, which cut 1 of the 2 faults in faults.json to less than half. Add "timesFrom": "main-phase" to the file, so that its times count from the end of the set-up.',
-    ]);
+    expect(verdict).toMatchInlineSnapshot(`
+      [
+        "inconclusive",
+        "The set-up took 6.02 s, which cut 1 of the 2 faults in faults.json to less than half. Add "timesFrom": "main-phase" to the file, so that its times count from the end of the set-up.",
+      ]
+    `);
   });
 
   it('holds a fault beyond the time limit, until its scheduled end', async () => {
@@ -86,10 +88,12 @@ describe('a schedule', () => {
 
   it('is inconclusive if a fault starts after the time limit', async () => {
     const { verdict } = await ran({}, { timeLimit: 5, schedule: scheduleOf(cutOffN3, [1, 2], [6, 7.5]) });
-    expect(verdict).toEqual([
-      'inconclusive',
-      'Only 1 of the 2 faults in faults.json were injected. The schedule needs a whole run with --time-limit 8.',
-    ]);
+    expect(verdict).toMatchInlineSnapshot(`
+      [
+        "inconclusive",
+        "Only 1 of the 2 faults in faults.json were injected. The schedule needs a whole run with --time-limit 8.",
+      ]
+    `);
   });
 
   it.each<[string, readonly [number, number], string]>([
@@ -113,10 +117,12 @@ describe('a run in which no operation succeeds during faults', () => {
     'No operation succeeded during any fault, so only the recovery from faults was tested. If the system should stay available, make the faults longer.';
 
   it('is inconclusive if a connected majority had a leader for two operation timeouts', async () => {
-    expect(await during(cutOffN3, 3)).toEqual([
-      'inconclusive',
-      'No operation succeeded during any fault, although n1 led a connected majority for at least 2 s. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.',
-    ]);
+    expect(await during(cutOffN3, 3)).toMatchInlineSnapshot(`
+      [
+        "inconclusive",
+        "No operation succeeded during any fault, although n1 led a connected majority for at least 2 s. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.",
+      ]
+    `);
   });
 
   it.each<[string, Fault, number, FakeBehaviour]>([
@@ -138,17 +144,23 @@ describe('final reads', () => {
 
   it('are retried until the node serves, and failed attempts do not count', async () => {
     const result = await ran(downUntil(12), {});
-    expect([result.verdict, gateOf(result)]).toEqual([
-      ['valid'],
-      '3 of 3 final reads succeeded after all faults had healed.',
-    ]);
+    expect([result.verdict, gateOf(result)]).toMatchInlineSnapshot(`
+      [
+        [
+          "valid",
+        ],
+        "3 of 3 final reads succeeded after all faults had healed.",
+      ]
+    `);
   });
 
   it('make the run inconclusive if one of them never succeeds', async () => {
-    expect((await ran(downUntil(1000), {})).verdict).toEqual([
-      'inconclusive',
-      'Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing at n2. Check the node logs.',
-    ]);
+    expect((await ran(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
+      [
+        "inconclusive",
+        "Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing at n2. Check the node logs.",
+      ]
+    `);
   });
 
   it('wait until a cluster without terms has a leader again', async () => {

@@ -77,7 +77,11 @@ describe('a run of a correct store', () => {
 
   it('says which of the faults that the user named never happened', async () => {
     const { report } = await ran({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
-    expect(report.outcome.reasons).toEqual(['cut:seventh never happened. Select it alone, or run longer.']);
+    expect(report.outcome.reasons).toMatchInlineSnapshot(`
+      [
+        "cut:seventh never happened. Select it alone, or run longer.",
+      ]
+    `);
   });
 
   it('is judged the same again from its folder', async () => {
@@ -102,7 +106,7 @@ describe('a run that goes wrong', () => {
     const { report } = await ran({ begin: () => ({ ok: false, error: 'the link still delivers' }) });
     expect(report.models[0]?.valid).toBe(true);
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
-    expect(report.outcome.reasons[0]).toBe('No fault of cut was proven.');
+    expect(report.outcome.reasons[0]).toMatchInlineSnapshot(`"No fault of cut was proven."`);
   });
 
   it('is inconclusive when a fault did not heal', async () => {
@@ -245,7 +249,11 @@ describe('the reports of a run', () => {
       ],
       { print: (text) => void printed.push(text), colour: false },
     );
-    expect(printed).toEqual(['The report broken failed: no ink']);
+    expect(printed).toMatchInlineSnapshot(`
+      [
+        "The report broken failed: no ink",
+      ]
+    `);
     expect(readFileSync(join(finished.folder?.path ?? '', 'good.txt'), 'utf8')).toBe('here');
   });
 

@@ -56,10 +56,12 @@ describe('the cells of a matrix', () => {
 
   it('keep the reason of a combination that does not work', () => {
     const all = cells({ systems: ['ledger', 'chronicle'] }, { nodeCount: 1 });
-    expect(lines(all)).toEqual([
-      'ledger cut: The nemesis cut needs at least 2 nodes; there are 1.',
-      'chronicle cut: The nemesis cut needs at least 2 nodes; there are 1.',
-    ]);
+    expect(lines(all)).toMatchInlineSnapshot(`
+      [
+        "ledger cut: The nemesis cut needs at least 2 nodes; there are 1.",
+        "chronicle cut: The nemesis cut needs at least 2 nodes; there are 1.",
+      ]
+    `);
   });
 
   it('plant a bug where its faults are, and refuse it where they are missing', () => {

@@ -34,12 +34,12 @@ test('slow disks, packet loss and wrong clocks make no node unreachable', () => 
 
 test('the combined effect of all active faults is compared with the assumptions about nodes and clocks', () => {
   expect(excess({ ...noLimits, maxDown: 2 }, [kill(n1, n2)], nodes)).toBe(null);
-  expect(excess({ ...noLimits, maxDown: 1 }, [kill(n1), kill(n2)], nodes)).toBe(
-    '2 nodes were down or cut off at once, and the claim assumes at most 1',
+  expect(excess({ ...noLimits, maxDown: 1 }, [kill(n1), kill(n2)], nodes)).toMatchInlineSnapshot(
+    `"2 nodes were down or cut off at once, and the claim assumes at most 1"`,
   );
   expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.01, n1), drift(0.01, n2)], nodes)).toBe(null);
-  expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(0.01, n1, n2), drift(0.01, n2)], nodes)).toBe(
-    'a clock drifted by 2.01%, and the claim assumes at most 1%',
+  expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(0.01, n1, n2), drift(0.01, n2)], nodes)).toMatchInlineSnapshot(
+    `"a clock drifted by 2.01%, and the claim assumes at most 1%"`,
   );
   expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.02, n1)], nodes)).toContain('drifted by 2%');
 });

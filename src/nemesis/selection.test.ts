@@ -142,8 +142,8 @@ describe('all', () => {
   });
 
   test('says so when there is nothing', () => {
-    expect(refusal('all', { faults: [] })).toBe(
-      'No nemesis is supported by sim and allowed by the claims of raft with 5 nodes. Select one by name, or omit --nemesis.',
+    expect(refusal('all', { faults: [] })).toMatchInlineSnapshot(
+      `"No nemesis is supported by sim and allowed by the claims of raft with 5 nodes. Select one by name, or omit --nemesis."`,
     );
   });
 });
@@ -158,12 +158,12 @@ test('a nemesis stays within the assumptions of the claims, unless all selected 
 });
 
 test('what the environment or the system does not support is rejected', () => {
-  expect(refusal('kill', { faults: ['partition'] })).toBe(
-    'The environment sim does not support the nemesis kill, which needs: kill. It supports: partition.',
+  expect(refusal('kill', { faults: ['partition'] })).toMatchInlineSnapshot(
+    `"The environment sim does not support the nemesis kill, which needs: kill. It supports: partition."`,
   );
   const nemeses = { membership: nemesis('membership', { one: 3 }, ['membership']) };
-  expect(refusal('membership', { nemeses, hasMembership: false })).toBe(
-    'The system raft cannot change its membership, which the nemesis membership needs. Remove membership.',
+  expect(refusal('membership', { nemeses, hasMembership: false })).toMatchInlineSnapshot(
+    `"The system raft cannot change its membership, which the nemesis membership needs. Remove membership."`,
   );
 });
 

@@ -18,8 +18,8 @@ test('a mistake in the function is named, and ends nothing', () => {
     cause(() => {
       throw new Error('oops');
     }),
-  ).toBe('Unknown: likelyCause of the store mykv failed: oops');
-  expect(cause(() => Promise.reject(new Error('oops')))).toBe(
-    'Unknown: likelyCause of the store mykv must return a text or nothing, and must not be async.',
+  ).toMatchInlineSnapshot(`"Unknown: likelyCause of the store mykv failed: oops"`);
+  expect(cause(() => Promise.reject(new Error('oops')))).toMatchInlineSnapshot(
+    `"Unknown: likelyCause of the store mykv must return a text or nothing, and must not be async."`,
   );
 });

@@ -89,15 +89,15 @@ describe('one sentence says what to do about a program that', () => {
   });
 
   it('is not installed', async () => {
-    expect(await failure(program('no-such-python')(address))).toBe(
-      'UsageError: The client program no-such-python could not be started: spawn no-such-python ENOENT. Is it installed?',
+    expect(await failure(program('no-such-python')(address))).toMatchInlineSnapshot(
+      `"UsageError: The client program no-such-python could not be started: spawn no-such-python ENOENT. Is it installed?"`,
     );
   });
 
   it('ends early, with its last words, which are also in the log', async () => {
     const client = await clientOf('() => { console.error("oh no"); process.exit(3); }');
-    expect(await failure(client.read?.('k'))).toBe(
-      'UsageError: The client program node client.mjs ended with exit code 3 ("oh no") before it answered a read. It must catch errors, and run until its input ends.',
+    expect(await failure(client.read?.('k'))).toMatchInlineSnapshot(
+      `"UsageError: The client program node client.mjs ended with exit code 3 ("oh no") before it answered a read. It must catch errors, and run until its input ends."`,
     );
     expect(readFileSync(join(folder, 'client.log'), 'utf8')).toBe('oh no\n');
   });

@@ -61,15 +61,22 @@ it('records that a lock was refused', async () => {
   await record('acquire', 'l', () => 'OK');
   await record('acquire', 'l', () => false);
   const answers = lines().map((line) => (JSON.parse(line) as { readonly value: unknown }).value);
-  expect(answers).toEqual([null, null, null, false]);
+  expect(answers).toMatchInlineSnapshot(`
+    [
+      null,
+      null,
+      null,
+      false,
+    ]
+  `);
 });
 
 it('does not take the HTTP answer 500 for a write that was done, and returns it', async () => {
   const record = recorder(path);
   const full = new Response('full', { status: 500 });
   expect(await record('write', 'x', 1, () => full)).toBe(full);
-  expect(lines()[1]).toBe(
-    '{"index":1,"process":0,"type":"info","f":"write","key":"x","value":null,"error":{"code":null,"text":"the store answered with HTTP status 500"}}',
+  expect(lines()[1]).toMatchInlineSnapshot(
+    `"{"index":1,"process":0,"type":"info","f":"write","key":"x","value":null,"error":{"code":null,"text":"the store answered with HTTP status 500"}}"`,
   );
 });
 

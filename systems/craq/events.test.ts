@@ -14,15 +14,17 @@ describe('the log of the nodes tells', () => {
     stage.deliver('n1', 'n2', 'update');
     stage.request('n2', read());
     stage.settle();
-    expect(eventsOf(stage)).toEqual([
-      'n1 orders entry 3: a = 2, number 2 of session 1',
-      'n2 takes in entry 3: a = 2, number 2 of session 1',
-      'n2 asks n3 which version of a is committed',
-      'n3 takes in entry 3: a = 2, number 2 of session 1',
-      'n3 commits up to entry 3',
-      'n2 answers a read of a with 2 of entry 3; all up to entry 3 is committed',
-      'n1 answers entry 3: a = 2, number 2 of session 1',
-    ]);
+    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+      [
+        "n1 orders entry 3: a = 2, number 2 of session 1",
+        "n2 takes in entry 3: a = 2, number 2 of session 1",
+        "n2 asks n3 which version of a is committed",
+        "n3 takes in entry 3: a = 2, number 2 of session 1",
+        "n3 commits up to entry 3",
+        "n2 answers a read of a with 2 of entry 3; all up to entry 3 is committed",
+        "n1 answers entry 3: a = 2, number 2 of session 1",
+      ]
+    `);
   });
 
   test('who is taken out of the chain and why, and how it comes back', () => {
@@ -35,42 +37,44 @@ describe('the log of the nodes tells', () => {
     stage.heal();
     stage.until('n1', 'n1-n2-n3');
     stage.pass(500);
-    expect(eventsOf(stage)).toEqual([
-      'n3 stops serving: its lease is over',
-      'n1 takes n3 out of the chain: it is silent',
-      'n1 the chain of epoch 2 is n1 n2',
-      'n1 stops serving: the chain has changed',
-      'n2 the chain of epoch 2 is n1 n2',
-      'n2 stops serving: the chain has changed',
-      'n2 has all that was committed before epoch 2',
-      'n1 lets the chain serve',
-      'n1 the chain of epoch 2 is active',
-      'n2 the chain of epoch 2 is active',
-      'n1 has a lease for epoch 2, and serves',
-      'n2 has a lease for epoch 2, and serves',
-      'n1 orders entry 3: a = 2, number 2 of session 1',
-      'n2 takes in entry 3: a = 2, number 2 of session 1',
-      'n2 commits up to entry 3',
-      'n1 answers entry 3: a = 2, number 2 of session 1',
-      'n3 the chain of epoch 2 is n1 n2',
-      'n3 copies from n2 what comes after entry 2',
-      'n3 has copied all up to entry 3, and may join the chain',
-      'n1 lets n3 into the chain',
-      'n1 the chain of epoch 3 is n1 n2 n3',
-      'n1 stops serving: the chain has changed',
-      'n2 the chain of epoch 3 is n1 n2 n3',
-      'n2 stops serving: the chain has changed',
-      'n3 the chain of epoch 3 is n1 n2 n3',
-      'n2 has all that was committed before epoch 3',
-      'n3 has all that was committed before epoch 3',
-      'n1 lets the chain serve',
-      'n1 the chain of epoch 3 is active',
-      'n2 the chain of epoch 3 is active',
-      'n3 the chain of epoch 3 is active',
-      'n3 has a lease for epoch 3, and serves',
-      'n1 has a lease for epoch 3, and serves',
-      'n2 has a lease for epoch 3, and serves',
-    ]);
+    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+      [
+        "n3 stops serving: its lease is over",
+        "n1 takes n3 out of the chain: it is silent",
+        "n1 the chain of epoch 2 is n1 n2",
+        "n1 stops serving: the chain has changed",
+        "n2 the chain of epoch 2 is n1 n2",
+        "n2 stops serving: the chain has changed",
+        "n2 has all that was committed before epoch 2",
+        "n1 lets the chain serve",
+        "n1 the chain of epoch 2 is active",
+        "n2 the chain of epoch 2 is active",
+        "n1 has a lease for epoch 2, and serves",
+        "n2 has a lease for epoch 2, and serves",
+        "n1 orders entry 3: a = 2, number 2 of session 1",
+        "n2 takes in entry 3: a = 2, number 2 of session 1",
+        "n2 commits up to entry 3",
+        "n1 answers entry 3: a = 2, number 2 of session 1",
+        "n3 the chain of epoch 2 is n1 n2",
+        "n3 copies from n2 what comes after entry 2",
+        "n3 has copied all up to entry 3, and may join the chain",
+        "n1 lets n3 into the chain",
+        "n1 the chain of epoch 3 is n1 n2 n3",
+        "n1 stops serving: the chain has changed",
+        "n2 the chain of epoch 3 is n1 n2 n3",
+        "n2 stops serving: the chain has changed",
+        "n3 the chain of epoch 3 is n1 n2 n3",
+        "n2 has all that was committed before epoch 3",
+        "n3 has all that was committed before epoch 3",
+        "n1 lets the chain serve",
+        "n1 the chain of epoch 3 is active",
+        "n2 the chain of epoch 3 is active",
+        "n3 the chain of epoch 3 is active",
+        "n3 has a lease for epoch 3, and serves",
+        "n1 has a lease for epoch 3, and serves",
+        "n2 has a lease for epoch 3, and serves",
+      ]
+    `);
   });
 
   test('what a node still has when it starts again', () => {
@@ -79,8 +83,10 @@ describe('the log of the nodes tells', () => {
     stage.crash('n2');
     stage.takeEvents();
     stage.start('n2');
-    expect(eventsOf(stage)).toEqual([
-      'n2 goes on in epoch 1 with entries up to 2, of which those up to 1 are known to be committed',
-    ]);
+    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+      [
+        "n2 goes on in epoch 1 with entries up to 2, of which those up to 1 are known to be committed",
+      ]
+    `);
   });
 });

@@ -88,8 +88,10 @@ test('members are changed by requests and seen by inspection, and roles are thos
 });
 
 test('what nodes count becomes the share of reads for which the tail was not asked', () => {
-  expect(craq.figures?.({ readsAtTail: 20, readsClean: 70, readsAsked: 10 })).toEqual([
-    'Of 100 reads 20.0% were answered at the tail, 70.0% elsewhere without asking it, and 10.0% elsewhere after asking it.',
-  ]);
+  expect(craq.figures?.({ readsAtTail: 20, readsClean: 70, readsAsked: 10 })).toMatchInlineSnapshot(`
+    [
+      "Of 100 reads 20.0% were answered at the tail, 70.0% elsewhere without asking it, and 10.0% elsewhere after asking it.",
+    ]
+  `);
   expect(craq.figures?.({})).toEqual([]);
 });

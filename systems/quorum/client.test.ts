@@ -77,7 +77,11 @@ test('a read needs no stamp, and starts at home again each time', () => {
   expect(ring('pause')).toEqual(['#2 to n2: read a']);
   expect(reply(2, { type: 'read_ok', value: 4 })).toEqual(['ok 4 from n2']);
   expect(invoke('read')).toEqual(['#3 to n1: read a']);
-  expect(reply(3, errorBody(20, 'no such key'))).toEqual(['ok null from n1']);
+  expect(reply(3, errorBody(20, 'no such key'))).toMatchInlineSnapshot(`
+    [
+      "ok null from n1",
+    ]
+  `);
 });
 
 test('every attempt of a write carries the same stamp, at any node, and a late answer counts', () => {

@@ -8,19 +8,21 @@ describe('the log of the nodes tells', () => {
     stage.write('n1', 1);
     stage.write('n1', 2);
     stage.read('n2');
-    expect(stage.takeEvents()).toEqual([
-      'n1 gives a write of a the stamp 1 n1.1.2',
-      'n1 stores a = 1, stamp 1 n1.1.2',
-      'n2 stores a = 1, stamp 1 n1.1.2',
-      'n3 stores a = 1, stamp 1 n1.1.2',
-      'n1 answers: a = 1, stamp 1 n1.1.2 is on n1 n2',
-      'n1 gives a write of a the stamp 2 n1.1.5',
-      'n1 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2',
-      'n2 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2',
-      'n3 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2',
-      'n1 answers: a = 2, stamp 2 n1.1.5 is on n1 n2',
-      'n2 answers a read of a with 2, stamp 2 n1.1.5, the newest of n2 n1',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 gives a write of a the stamp 1 n1.1.2",
+        "n1 stores a = 1, stamp 1 n1.1.2",
+        "n2 stores a = 1, stamp 1 n1.1.2",
+        "n3 stores a = 1, stamp 1 n1.1.2",
+        "n1 answers: a = 1, stamp 1 n1.1.2 is on n1 n2",
+        "n1 gives a write of a the stamp 2 n1.1.5",
+        "n1 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
+        "n2 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
+        "n3 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
+        "n1 answers: a = 2, stamp 2 n1.1.5 is on n1 n2",
+        "n2 answers a read of a with 2, stamp 2 n1.1.5, the newest of n2 n1",
+      ]
+    `);
   });
 
   test('what a read brings to others before it is answered', () => {
@@ -31,14 +33,16 @@ describe('the log of the nodes tells', () => {
     stage.heal();
     stage.takeEvents();
     stage.read('n1');
-    expect(stage.takeEvents()).toEqual([
-      'n1 reads a = 2, stamp 2 A, which is on n1 only, and stores it on others first',
-      'n2 stores a = 2, stamp 2 A',
-      'n3 stores a = 2, stamp 2 A',
-      'n4 stores a = 2, stamp 2 A',
-      'n5 stores a = 2, stamp 2 A',
-      'n1 answers: a = 2, stamp 2 A is on n1 n2 n3',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 reads a = 2, stamp 2 A, which is on n1 only, and stores it on others first",
+        "n2 stores a = 2, stamp 2 A",
+        "n3 stores a = 2, stamp 2 A",
+        "n4 stores a = 2, stamp 2 A",
+        "n5 stores a = 2, stamp 2 A",
+        "n1 answers: a = 2, stamp 2 A is on n1 n2 n3",
+      ]
+    `);
   });
 
   test('which replicas a coordinator has given up on, and when these get what they missed', () => {
@@ -49,17 +53,19 @@ describe('the log of the nodes tells', () => {
     stage.pass(2_000);
     stage.heal();
     stage.pass(1_000);
-    expect(stage.takeEvents()).toEqual([
-      'n1 stores a = 1, stamp 1 A',
-      'n1 gives up: a = 1, stamp 1 A is on n1 only',
-      'n1 keeps a hint that n2 may lack a, stamp 1 A',
-      'n1 keeps a hint that n3 may lack a, stamp 1 A',
-      'n1 gives up: only n1 answered about a',
-      'n3 stores a = 1, stamp 1 A',
-      'n2 stores a = 1, stamp 1 A',
-      'n1 drops the hint that n2 may lack a, stamp 1 A',
-      'n1 drops the hint that n3 may lack a, stamp 1 A',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 stores a = 1, stamp 1 A",
+        "n1 gives up: a = 1, stamp 1 A is on n1 only",
+        "n1 keeps a hint that n2 may lack a, stamp 1 A",
+        "n1 keeps a hint that n3 may lack a, stamp 1 A",
+        "n1 gives up: only n1 answered about a",
+        "n3 stores a = 1, stamp 1 A",
+        "n2 stores a = 1, stamp 1 A",
+        "n1 drops the hint that n2 may lack a, stamp 1 A",
+        "n1 drops the hint that n3 may lack a, stamp 1 A",
+      ]
+    `);
   });
 
   test('what a node still has when it starts again', () => {
@@ -68,6 +74,10 @@ describe('the log of the nodes tells', () => {
     stage.crash('n1');
     stage.takeEvents();
     stage.start('n1');
-    expect(stage.takeEvents()).toEqual(['n1 goes on with a version of 1 key and 0 hints for others']);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 goes on with a version of 1 key and 0 hints for others",
+      ]
+    `);
   });
 });

@@ -73,16 +73,22 @@ test('an operation must succeed while as many nodes are well as its rounds ask f
 test('the report says whether R > N - W holds for the numbers of the run', () => {
   const remarks = (values: Values, count: number) => quorum.remarks?.({ bug: null, values }, nodeNames(count));
 
-  expect(remarks({}, 3)).toEqual([
-    'R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the latest write.',
-  ]);
-  expect(remarks({ read: 1, write: 1 }, 5)).toEqual([
-    'R = 1 is not above N - W = 5 - 1: a read can miss all the replicas that hold the latest write.',
-  ]);
+  expect(remarks({}, 3)).toMatchInlineSnapshot(`
+    [
+      "R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the latest write.",
+    ]
+  `);
+  expect(remarks({ read: 1, write: 1 }, 5)).toMatchInlineSnapshot(`
+    [
+      "R = 1 is not above N - W = 5 - 1: a read can miss all the replicas that hold the latest write.",
+    ]
+  `);
   // A clock that is behind makes the latest write an old one: an acknowledged write that no replica need hold.
-  expect(remarks({ versions: 'wall-clock' }, 3)).toEqual([
-    'R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the write with the latest stamp, by some clock.',
-  ]);
+  expect(remarks({ versions: 'wall-clock' }, 3)).toMatchInlineSnapshot(`
+    [
+      "R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the write with the latest stamp, by some clock.",
+    ]
+  `);
 });
 
 test('a quorum that the nodes do not have is refused with what to do', () => {

@@ -136,24 +136,28 @@ test('a digest is answered for its own range of keys only, and goes to every pee
     return stage.takeTrace().filter((line) => !line.includes('saves'));
   };
 
-  expect([digests(), digests(), digests(), digests()]).toEqual([
+  expect([digests(), digests(), digests(), digests()]).toMatchInlineSnapshot(`
     [
-      'n1 > n2: digest after the beginning until a: a(1 A)',
-      'n2 > n1: push of nothing, wants a',
-      'n1 > n2: push of a=1(1 A)',
-    ],
-    [
-      'n1 > n3: digest after the beginning until a: a(1 A)',
-      'n3 > n1: push of nothing, wants a',
-      'n1 > n3: push of a=1(1 A)',
-    ],
-    [
-      'n1 > n2: digest after a until the end: c(1 A)',
-      'n2 > n1: push of b=1(1 A), wants c',
-      'n1 > n2: push of c=1(1 A)',
-    ],
-    ['n1 > n3: digest after a until b: b(1 A)'],
-  ]);
+      [
+        "n1 > n2: digest after the beginning until a: a(1 A)",
+        "n2 > n1: push of nothing, wants a",
+        "n1 > n2: push of a=1(1 A)",
+      ],
+      [
+        "n1 > n3: digest after the beginning until a: a(1 A)",
+        "n3 > n1: push of nothing, wants a",
+        "n1 > n3: push of a=1(1 A)",
+      ],
+      [
+        "n1 > n2: digest after a until the end: c(1 A)",
+        "n2 > n1: push of b=1(1 A), wants c",
+        "n1 > n2: push of c=1(1 A)",
+      ],
+      [
+        "n1 > n3: digest after a until b: b(1 A)",
+      ],
+    ]
+  `);
 });
 
 test('replicas that hold the same say so in a digest, and nothing more', () => {
@@ -163,7 +167,11 @@ test('replicas that hold the same say so in a digest, and nothing more', () => {
 
   stage.ring('n1', 'upkeep');
   stage.settle();
-  expect(stage.takeTrace()).toEqual(['n1 > n2: digest after the beginning until the end: a(1 n1.1.2)']);
+  expect(stage.takeTrace()).toMatchInlineSnapshot(`
+    [
+      "n1 > n2: digest after the beginning until the end: a(1 n1.1.2)",
+    ]
+  `);
 });
 
 test('a read sends the newest version to whom it has seen with an older one, also when that one answers late', async () => {

@@ -53,7 +53,13 @@ test('a new server does not count before it has caught up, and is given up when 
 
   stage.pass(300);
 
-  expect(stage.answer(id)).toEqual({ type: 'error', code: 11, text: 'n4 did not catch up' });
+  expect(stage.answer(id)).toMatchInlineSnapshot(`
+    {
+      "code": 11,
+      "text": "n4 did not catch up",
+      "type": "error",
+    }
+  `);
   expect(membersOf(stage, 'n1')).toBe('n1 n2 n3');
   expect(stage.ask('n1', remove('n3'))).toEqual({ type: 'remove_server_ok', members: ['n1', 'n2'] });
 });
@@ -69,7 +75,13 @@ test('a new server that is always slower than what is appended is given up after
     stage.settle();
   }
 
-  expect(stage.answer(id)).toEqual({ type: 'error', code: 11, text: 'n4 did not catch up' });
+  expect(stage.answer(id)).toMatchInlineSnapshot(`
+    {
+      "code": 11,
+      "text": "n4 did not catch up",
+      "type": "error",
+    }
+  `);
   expect(rounds).toBe(10);
 });
 
@@ -268,7 +280,13 @@ test('one change at a time, only by the leader, and never of the last member', (
   expect(stage.ask('n1', add('n9'))).toMatchObject({ code: 12 });
 
   const alone = scene({ nodes: 1 });
-  expect(alone.ask('n1', remove('n1'))).toEqual({ type: 'error', code: 12, text: 'n1 is the only member' });
+  expect(alone.ask('n1', remove('n1'))).toMatchInlineSnapshot(`
+    {
+      "code": 12,
+      "text": "n1 is the only member",
+      "type": "error",
+    }
+  `);
   expect(alone.ask('n1', add('n1'))).toEqual({ type: 'add_server_ok', members: ['n1'] });
 });
 

@@ -74,7 +74,11 @@ test('a read asks the home node, follows its hint, and starts at home again the 
   expect(reply(2, { type: 'read_ok', value: 7 })).toEqual(['ok 7 from n3']);
   expect([...timers]).toEqual([]);
   expect(invoke('read')).toEqual(['#3 to n1: read a']);
-  expect(reply(3, errorBody(20, 'no such key'))).toEqual(['ok null from n1']);
+  expect(reply(3, errorBody(20, 'no such key'))).toMatchInlineSnapshot(`
+    [
+      "ok null from n1",
+    ]
+  `);
 });
 
 test('the first write opens a session, and each later one takes the next number', () => {

@@ -7,28 +7,30 @@ test('a node asks before it campaigns, is elected by a majority and begins its t
   stage.loseLeader('n1');
   stage.settle();
 
-  expect(stage.takeTrace()).toEqual([
-    'n1 > n2: pre-vote for term 1, log ends with the beginning',
-    'n1 > n3: pre-vote for term 1, log ends with the beginning',
-    'n2 > n1: yes to pre-vote for term 1, mine is 0',
-    'n1 saves term 1, vote n1',
-    'n3 > n1: yes to pre-vote for term 1, mine is 0',
-    'n1 > n2: vote for term 1, log ends with the beginning',
-    'n2 saves term 1, vote -',
-    'n2 saves term 1, vote n1',
-    'n1 > n3: vote for term 1, log ends with the beginning',
-    'n3 saves term 1, vote -',
-    'n3 saves term 1, vote n1',
-    'n2 > n1: yes to vote, my term is 1',
-    'n1 saves 1:no-op from 1',
-    'n3 > n1: yes to vote, my term is 1',
-    'n1 > n2: append 1:no-op after the beginning, term 1, commit 0, round 0',
-    'n2 saves 1:no-op from 1',
-    'n1 > n3: append 1:no-op after the beginning, term 1, commit 0, round 0',
-    'n3 saves 1:no-op from 1',
-    'n2 > n1: yes to append up to 1, round 0',
-    'n3 > n1: yes to append up to 1, round 0',
-  ]);
+  expect(stage.takeTrace()).toMatchInlineSnapshot(`
+    [
+      "n1 > n2: pre-vote for term 1, log ends with the beginning",
+      "n1 > n3: pre-vote for term 1, log ends with the beginning",
+      "n2 > n1: yes to pre-vote for term 1, mine is 0",
+      "n1 saves term 1, vote n1",
+      "n3 > n1: yes to pre-vote for term 1, mine is 0",
+      "n1 > n2: vote for term 1, log ends with the beginning",
+      "n2 saves term 1, vote -",
+      "n2 saves term 1, vote n1",
+      "n1 > n3: vote for term 1, log ends with the beginning",
+      "n3 saves term 1, vote -",
+      "n3 saves term 1, vote n1",
+      "n2 > n1: yes to vote, my term is 1",
+      "n1 saves 1:no-op from 1",
+      "n3 > n1: yes to vote, my term is 1",
+      "n1 > n2: append 1:no-op after the beginning, term 1, commit 0, round 0",
+      "n2 saves 1:no-op from 1",
+      "n1 > n3: append 1:no-op after the beginning, term 1, commit 0, round 0",
+      "n3 saves 1:no-op from 1",
+      "n2 > n1: yes to append up to 1, round 0",
+      "n3 > n1: yes to append up to 1, round 0",
+    ]
+  `);
   expect(stage.machine('n1').inspect()).toEqual({
     role: 'leader',
     term: 1,
@@ -161,10 +163,12 @@ test('a vote survives a restart: nobody votes twice in a term', () => {
   stage.deliver('n3', 'n2', 'vote');
   stage.deliver('n2', 'n3', 'vote-reply');
 
-  expect(stage.takeTrace()).toEqual([
-    'n3 > n2: vote for term 1, log ends with the beginning',
-    'n2 > n3: no to vote, my term is 1',
-  ]);
+  expect(stage.takeTrace()).toMatchInlineSnapshot(`
+    [
+      "n3 > n2: vote for term 1, log ends with the beginning",
+      "n2 > n3: no to vote, my term is 1",
+    ]
+  `);
   expect(stage.node('n2').vote).toBe('n1');
 });
 

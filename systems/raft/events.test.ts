@@ -15,19 +15,21 @@ describe('the log of the nodes tells', () => {
   test('why somebody was elected, and what a leader commits and answers', () => {
     const stage = begin();
     stage.ask('n1', read);
-    expect(stage.takeEvents()).toEqual([
-      'n1 has waited 798 ms for a leader, and asks who would vote for it in term 1',
-      'n1 campaigns in term 1',
-      'n2 votes for n1 in term 1, whose log is empty',
-      'n3 votes for n1 in term 1, whose log is empty',
-      'n1 is elected for term 1 by n1 n2',
-      'n2 follows n1, the leader of term 1',
-      'n3 follows n1, the leader of term 1',
-      'n1 commits entry 1 of term 1: no-op',
-      'n1 commits entry 2 of term 1: open-session',
-      'n1 commits entry 3 of term 1: write 1 to a, number 1 of session 2',
-      'n1 answers a read of a with 1 as leader of term 1, after entry 3',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 has waited 798 ms for a leader, and asks who would vote for it in term 1",
+        "n1 campaigns in term 1",
+        "n2 votes for n1 in term 1, whose log is empty",
+        "n3 votes for n1 in term 1, whose log is empty",
+        "n1 is elected for term 1 by n1 n2",
+        "n2 follows n1, the leader of term 1",
+        "n3 follows n1, the leader of term 1",
+        "n1 commits entry 1 of term 1: no-op",
+        "n1 commits entry 2 of term 1: open-session",
+        "n1 commits entry 3 of term 1: write 1 to a, number 1 of session 2",
+        "n1 answers a read of a with 1 as leader of term 1, after entry 3",
+      ]
+    `);
   });
 
   test('why a leader steps down, and what becomes of the entries that it alone has', () => {
@@ -38,19 +40,21 @@ describe('the log of the nodes tells', () => {
     stage.pass(2_000);
     stage.heal();
     stage.pass(1_000);
-    expect(stage.takeEvents()).toEqual([
-      'n1 steps down: no majority answers it',
-      'n2 has waited 851 ms for a leader, and asks who would vote for it in term 2',
-      'n2 campaigns in term 2',
-      'n3 votes for n2 in term 2, whose log ends with entry 3 of term 1',
-      'n2 is elected for term 2 by n2 n3',
-      'n3 follows n2, the leader of term 2',
-      'n2 commits entry 3 of term 1: write 1 to a, number 1 of session 2',
-      'n2 commits entry 4 of term 2: no-op',
-      'n1 has waited 847 ms for a leader, and asks who would vote for it in term 2',
-      'n1 follows n2, the leader of term 2',
-      'n1 removes entry 4 from its log',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 steps down: no majority answers it",
+        "n2 has waited 851 ms for a leader, and asks who would vote for it in term 2",
+        "n2 campaigns in term 2",
+        "n3 votes for n2 in term 2, whose log ends with entry 3 of term 1",
+        "n2 is elected for term 2 by n2 n3",
+        "n3 follows n2, the leader of term 2",
+        "n2 commits entry 3 of term 1: write 1 to a, number 1 of session 2",
+        "n2 commits entry 4 of term 2: no-op",
+        "n1 has waited 847 ms for a leader, and asks who would vote for it in term 2",
+        "n1 follows n2, the leader of term 2",
+        "n1 removes entry 4 from its log",
+      ]
+    `);
   });
 
   test('why a node gets no vote', () => {
@@ -61,11 +65,13 @@ describe('the log of the nodes tells', () => {
     stage.takeEvents();
     stage.loseLeader('n3');
     stage.settle();
-    expect(stage.takeEvents()).toEqual([
-      'n3 has waited 887 ms for a leader, and asks who would vote for it in term 2',
-      'n1 would not vote for n3 in term 2, whose log ends with entry 3 of term 1: it leads itself',
-      'n2 would not vote for n3 in term 2, whose log ends with entry 3 of term 1: its own ends with entry 4 of term 1',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n3 has waited 887 ms for a leader, and asks who would vote for it in term 2",
+        "n1 would not vote for n3 in term 2, whose log ends with entry 3 of term 1: it leads itself",
+        "n2 would not vote for n3 in term 2, whose log ends with entry 3 of term 1: its own ends with entry 4 of term 1",
+      ]
+    `);
   });
 
   test('what a node still knows when it starts again', () => {
@@ -73,21 +79,25 @@ describe('the log of the nodes tells', () => {
     stage.takeEvents();
     stage.crash('n2');
     stage.start('n2');
-    expect(stage.takeEvents()).toEqual([
-      'n2 goes on in term 1, in which it has voted for n1; its log ends with entry 3 of term 1',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n2 goes on in term 1, in which it has voted for n1; its log ends with entry 3 of term 1",
+      ]
+    `);
   });
 
   test('who the members are', () => {
     const stage = begin();
     stage.takeEvents();
     stage.ask('n1', remove('n3'));
-    expect(stage.takeEvents()).toEqual([
-      'n1 members are n1 n2, by entry 4',
-      'n2 members are n1 n2, by entry 4',
-      'n3 members are n1 n2, by entry 4',
-      'n1 commits entry 4 of term 1: the members are n1 n2',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 members are n1 n2, by entry 4",
+        "n2 members are n1 n2, by entry 4",
+        "n3 members are n1 n2, by entry 4",
+        "n1 commits entry 4 of term 1: the members are n1 n2",
+      ]
+    `);
   });
 
   test('what a snapshot replaces', () => {
@@ -99,10 +109,12 @@ describe('the log of the nodes tells', () => {
     stage.heal();
     stage.takeEvents();
     stage.pass(200);
-    expect(stage.takeEvents()).toEqual([
-      'n2 replaces its log up to entry 6 by a snapshot',
-      'n1 sends n3 a snapshot up to entry 6, as it lacks entries that are gone here',
-      'n3 replaces all that it has by a snapshot up to entry 6 from n1',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n2 replaces its log up to entry 6 by a snapshot",
+        "n1 sends n3 a snapshot up to entry 6, as it lacks entries that are gone here",
+        "n3 replaces all that it has by a snapshot up to entry 6 from n1",
+      ]
+    `);
   });
 });

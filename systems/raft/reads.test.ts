@@ -22,18 +22,20 @@ test('a read waits for a round that began after it, however many answers to the 
   stage.request('n1', read);
   stage.settle();
 
-  expect(stage.takeTrace()).toEqual([
-    'n1 is asked read #3',
-    'n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 1',
-    'n1 > n3: append nothing after 3 of term 1, term 1, commit 3, round 1',
-    'n2 > n1: yes to append up to 3, round 1',
-    'n3 > n1: yes to append up to 3, round 1',
-    'n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 2',
-    'n1 > n3: append nothing after 3 of term 1, term 1, commit 3, round 2',
-    'n2 > n1: yes to append up to 3, round 2',
-    'n1 answers #3 read_ok 1',
-    'n3 > n1: yes to append up to 3, round 2',
-  ]);
+  expect(stage.takeTrace()).toMatchInlineSnapshot(`
+    [
+      "n1 is asked read #3",
+      "n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 1",
+      "n1 > n3: append nothing after 3 of term 1, term 1, commit 3, round 1",
+      "n2 > n1: yes to append up to 3, round 1",
+      "n3 > n1: yes to append up to 3, round 1",
+      "n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 2",
+      "n1 > n3: append nothing after 3 of term 1, term 1, commit 3, round 2",
+      "n2 > n1: yes to append up to 3, round 2",
+      "n1 answers #3 read_ok 1",
+      "n3 > n1: yes to append up to 3, round 2",
+    ]
+  `);
 });
 
 test('reads that arrive while a round is on its way share the next one', () => {
@@ -84,7 +86,16 @@ test('a deposed leader never answers a read, and a leader with the bug stale-rea
     return [stage.answer(id), stage.machine('n1').inspect().role];
   };
 
-  expect(answerOf()).toEqual([{ type: 'error', code: 11, text: 'No leader is known here' }, 'pre-candidate']);
+  expect(answerOf()).toMatchInlineSnapshot(`
+    [
+      {
+        "code": 11,
+        "text": "No leader is known here",
+        "type": "error",
+      },
+      "pre-candidate",
+    ]
+  `);
   expect(answerOf('stale-read')).toEqual([{ type: 'read_ok', value: 1 }, 'leader']);
 });
 
@@ -106,18 +117,32 @@ test('an answer to an append of a former term confirms no round of the present o
   stage.handOver(late.slice(0, 1));
   stage.settle();
 
-  expect(stage.takeTrace()).toEqual([
-    'n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 1',
-    'n2 > n1: outdated, my term is 2',
-  ]);
+  expect(stage.takeTrace()).toMatchInlineSnapshot(`
+    [
+      "n1 > n2: append nothing after 3 of term 1, term 1, commit 3, round 1",
+      "n2 > n1: outdated, my term is 2",
+    ]
+  `);
   expect(stage.answer(id)).toBeNull();
 });
 
 test('a follower names the leader, and a node that knows of none says so', () => {
   const stage = new Stage();
-  expect(stage.ask('n2', read)).toEqual({ type: 'error', code: 11, text: 'No leader is known here' });
+  expect(stage.ask('n2', read)).toMatchInlineSnapshot(`
+    {
+      "code": 11,
+      "text": "No leader is known here",
+      "type": "error",
+    }
+  `);
   stage.elect('n1');
   expect(stage.ask('n2', read)).toEqual({ type: 'error', code: 11, text: 'n1 is the leader', leader: 'n1' });
   stage.loseLeader('n2');
-  expect(stage.ask('n2', write(1, 1))).toEqual({ type: 'error', code: 11, text: 'No leader is known here' });
+  expect(stage.ask('n2', write(1, 1))).toMatchInlineSnapshot(`
+    {
+      "code": 11,
+      "text": "No leader is known here",
+      "type": "error",
+    }
+  `);
 });

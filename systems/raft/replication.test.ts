@@ -133,15 +133,17 @@ test('a lost append is noticed by the next heartbeat and sent again', () => {
   stage.ring('n1', 'heartbeat');
   stage.settle();
 
-  expect(stage.takeTrace().filter((line) => line.includes('n2'))).toEqual([
-    'n1 > n2: append nothing after 2 of term 1, term 1, commit 1, round 1',
-    'n2 > n1: no to append after 2, conflict from 2 of term -, round 1',
-    'n1 > n2: append nothing after 1 of term 1, term 1, commit 1, round 1',
-    'n2 > n1: yes to append up to 1, round 1',
-    'n1 > n2: append 1:open-session after 1 of term 1, term 1, commit 1, round 1',
-    'n2 saves 1:open-session from 2',
-    'n2 > n1: yes to append up to 2, round 1',
-  ]);
+  expect(stage.takeTrace().filter((line) => line.includes('n2'))).toMatchInlineSnapshot(`
+    [
+      "n1 > n2: append nothing after 2 of term 1, term 1, commit 1, round 1",
+      "n2 > n1: no to append after 2, conflict from 2 of term -, round 1",
+      "n1 > n2: append nothing after 1 of term 1, term 1, commit 1, round 1",
+      "n2 > n1: yes to append up to 1, round 1",
+      "n1 > n2: append 1:open-session after 1 of term 1, term 1, commit 1, round 1",
+      "n2 saves 1:open-session from 2",
+      "n2 > n1: yes to append up to 2, round 1",
+    ]
+  `);
 });
 
 test('an old append that comes late or twice takes nothing away', () => {

@@ -182,7 +182,7 @@ test('a snapshot of a leader whose term is over changes nothing', () => {
   stage.settle();
 
   expect(stage.machine('n3').inspect()).toEqual(before);
-  expect(stage.takeTrace().at(-1)).toBe('n3 > n1: outdated, my term is 2');
+  expect(stage.takeTrace().at(-1)).toMatchInlineSnapshot(`"n3 > n1: outdated, my term is 2"`);
 });
 
 test('sessions keep their order in a snapshot, so that every replica forgets the same one', () => {

@@ -40,7 +40,13 @@ test('an heir that lags is brought to the end of the log first, and commands are
   stage.settle();
 
   expect(stage.answer(appended)).toEqual({ type: 'write_ok' });
-  expect(stage.answer(refused)).toEqual({ type: 'error', code: 11, text: 'n1 is handing over to n2' });
+  expect(stage.answer(refused)).toMatchInlineSnapshot(`
+    {
+      "code": 11,
+      "text": "n1 is handing over to n2",
+      "type": "error",
+    }
+  `);
   expect(stage.answer(asked)).toEqual({ type: 'read_ok', value: 2 });
   expect(stage.answer(id)).toEqual({ type: 'transfer_ok' });
   expect(stage.machine('n2').inspect()).toMatchObject({ role: 'leader', term: 2, length: 5 });
@@ -55,7 +61,13 @@ test('a transfer that comes to nothing ends after an election timeout, and comma
   expect(stage.ask('n1', write(2, 2, 2))).toMatchObject({ code: 11 });
 
   stage.pass(150);
-  expect(stage.answer(late)).toEqual({ type: 'error', code: 13, text: 'n2 did not take over in time' });
+  expect(stage.answer(late)).toMatchInlineSnapshot(`
+    {
+      "code": 13,
+      "text": "n2 did not take over in time",
+      "type": "error",
+    }
+  `);
   expect(stage.ask('n1', write(2, 2, 2))).toEqual({ type: 'write_ok' });
 
   // An heir that cannot be reached is never asked to campaign, and that is a definite no.
@@ -84,7 +96,13 @@ test('a leader that loses its office before it asked its heir to campaign answer
 test('only another member can be the heir, only the leader hands over, and one thing is done at a time', () => {
   const stage = scene();
 
-  expect(stage.ask('n1', transfer('n1'))).toEqual({ type: 'error', code: 12, text: 'n1 is no other member' });
+  expect(stage.ask('n1', transfer('n1'))).toMatchInlineSnapshot(`
+    {
+      "code": 12,
+      "text": "n1 is no other member",
+      "type": "error",
+    }
+  `);
   expect(stage.ask('n1', transfer('n9'))).toMatchObject({ code: 12 });
   expect(stage.ask('n2', transfer('n3'))).toMatchObject({ code: 11, leader: 'n1' });
   const first = stage.request('n1', transfer('n2'));

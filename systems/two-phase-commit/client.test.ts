@@ -147,7 +147,11 @@ test('a read that nobody answers fails: it has no effect', () => {
 
 test('what the store has seen is a result', () => {
   invoke('read');
-  expect(reply(1, errorBody(20, 'no such key'))).toEqual(['ok null from n1']);
+  expect(reply(1, errorBody(20, 'no such key'))).toMatchInlineSnapshot(`
+    [
+      "ok null from n1",
+    ]
+  `);
   invoke('cas', [5, 6]);
   expect(reply(2, errorBody(22, 'other', { current: 4 }))).toEqual(['ok {"swapped":false,"current":4} from n1']);
   invoke('insert', 5);

@@ -150,11 +150,13 @@ test('a transaction is aborted when any of its keys is locked, also one that it 
   stage.settle('prepare');
 
   // Nothing is said of the versions: it was aborted before anybody looked at them.
-  expect(stage.ask('n2', txn(['c', 'b', 0], ['w', 'a', 1]))).toEqual({
-    type: 'error',
-    code: 30,
-    text: 'Another transaction has a lock that this one needs',
-  });
+  expect(stage.ask('n2', txn(['c', 'b', 0], ['w', 'a', 1]))).toMatchInlineSnapshot(`
+    {
+      "code": 30,
+      "text": "Another transaction has a lock that this one needs",
+      "type": "error",
+    }
+  `);
   stage.request('n2', txn(['c', 'd', 0], ['w', 'c', 1]));
   stage.settle('prepare');
   expect(stage.says('n3', write(2, 'd'))).toBe('code 30');

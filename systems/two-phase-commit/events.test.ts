@@ -7,16 +7,18 @@ describe('the log of the nodes tells', () => {
     const stage = new Stage();
     stage.says('n1', write(1));
     stage.read('n2');
-    expect(stage.takeEvents()).toEqual([
-      'n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1',
-      'n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1',
-      'n3 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1',
-      'n1 commits n1.1.1: n1 n2 n3 voted for it',
-      'n1 answers n1.1.1 with write_ok',
-      'n2 commits n1.1.1 (a = 1), as n1 has decided',
-      'n3 commits n1.1.1 (a = 1), as n1 has decided',
-      'n2 answers a read of a with 1, version 1',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n3 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n1 commits n1.1.1: n1 n2 n3 voted for it",
+        "n1 answers n1.1.1 with write_ok",
+        "n2 commits n1.1.1 (a = 1), as n1 has decided",
+        "n3 commits n1.1.1 (a = 1), as n1 has decided",
+        "n2 answers a read of a with 1, version 1",
+      ]
+    `);
   });
 
   test('who waits for a lock, and who votes against whom', () => {
@@ -27,22 +29,24 @@ describe('the log of the nodes tells', () => {
     stage.request('n2', write(2));
     stage.request('n3', write(3));
     stage.settle();
-    expect(stage.takeEvents()).toEqual([
-      'n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1',
-      'n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1',
-      'n2 lets a read of a wait: a is locked by n1.1.1',
-      'n2 refuses a write: a is locked by n1.1.1',
-      'n3 prepares n3.1.1 (a = 3); a is locked by n3.1.1',
-      'n3 votes to abort n1.1.1 (a = 1), since a is locked by n3.1.1',
-      'n1 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1',
-      'n2 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1',
-      'n1 aborts n1.1.1: n3 votes against it',
-      'n1 answers n1.1.1 with code 30',
-      'n3 aborts n3.1.1: n1 votes against it',
-      'n3 answers n3.1.1 with code 30',
-      'n2 aborts n1.1.1 (a = 1), as n1 has decided',
-      'n2 answers a read of a with nothing',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
+        "n2 lets a read of a wait: a is locked by n1.1.1",
+        "n2 refuses a write: a is locked by n1.1.1",
+        "n3 prepares n3.1.1 (a = 3); a is locked by n3.1.1",
+        "n3 votes to abort n1.1.1 (a = 1), since a is locked by n3.1.1",
+        "n1 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1",
+        "n2 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1",
+        "n1 aborts n1.1.1: n3 votes against it",
+        "n1 answers n1.1.1 with code 30",
+        "n3 aborts n3.1.1: n1 votes against it",
+        "n3 answers n3.1.1 with code 30",
+        "n2 aborts n1.1.1 (a = 1), as n1 has decided",
+        "n2 answers a read of a with nothing",
+      ]
+    `);
   });
 
   test('why a transaction is aborted', () => {
@@ -52,15 +56,17 @@ describe('the log of the nodes tells', () => {
     stage.pass(700);
     stage.heal();
     stage.pass(200);
-    expect(stage.takeEvents()).toEqual([
-      'n1 prepares n1.1.1 (a = 5); a is locked by n1.1.1',
-      'n2 votes to commit n1.1.1 (a = 5); a is locked by n1.1.1',
-      'n2 asks n1 what was decided about n1.1.1',
-      'n1 aborts n1.1.1: only n1 n2 voted in time',
-      'n1 answers n1.1.1 with code 11',
-      'n2 aborts n1.1.1 (a = 5), as n1 has decided',
-      'n3 aborts n1.1.1, which it has not prepared, as n1 has decided',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n1 prepares n1.1.1 (a = 5); a is locked by n1.1.1",
+        "n2 votes to commit n1.1.1 (a = 5); a is locked by n1.1.1",
+        "n2 asks n1 what was decided about n1.1.1",
+        "n1 aborts n1.1.1: only n1 n2 voted in time",
+        "n1 answers n1.1.1 with code 11",
+        "n2 aborts n1.1.1 (a = 5), as n1 has decided",
+        "n3 aborts n1.1.1, which it has not prepared, as n1 has decided",
+      ]
+    `);
   });
 
   test('what a worker does that has voted and hears nothing, and a coordinator that had not decided', () => {
@@ -72,13 +78,15 @@ describe('the log of the nodes tells', () => {
     stage.pass(1_000);
     stage.start('n1');
     stage.settle();
-    expect(stage.takeEvents()).toEqual([
-      'n3 asks n1 what was decided about n1.1.1',
-      'n2 asks n1 what was decided about n1.1.1',
-      'n1 goes on with 0 keys, and n1.1.1 to be decided',
-      'n1 aborts n1.1.1: it was not decided when the node went down',
-      'n2 aborts n1.1.1 (a = 5), as n1 has decided',
-      'n3 aborts n1.1.1 (a = 5), as n1 has decided',
-    ]);
+    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+      [
+        "n3 asks n1 what was decided about n1.1.1",
+        "n2 asks n1 what was decided about n1.1.1",
+        "n1 goes on with 0 keys, and n1.1.1 to be decided",
+        "n1 aborts n1.1.1: it was not decided when the node went down",
+        "n2 aborts n1.1.1 (a = 5), as n1 has decided",
+        "n3 aborts n1.1.1 (a = 5), as n1 has decided",
+      ]
+    `);
   });
 });

@@ -108,15 +108,17 @@ test('what comes twice is answered twice and done once', () => {
   expect(stage.held(...nodes)).toEqual([2, 2, 2]);
   expect(openAt(stage)).toEqual(nothingOpen);
   const logged = stage.takeTrace().filter((line) => line.includes('n1.1.1') && line.includes('logs'));
-  expect(logged.toSorted()).toEqual([
-    'n1 logs COMMIT n1.1.1',
-    'n1 logs PREPARE n1.1.1 a=2(2)',
-    'n1 logs that all have acknowledged n1.1.1',
-    'n2 logs COMMIT n1.1.1',
-    'n2 logs PREPARE n1.1.1 a=2(2)',
-    'n3 logs COMMIT n1.1.1',
-    'n3 logs PREPARE n1.1.1 a=2(2)',
-  ]);
+  expect(logged.toSorted()).toMatchInlineSnapshot(`
+    [
+      "n1 logs COMMIT n1.1.1",
+      "n1 logs PREPARE n1.1.1 a=2(2)",
+      "n1 logs that all have acknowledged n1.1.1",
+      "n2 logs COMMIT n1.1.1",
+      "n2 logs PREPARE n1.1.1 a=2(2)",
+      "n3 logs COMMIT n1.1.1",
+      "n3 logs PREPARE n1.1.1 a=2(2)",
+    ]
+  `);
 });
 
 test('lost votes, decisions and acknowledgements are repeated', () => {

@@ -37,11 +37,15 @@ describe('docker-compose.sh', () => {
   });
 
   it('touches nothing if the project lacks the service', async () => {
-    expect(await call('docker', '', 'begin', 'kill', nodes[0])).toEqual({
-      exitCode: 1,
-      output: 'the compose project must have exactly one container of kv1',
-      calls: ['compose ps --all --quiet kv1'],
-    });
+    expect(await call('docker', '', 'begin', 'kill', nodes[0])).toMatchInlineSnapshot(`
+      {
+        "calls": [
+          "compose ps --all --quiet kv1",
+        ],
+        "exitCode": 1,
+        "output": "the compose project must have exactly one container of kv1",
+      }
+    `);
   });
 
   it('cuts the addresses of a peer in all networks', async () => {

@@ -114,7 +114,9 @@ it.each<[readonly string[], string]>([
 it('refuses a process that acts after its info, naming the line', async () => {
   const text = kv.replace('{:process 0, :type :ok', '{:process 0, :type :info').replace('{:process 1', '{:process 0');
   const { code, err } = await analyze('c2.txt', text, '--model', 'append-string');
-  expect(err).toBe('F/c2.txt: Line 3: process 0 acts again after its info; a new process must take its place.');
+  expect(err).toMatchInlineSnapshot(
+    `"F/c2.txt: Line 3: process 0 acts again after its info; a new process must take its place."`,
+  );
   expect(code).toBe(254);
 });
 

@@ -69,7 +69,7 @@ describe('analyze', () => {
 
   it('drops a torn last line with a warning, and is then inconclusive: the end mark was in it', async () => {
     const { code, out, err } = await place.harness('analyze', damaged('good', torn));
-    expect(err).toBe('Warning: the last line of the history is incomplete and was ignored.');
+    expect(err).toMatchInlineSnapshot(`"Warning: the last line of the history is incomplete and was ignored."`);
     expect(out).toContain('The history has no end mark: the run was cut short. Run it again.');
     expect(code).toBe(2);
   });

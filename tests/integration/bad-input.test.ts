@@ -267,11 +267,13 @@ describe('output that nobody reads to its end', () => {
 describe('help', () => {
   it('has examples and exits 0, and the program itself passes exit codes on', async () => {
     using place = new Workplace();
-    expect(await place.harness('test', '--system', 'rfat')).toEqual({
-      code: 254,
-      out: '',
-      err: 'Unknown system "rfat". Did you mean raft? Known: craq, etcd, galera, nats, postgres, quorum, raft, redis, two-phase-commit, zookeeper.',
-    });
+    expect(await place.harness('test', '--system', 'rfat')).toMatchInlineSnapshot(`
+      {
+        "code": 254,
+        "err": "Unknown system "rfat". Did you mean raft? Known: craq, etcd, galera, nats, postgres, quorum, raft, redis, two-phase-commit, zookeeper.",
+        "out": "",
+      }
+    `);
     const { code, out } = await place.harness('test', '--help');
     expect(out).toContain('harness test --system raft --nemesis partition ');
     expect(out).toContain('--nemesis-interval');

@@ -22,7 +22,7 @@ interface Failure {
 describe('exploring', () => {
   it('correct Raft exits 0, and says what was covered', async () => {
     const { code, out } = await explore('--nemesis partition,kill,pause --seeds 16 --seed 1 --check-determinism 4');
-    expect(out.split('\n')[0]).toBe('Exploring raft in simulation: 16 seeds, starting with 1.');
+    expect(out.split('\n')[0]).toMatchInlineSnapshot(`"Exploring raft in simulation: 16 seeds, starting with 1."`);
     expect(out).toContain('All 16 seeds kept the promise.');
     expect(out).toMatch(/ {2}seeds {7}16 \(1 to 16\): \d+ valid/);
     expect(out).toContain('  run twice   4 of the seeds, to compare their steps');

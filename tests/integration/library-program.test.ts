@@ -40,11 +40,13 @@ it('passes its exit codes on, and shows nobody a stack trace', async () => {
   expect(bad.stdout).toMatch(/^linearizable as register: false \(0 of 1 key proven; key 5 violated\)\n/);
   expect([bad.exitCode, bad.stderr]).toEqual([1, '']);
   const broken = await run(['check', '-', '--model', 'register'], [], `${stale}{}\n`);
-  expect([broken.exitCode, broken.stdout, broken.stderr]).toEqual([
-    254,
-    '',
-    'standard input: Line 5: expected "index" to be a whole number from 0, found nothing; give each event one, or none to any of them.',
-  ]);
+  expect([broken.exitCode, broken.stdout, broken.stderr]).toMatchInlineSnapshot(`
+    [
+      254,
+      "",
+      "standard input: Line 5: expected "index" to be a whole number from 0, found nothing; give each event one, or none to any of them.",
+    ]
+  `);
   expect((await run(['check', '-', '--model', 'register'])).exitCode).toBe(2);
 });
 

@@ -28,11 +28,13 @@ test('a missing engine fails the job, and only a fault that cannot be injected i
 });
 
 test('a job without cases fails', async () => {
-  expect(await job('abacus')).toEqual({
-    exitCode: 1,
-    end: [
-      'FAIL  Nothing was run. --store must be one of: etcd, zookeeper, nats, postgres, galera, redis.',
-      '0 passed, 0 failed, 0 skipped',
-    ],
-  });
+  expect(await job('abacus')).toMatchInlineSnapshot(`
+    {
+      "end": [
+        "FAIL  Nothing was run. --store must be one of: etcd, zookeeper, nats, postgres, galera, redis.",
+        "0 passed, 0 failed, 0 skipped",
+      ],
+      "exitCode": 1,
+    }
+  `);
 });

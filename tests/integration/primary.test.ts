@@ -49,8 +49,10 @@ it('kill:primary waits for an election to end', async () => {
 
 it('kill:primary kills a random node of a leaderless system, and says so', async () => {
   const { outcome } = await simulated('quorum', 1);
-  expect([outcome.kind, outcome.reasons[0]]).toEqual([
-    'valid',
-    'The system quorum has no leader, so a random node is chosen for kill:primary.',
-  ]);
+  expect([outcome.kind, outcome.reasons[0]]).toMatchInlineSnapshot(`
+    [
+      "valid",
+      "The system quorum has no leader, so a random node is chosen for kill:primary.",
+    ]
+  `);
 });

@@ -41,7 +41,9 @@ it('a schedule that cannot be used is refused in one sentence', async () => {
   expect(await given('{"faults": []}')).toMatch(/^faults\.json is not a schedule: faults: expected at least one fault/);
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
-  expect(await given(kill('n9'))).toBe('faults.json breaks the node n9, and there are 3. Set --node-count.');
+  expect(await given(kill('n9'))).toMatchInlineSnapshot(
+    `"faults.json breaks the node n9, and there are 3. Set --node-count."`,
+  );
 });
 
 it('a run with shifts and echoes ends after its moves, and is repeated step by step', async () => {
@@ -62,10 +64,12 @@ it('a run with shifts and echoes ends after its moves, and is repeated step by s
 it('shifts without a pace are refused', async () => {
   using place = new Workplace();
   const { code, err } = await place.harness('test', ...`${short} --nemesis kill --shifts 8`.split(' '));
-  expect([code, err]).toEqual([
-    254,
-    '--shifts needs the longest timeout of the system in seconds. Add --strikes 1, for example.',
-  ]);
+  expect([code, err]).toMatchInlineSnapshot(`
+    [
+      254,
+      "--shifts needs the longest timeout of the system in seconds. Add --strikes 1, for example.",
+    ]
+  `);
 });
 
 it('a run is repeated without the variants that its system lacks', async () => {

@@ -85,5 +85,13 @@ it('--fail-on-skip fails a matrix with a skipped cell, whether the shards or mer
   ];
   expect(ended.map(({ code }) => code)).toEqual([0, 2, 0, 2, 2]);
   const explained = ended.map(({ out }) => out.includes('--fail-on-skip was given, and the matrix skipped 1 cell.'));
-  expect(explained).toEqual([false, true, false, true, true]);
+  expect(explained).toMatchInlineSnapshot(`
+    [
+      false,
+      true,
+      false,
+      true,
+      true,
+    ]
+  `);
 });

@@ -15,7 +15,7 @@ describe('a simulated run', () => {
   it('of correct Raft under every nemesis exits 0, says the environment first and how to repeat it', async () => {
     const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--seed', '1');
     const lines = out.split('\n');
-    expect(lines[0]).toBe('Environment: sim, because --env sim was given. Seed: 1.');
+    expect(lines[0]).toMatchInlineSnapshot(`"Environment: sim, because --env sim was given. Seed: 1."`);
     expect(out).toContain('✓ Raft kept its promise: linearizable.');
     expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --env sim --seed 1');
     expect(code).toBe(0);

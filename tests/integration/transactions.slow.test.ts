@@ -49,16 +49,18 @@ it('systems without transactions or inserts are refused for workloads that use t
     ),
   );
 
-  expect(refusals.map(({ code, err }) => [code, err.trim()])).toEqual([
+  expect(refusals.map(({ code, err }) => [code, err.trim()])).toMatchInlineSnapshot(`
     [
-      254,
-      'The workload txn-bank uses txn, which quorum does not support (it supports read, write). Choose another workload.',
-    ],
-    [
-      254,
-      'The workload insert uses insert, which raft does not support (it supports read, write, cas, txn over list-append and key-value, add, elements, increment, count, enqueue, dequeue, drain, acquire, release). Choose another workload.',
-    ],
-  ]);
+      [
+        254,
+        "The workload txn-bank uses txn, which quorum does not support (it supports read, write). Choose another workload.",
+      ],
+      [
+        254,
+        "The workload insert uses insert, which raft does not support (it supports read, write, cas, txn over list-append and key-value, add, elements, increment, count, enqueue, dequeue, drain, acquire, release). Choose another workload.",
+      ],
+    ]
+  `);
 });
 
 it('the workloads are listed with what they decide', async () => {

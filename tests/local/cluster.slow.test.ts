@@ -70,24 +70,32 @@ describe('faults on local processes', () => {
   test('say what was observed when they began and when they ended', async () => {
     const cluster = await deploy();
     const pid = cluster.pids().get(n2) as number;
-    expect(await begin(cluster, 1, { kind: 'kill', nodes: [n2] })).toEqual({
-      ok: true,
-      value: 'n2: left the process table after SIGKILL',
-    });
+    expect(await begin(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "n2: left the process table after SIGKILL",
+      }
+    `);
     expect(identify(pid)).toBeNull();
-    expect(await begin(cluster, 2, { kind: 'pause', nodes: [n1, n2, n3] })).toEqual({
-      ok: true,
-      value: 'n1, n3: is stopped (state T); n2: is not in the process table',
-    });
-    expect(await begin(cluster, 3, { kind: 'pause', nodes: [n2] })).toEqual({
-      ok: false,
-      error: 'nothing to pause: n2 killed by another fault',
-    });
+    expect(await begin(cluster, 2, { kind: 'pause', nodes: [n1, n2, n3] })).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "n1, n3: is stopped (state T); n2: is not in the process table",
+      }
+    `);
+    expect(await begin(cluster, 3, { kind: 'pause', nodes: [n2] })).toMatchInlineSnapshot(`
+      {
+        "error": "nothing to pause: n2 killed by another fault",
+        "ok": false,
+      }
+    `);
     expect(await end(cluster, 3)).toMatchObject({ ok: true });
-    expect(await end(cluster, 2)).toEqual({
-      ok: true,
-      value: 'n1, n3: runs again and answers; n2: is not in the process table',
-    });
+    expect(await end(cluster, 2)).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "n1, n3: runs again and answers; n2: is not in the process table",
+      }
+    `);
     expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: runs (life 2) and answers' });
     expect(await end(cluster, 1)).toEqual({ ok: false, error: 'fault 1 is not active' });
     expect(cluster.findings()).toEqual([]);
@@ -97,7 +105,12 @@ describe('faults on local processes', () => {
     const cluster = await deploy();
     await begin(cluster, 1, { kind: 'pause', nodes: [n1, n2] });
     process.kill(cluster.pids().get(n2) as number, 'SIGCONT');
-    expect(await end(cluster, 1)).toEqual({ ok: false, error: 'it did not last: n2 came back on its own' });
+    expect(await end(cluster, 1)).toMatchInlineSnapshot(`
+      {
+        "error": "it did not last: n2 came back on its own",
+        "ok": false,
+      }
+    `);
     expect(await begin(cluster, 2, { kind: 'pause', nodes: [n1, n2] })).toMatchObject({ ok: true });
     expect(await end(cluster, 2)).toMatchObject({ ok: true });
   });
@@ -106,19 +119,25 @@ describe('faults on local processes', () => {
     const cluster = await deploy();
     await begin(cluster, 1, { kind: 'kill', nodes: [n2] });
     await begin(cluster, 2, { kind: 'pause', nodes: [n3] });
-    expect(await begin(cluster, 3, { kind: 'partition', cut: isolated(n2) })).toEqual({
-      ok: true,
-      value: '4 of 4 cut links dropped their probes; no link was left open to compare',
-    });
-    expect(await end(cluster, 3)).toEqual({
-      ok: true,
-      value: '4 with an end that is down or stopped are open again',
-    });
+    expect(await begin(cluster, 3, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "4 of 4 cut links dropped their probes; no link was left open to compare",
+      }
+    `);
+    expect(await end(cluster, 3)).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "4 with an end that is down or stopped are open again",
+      }
+    `);
     await end(cluster, 2);
-    expect(await begin(cluster, 4, { kind: 'partition', cut: isolated(n2) })).toEqual({
-      ok: true,
-      value: '4 of 4 cut links dropped their probes; 2 of 2 open links delivered theirs',
-    });
+    expect(await begin(cluster, 4, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "4 of 4 cut links dropped their probes; 2 of 2 open links delivered theirs",
+      }
+    `);
     await end(cluster, 1);
     expect(await end(cluster, 4)).toEqual({ ok: true, value: '4 of 4 links deliver again' });
   });
@@ -157,10 +176,12 @@ describe('a local node', () => {
       ),
     );
     expect(cluster.findings()).toEqual([]);
-    expect(await begin(cluster, 1, { kind: 'pause', nodes: [n1] })).toEqual({
-      ok: false,
-      error: 'n1 is not running: it was ended by SIGTERM, which harness did not send',
-    });
+    expect(await begin(cluster, 1, { kind: 'pause', nodes: [n1] })).toMatchInlineSnapshot(`
+      {
+        "error": "n1 is not running: it was ended by SIGTERM, which harness did not send",
+        "ok": false,
+      }
+    `);
   });
 
   test('that somebody else pauses is trouble as soon as it is missed, and one that harness pauses is not', async () => {

@@ -99,7 +99,7 @@ test('a history that was not read to its end is undecided, even if its beginning
 
   const { verdict, summary, keys } = checkSync([...events, ...more], { model, budget: { milliseconds: 0 } });
 
-  expect(summary).toBe('undecided: stopped while the history was read, after 2,000 events');
+  expect(summary).toMatchInlineSnapshot(`"undecided: stopped while the history was read, after 2,000 events"`);
   expect(verdict).toEqual({ valid: 'unknown', reason: 'time', detail: summary });
   expect(keys.map((one) => [one.key, one.operations, one.verdict.valid])).toEqual([['17', 1_000, 'unknown']]);
 });

@@ -34,12 +34,16 @@ test('a violation of a custom data type is explained in its own words', () => {
 
   if (verdict.valid !== false) throw new Error(`It is ${verdict.valid}`);
   const { sentence, rejected, verified } = verdict.counterexample;
-  expect({ sentence, rejected, verified }).toEqual({
-    sentence:
-      'No order of these 3 operations explains what they saw: after 2 of them the value is ticket 2 drawn last, and then process 2 cannot have called draw.',
-    rejected: { operation: 4, why: 'the next ticket is 3, and 2 was drawn' },
-    verified: true,
-  });
+  expect({ sentence, rejected, verified }).toMatchInlineSnapshot(`
+    {
+      "rejected": {
+        "operation": 4,
+        "why": "the next ticket is 3, and 2 was drawn",
+      },
+      "sentence": "No order of these 3 operations explains what they saw: after 2 of them the value is ticket 2 drawn last, and then process 2 cannot have called draw.",
+      "verified": true,
+    }
+  `);
 });
 
 test('an error of the data type makes its key unknown', () => {

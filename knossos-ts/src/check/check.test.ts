@@ -175,12 +175,13 @@ test('an abort ends a check at once and keeps the verdicts so far', async () => 
 test('an error of the data type makes the verdict unknown, with the reason', () => {
   const events = new Script().does(1, 'increment', 1, null).events;
 
-  expect(checkSync(events, { model }).verdict).toEqual({
-    valid: 'unknown',
-    reason: 'error',
-    detail:
-      '0 of 1 key proven; key 17 undecided (key 17: A cas-register has read, write, delete and cas; operation 0 is increment)',
-  });
+  expect(checkSync(events, { model }).verdict).toMatchInlineSnapshot(`
+    {
+      "detail": "0 of 1 key proven; key 17 undecided (key 17: A cas-register has read, write, delete and cas; operation 0 is increment)",
+      "reason": "error",
+      "valid": "unknown",
+    }
+  `);
 });
 
 test('a malformed history throws an error', async () => {

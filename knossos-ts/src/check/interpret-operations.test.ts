@@ -566,10 +566,12 @@ test('a read that shows an element of a set twice is always a violation', () => 
       ['add', 6, null],
       ['read', null, [5, 6, 5]],
     ]),
-  ).toEqual({
-    valid: false,
-    said: 'Process 2 read [5, 6, 5] on key 17, which shows 5 more than once; a set holds each element once.',
-  });
+  ).toMatchInlineSnapshot(`
+    {
+      "said": "Process 2 read [5, 6, 5] on key 17, which shows 5 more than once; a set holds each element once.",
+      "valid": false,
+    }
+  `);
 });
 
 test.each<[DataTypeName, Value, Value]>([

@@ -51,8 +51,8 @@ test('a violation among equal values has no name, since it is not known which wr
 test('the text names it below the sentence', () => {
   const analysis = checkSync(writeSkew('append', []).events, { model: 'list-append' });
 
-  expect(analysisText(analysis, { model: 'list-append' }).split('\n')[2]).toBe(
-    'Anomaly: G2-item, which rules out serializable. --models all shows the levels that hold.',
+  expect(analysisText(analysis, { model: 'list-append' }).split('\n')[2]).toMatchInlineSnapshot(
+    `"Anomaly: G2-item, which rules out serializable. --models all shows the levels that hold."`,
   );
 });
 

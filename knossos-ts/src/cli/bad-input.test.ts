@@ -77,16 +77,18 @@ describe('bad input prints what to do and exits with 254', () => {
 
   test('a malformed line is reported with its file and line number', async () => {
     const path = fileOf('bad.jsonl', `${textOf(good, 'jsonl')}{"index": 9}\n`);
-    expect(await run(['check', path, '-m', 'register'])).toEqual({
-      code: 254,
-      out: '',
-      err: 'F/bad.jsonl: Line 5: expected "time" to be a number of nanoseconds, found nothing; give each event one, or none to any of them.',
-    });
+    expect(await run(['check', path, '-m', 'register'])).toMatchInlineSnapshot(`
+      {
+        "code": 254,
+        "err": "F/bad.jsonl: Line 5: expected "time" to be a number of nanoseconds, found nothing; give each event one, or none to any of them.",
+        "out": "",
+      }
+    `);
     expect((await run(['check', '-', '-m', 'register'], 'x')).err).toMatch(
       /^standard input: Line 1: expected a history \(/,
     );
-    expect((await run(['convert', '-', '--to', 'porcupine-jepsen'], textOf(good, 'jsonl'))).err).toBe(
-      'standard input: This format (porcupine-jepsen) supports only a single object, and the history has keys; choose another format.',
+    expect((await run(['convert', '-', '--to', 'porcupine-jepsen'], textOf(good, 'jsonl'))).err).toMatchInlineSnapshot(
+      `"standard input: This format (porcupine-jepsen) supports only a single object, and the history has keys; choose another format."`,
     );
   });
 });

@@ -59,8 +59,8 @@ test.each<[string, string, number]>([
 });
 
 test('the output says what was detected, and how to ask for more', async () => {
-  expect((await check('offer 1; poll -> 1')).err).toBe(
-    'Detected --model unordered-queue from the operations (offer and poll). To check the order as well, use --model fifo-queue.',
+  expect((await check('offer 1; poll -> 1')).err).toMatchInlineSnapshot(
+    `"Detected --model unordered-queue from the operations (offer and poll). To check the order as well, use --model fifo-queue."`,
   );
 });
 
@@ -82,11 +82,13 @@ test('an initial value need not fit a guess that a later operation rules out', a
 });
 
 test('an initial value that does not fit the detected model is refused', async () => {
-  expect(await check('add 1; read -> [1]', '--init', '5')).toEqual({
-    code: 254,
-    out: '',
-    err: 'standard input: --init does not fit the model eventual-set: The initial value of a set must be a list of values; got 5.',
-  });
+  expect(await check('add 1; read -> [1]', '--init', '5')).toMatchInlineSnapshot(`
+    {
+      "code": 254,
+      "err": "standard input: --init does not fit the model eventual-set: The initial value of a set must be a list of values; got 5.",
+      "out": "",
+    }
+  `);
 });
 
 test.each([{}, { bytesAtOnce: 50_000 }])(

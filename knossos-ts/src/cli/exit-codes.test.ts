@@ -28,7 +28,9 @@ describe('exit codes', () => {
   test('a history in which no process saw the write of another is valid, with a note', async () => {
     const alone = new Script().does(1, 'write', 1, null).does(1, 'read', null, 1).does(2, 'write', 2, null);
     const { code, err } = await run(['check', '-', '-m', 'register'], textOf(alone.events, 'jsonl'));
-    expect(err).toBe("Note: 3 operations; no read observed another process's write, so little was tested.");
+    expect(err).toMatchInlineSnapshot(
+      `"Note: 3 operations; no read observed another process's write, so little was tested."`,
+    );
     expect(code).toBe(0);
   });
 
@@ -70,8 +72,8 @@ describe('exit codes', () => {
 
   test('a torn end is reported, and the rest is judged', async () => {
     const { code, err } = await run(['check', '-', '-m', 'register'], `${textOf(good, 'jsonl')}{"ind`);
-    expect(err).toBe(
-      'Warning: the end of the history is torn and was dropped. Line 5: expected a JSON object, found "{\\"ind".',
+    expect(err).toMatchInlineSnapshot(
+      `"Warning: the end of the history is torn and was dropped. Line 5: expected a JSON object, found "{\\"ind"."`,
     );
     expect(code).toBe(0);
   });

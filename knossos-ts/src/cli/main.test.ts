@@ -16,8 +16,8 @@ describe('events with the same time', () => {
 
   test('are concurrent, and many of them cause a warning that says what to do', async () => {
     const { code, out, err } = await run(['check', file(frozen), '-m', 'register']);
-    expect(err).toBe(
-      'Warning: 6 of 6 events share their time with another and count as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise times.',
+    expect(err).toMatchInlineSnapshot(
+      `"Warning: 6 of 6 events share their time with another and count as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise times."`,
     );
     expect(out).toContain('linearizable as register: true');
     expect(code).toBe(0);
@@ -43,7 +43,9 @@ describe('events with the same time', () => {
 
   test('accept no other rule', async () => {
     const { code, err } = await run(['check', file(frozen), '-m', 'register', '--ties', 'order']);
-    expect(err).toBe('Unknown rule for ties "order". Did you mean ordered? Known: concurrent, ordered.');
+    expect(err).toMatchInlineSnapshot(
+      `"Unknown rule for ties "order". Did you mean ordered? Known: concurrent, ordered."`,
+    );
     expect(code).toBe(254);
   });
 });
@@ -107,21 +109,19 @@ describe('the consistency models of a history', () => {
       textOf(stale, 'edn'),
     );
     expect(err).toBe('');
-    expect(out).toBe(
-      [
-        'The strongest that hold: sequential. The weakest that are broken: linearizable.',
-        '',
-        '  linearizable  broken',
-        '  sequential    holds',
-        '  pram          holds, since sequential does',
-        '',
-        'linearizable: Process 7 read 41 from key 17, N ms after process 3 had been told that 42 was written.',
-        '- A second, independent method agrees.',
-        '',
-        '3 operations (edn) read in N ms and judged in N ms.',
-        '',
-      ].join('\n'),
-    );
+    expect(out).toMatchInlineSnapshot(`
+      "The strongest that hold: sequential. The weakest that are broken: linearizable.
+
+        linearizable  broken
+        sequential    holds
+        pram          holds, since sequential does
+
+      linearizable: Process 7 read 41 from key 17, N ms after process 3 had been told that 42 was written.
+      - A second, independent method agrees.
+
+      3 operations (edn) read in N ms and judged in N ms.
+      "
+    `);
     expect(code).toBe(1);
   });
 

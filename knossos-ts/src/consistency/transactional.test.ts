@@ -22,11 +22,13 @@ test('below sequential consistency, models are not defined for transactions', ()
   const { verdicts } = checkModelsSync(events, { models: ['sequential', 'causal'] });
 
   expect(verdicts.get('sequential')?.valid).toBe(false);
-  expect(verdicts.get('causal')).toEqual({
-    valid: 'unknown',
-    reason: 'error',
-    detail: 'it is defined for single operations, and these are transactions',
-  });
+  expect(verdicts.get('causal')).toMatchInlineSnapshot(`
+    {
+      "detail": "it is defined for single operations, and these are transactions",
+      "reason": "error",
+      "valid": "unknown",
+    }
+  `);
 });
 
 test('a transaction on registers may read what it has written before', () => {

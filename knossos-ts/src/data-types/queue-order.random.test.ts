@@ -78,12 +78,13 @@ test('dequeues of unknown outcome on many repeated values exceed the limit, and 
   script.does(0, 'dequeue', null, null);
   for (let value = 0; value < 150; value++) script.does(0, 'dequeue', null, value);
 
-  expect(checkSync(script.events, { model: 'unordered-queue' }).keys[0]?.verdict).toEqual({
-    valid: 'unknown',
-    reason: 'memory',
-    detail:
-      'dequeues of unknown outcome may have taken any of 299 values, which leaves too many possible contents to check; enqueue each value only once to avoid this',
-  });
+  expect(checkSync(script.events, { model: 'unordered-queue' }).keys[0]?.verdict).toMatchInlineSnapshot(`
+    {
+      "detail": "dequeues of unknown outcome may have taken any of 299 values, which leaves too many possible contents to check; enqueue each value only once to avoid this",
+      "reason": "memory",
+      "valid": "unknown",
+    }
+  `);
 });
 
 test('the explanation for a queue that was never empty lists each value once', () => {

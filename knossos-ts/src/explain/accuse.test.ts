@@ -20,7 +20,9 @@ test('the first of several stale reads is accused, not the one that is furthest 
 
   const found = counterexampleOf(events);
 
-  expect(found.sentence).toBe('Process 2 read 1 from key 17, 1 ms after process 1 had been told that 2 was written.');
+  expect(found.sentence).toMatchInlineSnapshot(
+    `"Process 2 read 1 from key 17, 1 ms after process 1 had been told that 2 was written."`,
+  );
   expect(accused(found)).toMatchObject({ process: 2, f: 'read' });
 });
 
@@ -67,5 +69,5 @@ test('of the values that a drain returned, the impossible one is accused', () =>
   const found = counterexampleOf(script.events, 'fifo-queue');
 
   expect(accused(found)).toMatchObject({ id: 4.2, output: 7 });
-  expect(found.sentence).toBe('Process 2 dequeued 7 on key 17, but nothing ever enqueued 7 there.');
+  expect(found.sentence).toMatchInlineSnapshot(`"Process 2 dequeued 7 on key 17, but nothing ever enqueued 7 there."`);
 });

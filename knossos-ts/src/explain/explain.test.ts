@@ -23,47 +23,58 @@ test('a stale read is explained by a newer write, and by why no other order is l
   const { operations, ...rest } = counterexampleOf(script.events);
 
   expect(operations.map(({ id }) => id)).toEqual([0, 2, 4]);
-  expect(rest).toEqual({
-    key: '17',
-    sentence: 'Process 7 read 41 from key 17 at node n1, 431 ms after process 3 had been told that 42 was written.',
-    impossible: 4,
-    order: [
-      { operation: 0, state: '41' },
-      { operation: 2, state: '42' },
-    ],
-    rejected: { operation: 4, why: 'the value is 42 here, and the read saw 41' },
-    forced: [
-      {
-        before: 0,
-        after: 2,
-        rule: 'real-time',
-        why: 'The write of 41 finished at 0.0020 s; the write of 42 began at 0.2555 s, 254 ms later.',
+  expect(rest).toMatchInlineSnapshot(`
+    {
+      "alternatives": [
+        {
+          "title": "The read of 41 before the write of 42",
+          "why": "Process 3's write of 42 was over 431 ms before process 7's read of 41 began.",
+        },
+        {
+          "title": "The write of 42 before the write of 41",
+          "why": "Process 1's write of 41 was over 254 ms before process 3's write of 42 began.",
+        },
+      ],
+      "forced": [
+        {
+          "after": 2,
+          "before": 0,
+          "rule": "real-time",
+          "why": "The write of 41 finished at 0.0020 s; the write of 42 began at 0.2555 s, 254 ms later.",
+        },
+        {
+          "after": 4,
+          "before": 2,
+          "rule": "real-time",
+          "why": "The write of 42 finished at 0.2565 s; the read of 41 began at 0.6875 s, 431 ms later.",
+        },
+        {
+          "after": 4,
+          "before": 0,
+          "rule": "reads-from",
+          "why": "Only the write of 41, invoked at 0.0010 s, puts 41 there; the read of 41 saw it by 0.6885 s.",
+        },
+      ],
+      "impossible": 4,
+      "key": "17",
+      "order": [
+        {
+          "operation": 0,
+          "state": "41",
+        },
+        {
+          "operation": 2,
+          "state": "42",
+        },
+      ],
+      "rejected": {
+        "operation": 4,
+        "why": "the value is 42 here, and the read saw 41",
       },
-      {
-        before: 2,
-        after: 4,
-        rule: 'real-time',
-        why: 'The write of 42 finished at 0.2565 s; the read of 41 began at 0.6875 s, 431 ms later.',
-      },
-      {
-        before: 0,
-        after: 4,
-        rule: 'reads-from',
-        why: 'Only the write of 41, invoked at 0.0010 s, puts 41 there; the read of 41 saw it by 0.6885 s.',
-      },
-    ],
-    alternatives: [
-      {
-        title: 'The read of 41 before the write of 42',
-        why: "Process 3's write of 42 was over 431 ms before process 7's read of 41 began.",
-      },
-      {
-        title: 'The write of 42 before the write of 41',
-        why: "Process 1's write of 41 was over 254 ms before process 3's write of 42 began.",
-      },
-    ],
-    verified: true,
-  });
+      "sentence": "Process 7 read 41 from key 17 at node n1, 431 ms after process 3 had been told that 42 was written.",
+      "verified": true,
+    }
+  `);
 });
 
 const sentences: readonly (readonly [string, Script, string])[] = [

@@ -22,18 +22,20 @@ function contended(): Script {
 test('a contended lock that is acquired twice names its holder', () => {
   const found = counterexampleOf(contended().does(1, 'acquire', null, null), 'mutex');
 
-  expect([found?.sentence, found?.operations.length]).toEqual([
-    'Process 1 acquired the lock, although process 0 had acquired it and not released it: by then 14 acquires had succeeded, and at most 12 releases can have taken effect.',
-    2,
-  ]);
+  expect([found?.sentence, found?.operations.length]).toMatchInlineSnapshot(`
+    [
+      "Process 1 acquired the lock, although process 0 had acquired it and not released it: by then 14 acquires had succeeded, and at most 12 releases can have taken effect.",
+      2,
+    ]
+  `);
 });
 
 test('a contended lock that is released twice is explained by counting', () => {
   const script = contended().invoke(1, 'acquire').invoke(0, 'release').ok(0, 'release').invoke(2, 'release');
   script.ok(2, 'release').ok(1, 'acquire').does(1, 'release', null, null);
 
-  expect(counterexampleOf(script, 'mutex')?.sentence).toBe(
-    'Process 1 released the lock: by then 15 releases had succeeded, and at most 14 acquires can have taken effect.',
+  expect(counterexampleOf(script, 'mutex')?.sentence).toMatchInlineSnapshot(
+    `"Process 1 released the lock: by then 15 releases had succeeded, and at most 14 acquires can have taken effect."`,
   );
 });
 
@@ -55,13 +57,15 @@ test('transactions are named by their process', () => {
 
   const found = counterexampleOf(script, 'key-value');
 
-  expect([found?.sentence, ...(found?.alternatives.map(({ title }) => title) ?? [])]).toEqual([
-    'No order of these 3 operations on key ["x", "y"] explains what they saw: process 0 cannot have read 4 from x, read 4 from y.',
-    "First process 1's transaction",
-    "First process 2's transaction",
-    "First process 1's transaction and process 2's transaction",
-    "First process 2's transaction and process 1's transaction",
-    "Process 1's transaction late, or never",
-    "Process 2's transaction late, or never",
-  ]);
+  expect([found?.sentence, ...(found?.alternatives.map(({ title }) => title) ?? [])]).toMatchInlineSnapshot(`
+    [
+      "No order of these 3 operations on key ["x", "y"] explains what they saw: process 0 cannot have read 4 from x, read 4 from y.",
+      "First process 1's transaction",
+      "First process 2's transaction",
+      "First process 1's transaction and process 2's transaction",
+      "First process 2's transaction and process 1's transaction",
+      "Process 1's transaction late, or never",
+      "Process 2's transaction late, or never",
+    ]
+  `);
 });

@@ -48,10 +48,12 @@ test('a violation in both the order of the times and that of the lines is a viol
     '0 invoke read nil @35',
     '0 ok read 1 @45',
   ];
-  expect(await judged(lines)).toEqual({
-    valid: false,
-    disorder: 'Line 5 has the time 35, which is before that of line 4, 40',
-  });
+  expect(await judged(lines)).toMatchInlineSnapshot(`
+    {
+      "disorder": "Line 5 has the time 35, which is before that of line 4, 40",
+      "valid": false,
+    }
+  `);
 });
 
 test('a violation in the order of the times alone is unknown, since clocks may differ', async () => {

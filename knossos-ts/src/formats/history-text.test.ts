@@ -68,5 +68,7 @@ test('a line that is not an operation is rejected with its number', () => {
   );
   const reading = readHistory('0\t:invoke\t:write\t12\n0\t:ok\t:write\t1');
   expect([...reading]).toHaveLength(1);
-  expect(reading.torn).toBe('Line 2: expected a line end, found the end of the text; add one if the line is whole');
+  expect(reading.torn).toMatchInlineSnapshot(
+    `"Line 2: expected a line end, found the end of the text; add one if the line is whole"`,
+  );
 });

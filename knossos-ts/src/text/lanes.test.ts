@@ -19,13 +19,15 @@ test('overlapping operations overlap, one with an unknown outcome extends to the
 
 test('a drawing that is wider than the screen uses numbers and a legend', () => {
   const { events } = new Script().does(1, 'enqueue', 'a text of some length', null).does(2, 'dequeue', null, 'another');
-  expect(lanes(pairOperations(events), undefined, 40)).toEqual([
-    'process 1  ├ 1 ┤',
-    'process 2        ├ 2 ┤',
-    '',
-    '1  process 1: enqueue "a text of some length"',
-    '2  process 2: dequeue → "another"',
-  ]);
+  expect(lanes(pairOperations(events), undefined, 40)).toMatchInlineSnapshot(`
+    [
+      "process 1  ├ 1 ┤",
+      "process 2        ├ 2 ┤",
+      "",
+      "1  process 1: enqueue "a text of some length"",
+      "2  process 2: dequeue → "another"",
+    ]
+  `);
 });
 
 test('operations of one process that touch in time are drawn in separate rows', () => {

@@ -69,15 +69,22 @@ test('a read that is behind keeps all models but the strict one, unless the same
       .writes(1, w('alice', 1, 'a2'))
       .reads(process, seen('alice', 1, 'a1')).events;
 
-  expect(found(bank(2))).toEqual({
-    valid: [false, true, true],
-    anomaly: 'G-single-realtime',
-    sentence:
-      "Process 2's transaction #4 saw version 1 of alice, although process 1's transaction #2 (which writes alice) had " +
-      'replaced it and ended 1 ms before.',
-    verified: true,
-    rules: ['realtime', 'rw'],
-  });
+  expect(found(bank(2))).toMatchInlineSnapshot(`
+    {
+      "anomaly": "G-single-realtime",
+      "rules": [
+        "realtime",
+        "rw",
+      ],
+      "sentence": "Process 2's transaction #4 saw version 1 of alice, although process 1's transaction #2 (which writes alice) had replaced it and ended 1 ms before.",
+      "valid": [
+        false,
+        true,
+        true,
+      ],
+      "verified": true,
+    }
+  `);
   expect(found(bank(1))).toMatchObject({ valid: [false, false, true], anomaly: 'G-single-process', verified: true });
 });
 
@@ -228,11 +235,8 @@ describe('cycles', () => {
     const look = (key: string, at: string): readonly Part[] => [seen(at, 0, null), ...w(key, 0, key)];
     const { events } = new Bank().writes(1, look('alice', 'bob')).writes(2, look('bob', 'alice'));
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G2-item', rules: ['rw', 'rw'], verified: true });
-    expect(found(events).sentence).toBe(
-      "No order fits: process 1's transaction #0 (which writes alice) comes before process 2's transaction #2 (which writes " +
-        "bob), because the first saw version 0 of bob, which the second replaced; process 2's transaction #2 (which writes " +
-        "bob) comes before process 1's transaction #0 (which writes alice), because the first saw version 0 of alice, which " +
-        'the second replaced.',
+    expect(found(events).sentence).toMatchInlineSnapshot(
+      `"No order fits: process 1's transaction #0 (which writes alice) comes before process 2's transaction #2 (which writes bob), because the first saw version 0 of bob, which the second replaced; process 2's transaction #2 (which writes bob) comes before process 1's transaction #0 (which writes alice), because the first saw version 0 of alice, which the second replaced."`,
     );
   });
 
@@ -291,9 +295,8 @@ describe('a story', () => {
       .reads(2, seen('alice', 1, 'a1'))
       .reads(2, seen('alice', 0, null));
     const open = events.filter(({ process, type }) => process !== 1 || type === 'invoke');
-    expect(found(open).sentence).toBe(
-      "Process 2's transaction #4 saw version 0 of alice, although the same process had seen version 1 of alice before, in " +
-        "process 2's transaction #2.",
+    expect(found(open).sentence).toMatchInlineSnapshot(
+      `"Process 2's transaction #4 saw version 0 of alice, although the same process had seen version 1 of alice before, in process 2's transaction #2."`,
     );
   });
 });

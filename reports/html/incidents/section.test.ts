@@ -24,43 +24,51 @@ describe('an incident', () => {
 
   test('explains in words what the drawing shows, and why no order is legal', () => {
     const [first] = named(section(violated()), 'article');
-    expect(texts(first!, 'li')).toEqual([
-      'Process 1 finished write 41 before process 3 began write 42.',
-      'Process 3 finished write 42 before process 7 began read 41.',
-      'Only process 1 ever wrote 41.',
-      '1 · process 1 write 41 state 41',
-      '2 · process 3 write 42 state 42',
-      '✗ process 7 read 41 the state is 42',
-      'The read of 41 came before write 42 Write 42 had finished 431 ms before the read began.',
-      'Write 41 came after write 42 Write 41 had finished 254 ms before write 42 began.',
-      'Write 42 never took effect It was acknowledged, and eight reads had returned 42.',
-      'Another write put 41 back Values are unique: only process 1 ever wrote 41.',
-    ]);
+    expect(texts(first!, 'li')).toMatchInlineSnapshot(`
+      [
+        "Process 1 finished write 41 before process 3 began write 42.",
+        "Process 3 finished write 42 before process 7 began read 41.",
+        "Only process 1 ever wrote 41.",
+        "1 · process 1 write 41 state 41",
+        "2 · process 3 write 42 state 42",
+        "✗ process 7 read 41 the state is 42",
+        "The read of 41 came before write 42 Write 42 had finished 431 ms before the read began.",
+        "Write 41 came after write 42 Write 41 had finished 254 ms before write 42 began.",
+        "Write 42 never took effect It was acknowledged, and eight reads had returned 42.",
+        "Another write put 41 back Values are unique: only process 1 ever wrote 41.",
+      ]
+    `);
   });
 
   test('spells out the transactions of a cycle', () => {
-    expect(texts(section(transactions()), 'li').slice(2, 5)).toEqual([
-      'txn #2, then txn #0: #2 read the bob that #0 replaced',
-      'txn #0 if alice is 12, alice := 70, bob := 130 process 3 at n1, 33.0904 s',
-      'txn #2 if carol is 9, carol := 60, read bob = 100 process 6 at n2, 38.4523 s',
-    ]);
+    expect(texts(section(transactions()), 'li').slice(2, 5)).toMatchInlineSnapshot(`
+      [
+        "txn #2, then txn #0: #2 read the bob that #0 replaced",
+        "txn #0 if alice is 12, alice := 70, bob := 130 process 3 at n1, 33.0904 s",
+        "txn #2 if carol is 9, carol := 60, read bob = 100 process 6 at n2, 38.4523 s",
+      ]
+    `);
   });
 
   test('names the line of the system that failed', () => {
     const [failure] = byClass(section(crashed()), 'div', 'failure');
-    expect(texts(failure!, 'p')).toEqual([
-      'Invariant broken: entry 811 would be replaced, but all up to 811 are committed',
-      'in systems/raft/log.ts:88',
-    ]);
+    expect(texts(failure!, 'p')).toMatchInlineSnapshot(`
+      [
+        "Invariant broken: entry 811 would be replaced, but all up to 811 are committed",
+        "in systems/raft/log.ts:88",
+      ]
+    `);
   });
 
   test('is explained by another of its keys where there is a counterexample', () => {
     const root = section(older());
-    expect(texts(root, 'option')).toEqual([
-      'key 17 · 3 operations',
-      'key 23 · 4 operations',
-      'and 19 more keys like them',
-    ]);
+    expect(texts(root, 'option')).toMatchInlineSnapshot(`
+      [
+        "key 17 · 3 operations",
+        "key 23 · 4 operations",
+        "and 19 more keys like them",
+      ]
+    `);
     const cases = elements(root).filter(({ attributes }) => attributes.has('data-case'));
     expect(cases.map(({ attributes }) => attributes.has('hidden'))).toEqual([false, true]);
   });
@@ -69,17 +77,19 @@ describe('an incident', () => {
 describe('the log', () => {
   test('has the lines of all nodes in one list, with the faults and the failure between them', () => {
     const rows = texts(section(violated()), 'tr').slice(1, 12);
-    expect([rows[0], rows[1], rows[7], rows.at(-2), rows.at(-1)]).toEqual([
-      '18.0620 partition n1 (primary) n2 | n3 n4 n5 begins',
-      '18.0644 n1 hears from n2 only, and still leads term 2',
-      '18.4531 n3 [leader, term 3, leads]',
-      '18.9344 n1 answers a read of key 17 from its own state',
-      '18.9362 process 7: read 41, which is impossible',
-    ]);
+    expect([rows[0], rows[1], rows[7], rows.at(-2), rows.at(-1)]).toMatchInlineSnapshot(`
+      [
+        "18.0620 partition n1 (primary) n2 | n3 n4 n5 begins",
+        "18.0644 n1 hears from n2 only, and still leads term 2",
+        "18.4531 n3 [leader, term 3, leads]",
+        "18.9344 n1 answers a read of key 17 from its own state",
+        "18.9362 process 7: read 41, which is impossible",
+      ]
+    `);
   });
 
   test('counts the lines that are not in the page', () => {
-    expect(texts(section(stuck()), 'tr')[1]).toBe('1,204 earlier lines in the files of the nodes');
+    expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 earlier lines in the files of the nodes"`);
   });
 });
 
@@ -91,7 +101,11 @@ test('further incidents are one line each until they are opened', () => {
 
 test('what was not promised is not called wrong, and an older report says what it lacks', () => {
   const root = section(unpromised());
-  expect(texts(root, 'h2')).toEqual(['What was not promised']);
+  expect(texts(root, 'h2')).toMatchInlineSnapshot(`
+    [
+      "What was not promised",
+    ]
+  `);
   expect(textOf(root)).toContain(
     'harness analyze, with the folder of the run, adds the logs and the roles of the nodes.',
   );

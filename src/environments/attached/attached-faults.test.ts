@@ -99,7 +99,12 @@ it('names all peers again when one of two partitions ends', async () => {
 it('cuts a node off again after a restart, and not while it is down', async () => {
   await begin(1, { kind: 'kill', nodes: [n1] });
   expect(called()).toEqual(['begin kill n1']);
-  expect(await begin(2, alone)).toEqual({ ok: true, value: 'n1: is down; n2: is not cut off; n3: is not cut off' });
+  expect(await begin(2, alone)).toMatchInlineSnapshot(`
+    {
+      "ok": true,
+      "value": "n1: is down; n2: is not cut off; n3: is not cut off",
+    }
+  `);
   expect(called()).toEqual([]);
   expect(await end(1)).toEqual({ ok: true, value: 'n1: takes connections again' });
   expect(called()).toEqual([
@@ -139,9 +144,11 @@ it('ends a fault whose begin failed, and tries again at the end what did not end
 it('does not believe a script that leaves a killed node alive', { timeout: 60_000 }, async () => {
   const node = nodes.get(n3) as Node;
   node.stop = () => {};
-  expect(await begin(1, { kind: 'kill', nodes: [n3] })).toEqual({
-    ok: false,
-    error: 'n3 still has a connection from before it was killed. The script said: kill seen',
-  });
+  expect(await begin(1, { kind: 'kill', nodes: [n3] })).toMatchInlineSnapshot(`
+    {
+      "error": "n3 still has a connection from before it was killed. The script said: kill seen",
+      "ok": false,
+    }
+  `);
   Reflect.deleteProperty(node, 'stop');
 });

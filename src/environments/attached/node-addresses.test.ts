@@ -34,7 +34,9 @@ it.for(['', '10.0.0.1', 'http://kv:80', 'kv:0', 'kv:65536', 'kv:80,', 'kv:80/x',
 });
 
 it('refuses an address that occurs twice', () => {
-  expect(refused('kv:80,kv:81,kv:80')).toBe('--nodes has kv:80 twice. Give each node once, by an address of its own.');
+  expect(refused('kv:80,kv:81,kv:80')).toMatchInlineSnapshot(
+    `"--nodes has kv:80 twice. Give each node once, by an address of its own."`,
+  );
 });
 
 it('names a host that is unknown, and a port on which nobody listens', async () => {
@@ -50,8 +52,8 @@ it('names a host that is unknown, and a port on which nobody listens', async () 
   const silent = `127.0.0.1:${client.localPort}`;
 
   expect(await problem(listening)).toBe('none');
-  expect(await problem(`${listening},kv:80`)).toBe(
-    'The host name kv in --nodes is unknown (ENOTFOUND). Correct it, or use the IP address.',
+  expect(await problem(`${listening},kv:80`)).toMatchInlineSnapshot(
+    `"The host name kv in --nodes is unknown (ENOTFOUND). Correct it, or use the IP address."`,
   );
   expect(await problem(`${listening},${silent}`)).toBe(
     `Nobody listens on ${silent}. Start that node, or correct --nodes: it needs the port for clients.`,

@@ -53,11 +53,13 @@ const exits = (StatusCode: number) => async () => ({ StatusCode });
 
 describe('the exit of a container', () => {
   it('is a failure of the environment if it could not be started, for any reason', async () => {
-    expect(await begin({ start: fails(refused(500, 'cannot join the network.')) }).exited).toEqual({
-      code: null,
-      how: 'could not be started: (HTTP code 500) cannot join the network',
-      isTrouble: true,
-    });
+    expect(await begin({ start: fails(refused(500, 'cannot join the network.')) }).exited).toMatchInlineSnapshot(`
+      {
+        "code": null,
+        "how": "could not be started: (HTTP code 500) cannot join the network",
+        "isTrouble": true,
+      }
+    `);
   });
 
   it('is an interruption when it could not be started since its network holder or itself was taken away', async () => {
@@ -78,19 +80,23 @@ describe('the exit of a container', () => {
   });
 
   it('is trouble of the environment when nobody can say how it was', async () => {
-    expect(await begin({ wait: fails(new Error('socket hang up')) }).exited).toEqual({
-      code: null,
-      how: 'was lost sight of: socket hang up',
-      isTrouble: true,
-    });
+    expect(await begin({ wait: fails(new Error('socket hang up')) }).exited).toMatchInlineSnapshot(`
+      {
+        "code": null,
+        "how": "was lost sight of: socket hang up",
+        "isTrouble": true,
+      }
+    `);
   });
 
   it('is trouble of the environment when what it stood on is gone, but for a throw in a step', async () => {
-    expect(await begin({ wait: exits(137), isStanding: false }).exited).toEqual({
-      code: 137,
-      how: 'exited with code 137 when its container, its network holder or the engine was gone',
-      isTrouble: true,
-    });
+    expect(await begin({ wait: exits(137), isStanding: false }).exited).toMatchInlineSnapshot(`
+      {
+        "code": 137,
+        "how": "exited with code 137 when its container, its network holder or the engine was gone",
+        "isTrouble": true,
+      }
+    `);
     expect(await begin({ wait: exits(70), isStanding: false }).exited).toEqual({
       code: 70,
       how: 'exited with code 70',
@@ -124,7 +130,7 @@ describe('a pause', () => {
       if (++asked < 3) throw refused(500, 'unable to freeze');
     };
     const life = begin({ pause, state: () => ({ Running: true, Paused: asked >= 3 }) });
-    expect(await life.stop(2_000)).toBe('is frozen (its container is paused)');
+    expect(await life.stop(2_000)).toMatchInlineSnapshot(`"is frozen (its container is paused)"`);
     expect(asked).toBe(3);
   });
 

@@ -142,18 +142,22 @@ describe('the way to an engine', () => {
 
   it('says which group one has to be in where the socket is forbidden', () => {
     const error = Object.assign(new Error('connect EACCES /var/run/docker.sock'), { code: 'EACCES' });
-    expect(explainFailure(error, usual)).toEqual({
-      reason: 'you may not use the socket unix:///var/run/docker.sock',
-      advice: 'Add yourself to its group and log in again (sudo usermod -aG docker $USER), or run a rootless engine.',
-    });
+    expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
+      {
+        "advice": "Add yourself to its group and log in again (sudo usermod -aG docker $USER), or run a rootless engine.",
+        "reason": "you may not use the socket unix:///var/run/docker.sock",
+      }
+    `);
   });
 
   it('says that a left-over socket has no engine', () => {
     const error = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
-    expect(explainFailure(error, usual)).toEqual({
-      reason: 'nothing answers at unix:///var/run/docker.sock',
-      advice: 'The socket is a left-over: start the engine (sudo systemctl start docker).',
-    });
+    expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
+      {
+        "advice": "The socket is a left-over: start the engine (sudo systemctl start docker).",
+        "reason": "nothing answers at unix:///var/run/docker.sock",
+      }
+    `);
   });
 
   it('goes on to the next socket where the first has no engine, and says so', async () => {

@@ -112,10 +112,12 @@ describe('with correct holders', () => {
 
   test('a link that another fault cuts is not waited for, unless there is no other', async () => {
     const cut = packets({ isCut: ([, to]) => to === n3 });
-    expect(await cut.begin(1, narrow)).toEqual({
-      ok: true,
-      value: 'a volley of 8000 bytes over n1>n2 took 402 ms, while the link carried 8000 bytes in 402 ms',
-    });
+    expect(await cut.begin(1, narrow)).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "a volley of 8000 bytes over n1>n2 took 402 ms, while the link carried 8000 bytes in 402 ms",
+      }
+    `);
     expect(await packets({ isCut: () => true }).begin(1, narrow)).toMatchObject({ ok: false });
   });
 });

@@ -84,24 +84,38 @@ it('does not take a disk for full if somebody else has made room', async () => {
   const { ask, state } = stage('goes on');
   await ask('begin', { type: 'full' });
   state.isFull = false;
-  expect(await ask('lasted', { type: 'full' })).toEqual({ ok: false, error: 'n1: somebody else has made room' });
+  expect(await ask('lasted', { type: 'full' })).toMatchInlineSnapshot(`
+    {
+      "error": "n1: somebody else has made room",
+      "ok": false,
+    }
+  `);
 });
 
 it('a slow disk is proven by the time that syncs take', async () => {
   const slow = { type: 'slow', sync: milliseconds(100) } as const;
   const { ask, state } = stage('goes on');
-  expect(await ask('begin', slow)).toEqual({ ok: true, value: '5 syncs on the disk of n1 took 500 ms' });
+  expect(await ask('begin', slow)).toMatchInlineSnapshot(`
+    {
+      "ok": true,
+      "value": "5 syncs on the disk of n1 took 500 ms",
+    }
+  `);
   state.pause = 0;
-  expect(await ask('lasted', slow)).toEqual({
-    ok: false,
-    error: 'n1: 5 syncs on the disk of n1 took 5 ms, and should take at least 500 ms',
-  });
+  expect(await ask('lasted', slow)).toMatchInlineSnapshot(`
+    {
+      "error": "n1: 5 syncs on the disk of n1 took 5 ms, and should take at least 500 ms",
+      "ok": false,
+    }
+  `);
   expect((await ask('end', slow)).ok).toBe(true);
 });
 
 it('refuses what only the simulation has', async () => {
-  expect(await stage('goes on').ask('begin', { type: 'torn' })).toEqual({
-    ok: false,
-    error: 'n1: torn is possible in the simulation only',
-  });
+  expect(await stage('goes on').ask('begin', { type: 'torn' })).toMatchInlineSnapshot(`
+    {
+      "error": "n1: torn is possible in the simulation only",
+      "ok": false,
+    }
+  `);
 });

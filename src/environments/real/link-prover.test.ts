@@ -56,10 +56,12 @@ const prover = ({ cut = [], dropping = cut, broken = [], leaking = [], unwell = 
 
 describe('the proof of a cut', () => {
   test('counts the links that dropped a probe, and the open ones that delivered theirs', async () => {
-    expect(await prover({ cut: [there] }).proveCut([there], [open])).toEqual({
-      ok: true,
-      value: '1 of 1 cut links dropped their probes; 1 of 1 open links delivered theirs',
-    });
+    expect(await prover({ cut: [there] }).proveCut([there], [open])).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "1 of 1 cut links dropped their probes; 1 of 1 open links delivered theirs",
+      }
+    `);
   });
 
   test('fails when a link that should be cut lets a probe through', async () => {
@@ -73,10 +75,12 @@ describe('the proof of a cut', () => {
   });
 
   test('fails when nothing arrives on open links either: the probes prove nothing then', async () => {
-    expect(await prover({ cut: [there], broken: [open] }).proveCut([there], [open])).toEqual({
-      ok: false,
-      error: '1 of 1 open links lost every probe',
-    });
+    expect(await prover({ cut: [there], broken: [open] }).proveCut([there], [open])).toMatchInlineSnapshot(`
+      {
+        "error": "1 of 1 open links lost every probe",
+        "ok": false,
+      }
+    `);
   });
 
   test('is given at the link itself when an end is down or stopped', async () => {
@@ -94,11 +98,12 @@ describe('the proof of a cut', () => {
 describe('the proof of healing', () => {
   test('asks every link to deliver, as far as its ends are well and no other fault cuts it', async () => {
     const links: readonly Link[] = [there, open, [n2, n3], [n3, n2]];
-    expect(await prover({ cut: [[n3, n2]], unwell: [n2] }).proveOpen(links)).toEqual({
-      ok: true,
-      value:
-        '1 of 1 links deliver again; 2 with an end that is down or stopped are open again; 1 are under another fault',
-    });
+    expect(await prover({ cut: [[n3, n2]], unwell: [n2] }).proveOpen(links)).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "1 of 1 links deliver again; 2 with an end that is down or stopped are open again; 1 are under another fault",
+      }
+    `);
   });
 
   test('fails when a link stays silent, or still drops what is put into it', async () => {

@@ -37,9 +37,10 @@ test('an id can be reused after its fault has ended, and cannot be ended twice a
 
 test('a service cannot be cut in one direction only', async () => {
   const { begin } = stage(false);
-  expect(await begin(1, { kind: 'partition', cut: [[n1, n2]] })).toEqual({
-    ok: false,
-    error:
-      'a service is cut off both ways or not at all: its connections are its own, and carry data in both directions',
-  });
+  expect(await begin(1, { kind: 'partition', cut: [[n1, n2]] })).toMatchInlineSnapshot(`
+    {
+      "error": "a service is cut off both ways or not at all: its connections are its own, and carry data in both directions",
+      "ok": false,
+    }
+  `);
 });

@@ -58,14 +58,28 @@ const without = (node: NodeId): MembershipFault => ({ kind: 'membership', node }
 it('stops a node that the others have removed, and starts it without data when they have added it', async () => {
   const { ask, log, roster } = stage();
   const fault = without(n3);
-  expect(await ask('begin', fault)).toEqual({ ok: true, value: 'n1 shows the members n1 n2; n3: is gone' });
+  expect(await ask('begin', fault)).toMatchInlineSnapshot(`
+    {
+      "ok": true,
+      "value": "n1 shows the members n1 n2; n3: is gone",
+    }
+  `);
   expect(roster.placeOf(n3, '/data').joins).toBe(false);
-  expect(await ask('end', fault)).toEqual({
-    ok: true,
-    value: 'n1 shows the members n1 n2 n3; n3 began again without data, and shows itself among them',
-  });
+  expect(await ask('end', fault)).toMatchInlineSnapshot(`
+    {
+      "ok": true,
+      "value": "n1 shows the members n1 n2 n3; n3 began again without data, and shows itself among them",
+    }
+  `);
   expect(roster.placeOf(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
-  expect(log).toEqual(['n1 is asked for n1 n2', 'n3 stops', 'n1 is asked for n1 n2 n3', 'n3 starts']);
+  expect(log).toMatchInlineSnapshot(`
+    [
+      "n1 is asked for n1 n2",
+      "n3 stops",
+      "n1 is asked for n1 n2 n3",
+      "n3 starts",
+    ]
+  `);
 });
 
 it('starts a node again that gives up while it joins, which is not held against the store', async () => {
@@ -81,22 +95,34 @@ it('starts a node again that gives up while it joins, which is not held against 
 it('removes a node before it takes its data, if nobody had removed it in time', async () => {
   const { ask, log, membership } = stage({ refuses: 2, timeoutMs: 100 });
   const fault = without(n3);
-  expect(await ask('begin', fault)).toEqual({ ok: false, error: 'no proof within 0.1 s: there is no majority' });
+  expect(await ask('begin', fault)).toMatchInlineSnapshot(`
+    {
+      "error": "no proof within 0.1 s: there is no majority",
+      "ok": false,
+    }
+  `);
   expect(membership.isDown(n3)).toBe(false);
   await ask('end', fault);
   await expect.poll(() => membership.mayExit(n3)).toBe(false);
-  expect(log.map((line) => line.replace(/^n[12] is/, 'one is'))).toEqual([
-    'one is asked for n1 n2',
-    'n3 stops',
-    'one is asked for n1 n2 n3',
-    'n3 starts',
-  ]);
+  expect(log.map((line) => line.replace(/^n[12] is/, 'one is'))).toMatchInlineSnapshot(`
+    [
+      "one is asked for n1 n2",
+      "n3 stops",
+      "one is asked for n1 n2 n3",
+      "n3 starts",
+    ]
+  `);
 });
 
 it('removes nobody else before a node is back', async () => {
   const { ask } = stage();
   await ask('begin', without(n3));
   const second = without(n2);
-  expect(await ask('begin', second)).toEqual({ ok: false, error: 'n3 has not joined the cluster again yet' });
+  expect(await ask('begin', second)).toMatchInlineSnapshot(`
+    {
+      "error": "n3 has not joined the cluster again yet",
+      "ok": false,
+    }
+  `);
   expect(await ask('end', second)).toEqual({ ok: true, value: 'nothing was changed' });
 });

@@ -69,10 +69,12 @@ describe('a simulated partition', () => {
     const links = new LinkFaults(parts);
     expect(settle((done) => links.begin(1, cut, done))).toMatchObject({ ok: true });
     parts.network.restore(n1, n2);
-    expect(settle((done) => links.end(1, cut, done))).toEqual({
-      ok: false,
-      error: 'it did not last: 1 of 2 cut links still delivered a probe',
-    });
+    expect(settle((done) => links.end(1, cut, done))).toMatchInlineSnapshot(`
+      {
+        "error": "it did not last: 1 of 2 cut links still delivered a probe",
+        "ok": false,
+      }
+    `);
   });
 
   test('whose links stay cut when it has ended is not healed', () => {
@@ -90,10 +92,12 @@ describe('a simulated partition', () => {
     const other: typeof cut = { kind: 'partition', cut: [[n1, n2]] };
     settle((done) => links.begin(1, cut, done));
     settle((done) => links.begin(2, other, done));
-    expect(settle((done) => links.end(1, cut, done))).toEqual({
-      ok: true,
-      value: '1 of 1 links deliver again; 1 are under another fault',
-    });
+    expect(settle((done) => links.end(1, cut, done))).toMatchInlineSnapshot(`
+      {
+        "ok": true,
+        "value": "1 of 1 links deliver again; 1 are under another fault",
+      }
+    `);
     expect(settle((done) => links.end(2, other, done))).toEqual({ ok: true, value: '1 of 1 links deliver again' });
   });
 });
@@ -105,10 +109,12 @@ describe('a simulated kill or pause', () => {
     const pause = { kind: 'pause', nodes: [n3] } as const;
     expect(settle((done) => faults.begin(1, kill, done))).toMatchObject({ ok: true });
     nodeOf(parts, n2).start();
-    expect(settle((done) => faults.end(1, kill, done))).toEqual({
-      ok: false,
-      error: 'it did not last: n2 still answered',
-    });
+    expect(settle((done) => faults.end(1, kill, done))).toMatchInlineSnapshot(`
+      {
+        "error": "it did not last: n2 still answered",
+        "ok": false,
+      }
+    `);
     expect(settle((done) => faults.begin(2, pause, done))).toMatchObject({ ok: true });
     nodeOf(parts, n3).resume();
     expect(settle((done) => faults.end(2, pause, done))).toMatchObject({ ok: false });

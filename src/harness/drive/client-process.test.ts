@@ -33,7 +33,12 @@ describe('a process', () => {
     const heard = await heardOf(() => {
       throw new Error('oops');
     });
-    expect(heard).toEqual(['The client threw on invoke: oops', 'info']);
+    expect(heard).toMatchInlineSnapshot(`
+      [
+        "The client threw on invoke: oops",
+        "info",
+      ]
+    `);
   });
 
   it('may complete once for each invoke; more is a finding', async () => {
@@ -41,7 +46,12 @@ describe('a process', () => {
       effects.complete(ok);
       effects.complete(ok);
     });
-    expect(heard).toEqual(['ok', 'The client completed an operation that was not in progress.']);
+    expect(heard).toMatchInlineSnapshot(`
+      [
+        "ok",
+        "The client completed an operation that was not in progress.",
+      ]
+    `);
   });
 
   it('has named timers, which can be set again and cleared', async () => {

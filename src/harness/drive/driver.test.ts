@@ -156,10 +156,12 @@ describe('a run', () => {
       inspect: (node) => ({ ok: true, value: { role: 'follower', term: node === 'n2' ? 3 : 2 } }),
     });
     const notes = marks.flatMap((mark) => (mark.mark === 'note' ? [mark.text] : []));
-    expect(notes).toEqual([
-      'The cluster was not ready when the run began: no node leads term 3.',
-      'The cluster did not recover in time: no node leads term 3.',
-    ]);
+    expect(notes).toMatchInlineSnapshot(`
+      [
+        "The cluster was not ready when the run began: no node leads term 3.",
+        "The cluster did not recover in time: no node leads term 3.",
+      ]
+    `);
     const main = events.find(({ f }) => f === 'phase');
     expect(main?.time).toBe(15e9);
   });

@@ -49,9 +49,11 @@ const apart: FakeBehaviour = { peek: (node) => ({ ok: true, value: node === 'n3'
 
 it('nodes that stay different are a finding where agreement is promised, and nothing elsewhere', async () => {
   const test = promising({ recoversWithin: within, agreesWithin: () => within });
-  expect(await findingsOf(test, apart)).toEqual([
-    'divergence: 9 s after the last operation, the nodes still differ: for k, n1 holds 2 and n3 1.',
-  ]);
+  expect(await findingsOf(test, apart)).toMatchInlineSnapshot(`
+    [
+      "divergence: 9 s after the last operation, the nodes still differ: for k, n1 holds 2 and n3 1.",
+    ]
+  `);
   expect(await findingsOf(promising({ recoversWithin: within }), apart)).toEqual([]);
 });
 

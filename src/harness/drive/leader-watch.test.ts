@@ -29,9 +29,19 @@ describe('a cluster is ready', () => {
 
   it('not while one is behind, silent, or ahead', () => {
     const why = (...inspections: readonly (Inspection | null)[]) => watching(...inspections).watch.ready();
-    expect(why(leader(2), follower(1))).toEqual({ ready: false, why: 'not all nodes have reached term 2' });
+    expect(why(leader(2), follower(1))).toMatchInlineSnapshot(`
+      {
+        "ready": false,
+        "why": "not all nodes have reached term 2",
+      }
+    `);
     expect(why(leader(2), null)).toEqual({ ready: false, why: 'n2 did not answer' });
-    expect(why(leader(2), follower(3))).toEqual({ ready: false, why: 'no node leads term 3' });
+    expect(why(leader(2), follower(3))).toMatchInlineSnapshot(`
+      {
+        "ready": false,
+        "why": "no node leads term 3",
+      }
+    `);
   });
 
   it('not while two nodes lead and have no terms that would tell which one', () => {

@@ -352,9 +352,11 @@ describe('the liveness phase', () => {
 
   it('is left out, with a note, where no claim promises progress', async () => {
     const { marks } = await driven(fakeTest({ liveness: true }));
-    expect(marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []))).toEqual([
-      'No claim promises progress, so there was no liveness phase.',
-    ]);
+    expect(marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []))).toMatchInlineSnapshot(`
+      [
+        "No claim promises progress, so there was no liveness phase.",
+      ]
+    `);
     expect(at(marks, 'liveness')).toBeNaN();
   });
 });

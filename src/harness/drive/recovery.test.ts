@@ -20,10 +20,18 @@ test('a promised recovery time holds in virtual time only, and only if the netwo
   expect(recoversWithin(stormy, simulated)).toBeNull();
   expect(recoversWithin(silent, simulated)).toBeNull();
   expect(recoveryOf(promising)).toEqual({ kind: 'promised', within: seconds(9) });
-  expect([stormy, silent].map(recoveryOf)).toEqual([
-    { kind: 'unpromised', why: 'no recovery time is promised with so bad a network (--weather)' },
-    { kind: 'unpromised', why: 'ledger promises no recovery time with these options' },
-  ]);
+  expect([stormy, silent].map(recoveryOf)).toMatchInlineSnapshot(`
+    [
+      {
+        "kind": "unpromised",
+        "why": "no recovery time is promised with so bad a network (--weather)",
+      },
+      {
+        "kind": "unpromised",
+        "why": "ledger promises no recovery time with these options",
+      },
+    ]
+  `);
 });
 
 test('a system that cannot restore its members must serve all the same, if it had twice its promised time for that', () => {

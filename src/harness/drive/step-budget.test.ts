@@ -9,8 +9,8 @@ const after = (events: number) => ({ trace: () => ({ events, hash: '' }) });
 
 test('a run with shifts is ended after far more steps than its moves explain, and no other run is', () => {
   expect(overrun(shifted, 'main', none, after(280_000))).toBeNull();
-  expect(overrun(shifted, 'main', none, after(280_001))).toBe(
-    'The run was ended after more than 280,000 steps, far more than its moves and operations explain. If the nodes are right to exchange so many messages, raise --shifts',
+  expect(overrun(shifted, 'main', none, after(280_001))).toMatchInlineSnapshot(
+    `"The run was ended after more than 280,000 steps, far more than its moves and operations explain. If the nodes are right to exchange so many messages, raise --shifts"`,
   );
   expect(overrun(plan, 'main', none, after(1e9))).toBeNull();
 });

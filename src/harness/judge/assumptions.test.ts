@@ -36,8 +36,8 @@ const beyond = (assumes: Claim['assumes'], ...marks: Mark[]): string | null => {
 describe('the assumptions of a claim', () => {
   it('are exceeded by more nodes that are down or cut off at once', () => {
     expect(worst(1, begin(1, kill('n1')))).toBe(null);
-    expect(worst(1, begin(1, kill('n1', 'n2')))).toBe(
-      '2 nodes were down or cut off at once, and the claim assumes at most 1',
+    expect(worst(1, begin(1, kill('n1', 'n2')))).toMatchInlineSnapshot(
+      `"2 nodes were down or cut off at once, and the claim assumes at most 1"`,
     );
   });
 
@@ -63,8 +63,8 @@ describe('the assumptions of a claim', () => {
   it('are exceeded by a clock that drifts more, and not by one that does so after the first was put right', () => {
     const drift = (rate: number): Fault => ({ kind: 'clock', nodes: nodes.slice(0, 2), skew: { type: 'drift', rate } });
     expect(beyond({ maxDrift: 0.05 }, begin(1, drift(0.05)), ended(1), begin(2, drift(-0.05)))).toBe(null);
-    expect(beyond({ maxDrift: 0.05 }, begin(1, drift(0.05)), begin(2, drift(0.05)))).toBe(
-      'a clock drifted by 10.25%, and the claim assumes at most 5%',
+    expect(beyond({ maxDrift: 0.05 }, begin(1, drift(0.05)), begin(2, drift(0.05)))).toMatchInlineSnapshot(
+      `"a clock drifted by 10.25%, and the claim assumes at most 5%"`,
     );
     expect(beyond({ maxDown: 5 }, begin(1, drift(0.5)))).toBe(null);
   });

@@ -77,9 +77,11 @@ describe('the coverage gate', () => {
   it('is not met if a fault waited for a leader that no node ever reported, although other faults were injected', () => {
     const waiting = (...steps: Step[]) =>
       unmet({ ...given([...steps, ...fault, ...work]), primaryTargets: ['cut:primary'] });
-    expect(waiting()).toEqual([
-      'No fault of cut:primary was proven. cut:primary waits until a node reports that it leads. Check that one does, or run longer.',
-    ]);
+    expect(waiting()).toMatchInlineSnapshot(`
+      [
+        "No fault of cut:primary was proven. cut:primary waits until a node reports that it leads. Check that one does, or run longer.",
+      ]
+    `);
     expect(waiting({ mark: 'leader', node: 'n1', term: null })).toEqual([]);
   });
 
@@ -93,9 +95,11 @@ describe('the coverage gate', () => {
   });
 
   it('names the missing function when nothing could be written', () => {
-    expect(unmet({ ...given(op(1, 'read', null, null)), functions: ['read'], nemeses: [] })).toEqual([
-      'Nothing was written. Does the client have a function write, spelt like that?',
-    ]);
+    expect(unmet({ ...given(op(1, 'read', null, null)), functions: ['read'], nemeses: [] })).toMatchInlineSnapshot(`
+      [
+        "Nothing was written. Does the client have a function write, spelt like that?",
+      ]
+    `);
   });
 
   it('asks of inserts that some add their pair and some meet another, and that reads see those that did', () => {
@@ -105,13 +109,17 @@ describe('the coverage gate', () => {
       unmet({ ...given([...steps, ...op(2, 'read', null, 1)]), functions: ['read', 'insert'], nemeses: [] });
 
     expect(of(...added, ...refused)).toEqual([]);
-    expect(of(...added)).toEqual([
-      'No insert ever met another value, so its effect was not tested. Run longer, or on fewer keys.',
-    ]);
-    expect(of(...refused)).toEqual([
-      'No insert ever added its pair, so its effect was not tested. Run longer, or on fewer keys.',
-      "No read saw another process's write. Run longer, or on fewer keys.",
-    ]);
+    expect(of(...added)).toMatchInlineSnapshot(`
+      [
+        "No insert ever met another value, so its effect was not tested. Run longer, or on fewer keys.",
+      ]
+    `);
+    expect(of(...refused)).toMatchInlineSnapshot(`
+      [
+        "No insert ever added its pair, so its effect was not tested. Run longer, or on fewer keys.",
+        "No read saw another process's write. Run longer, or on fewer keys.",
+      ]
+    `);
   });
 
   it('asks of transactions that one was committed over another, and that reads see what others wrote in them', () => {
@@ -129,16 +137,22 @@ describe('the coverage gate', () => {
         .filter(({ name, met }) => name === 'transactions committed' || (name === 'reads observed writes' && !met))
         .map(({ text }) => text);
 
-    expect(of(...committed, ...refused, ...audit)).toEqual([
-      'A txn that writes was committed 2 times and refused once.',
-    ]);
-    expect(of(...opened, ...refused, ...audit)).toEqual([
-      'No txn that writes over what another one wrote was ever committed, so its effect was not tested. Run longer.',
-    ]);
-    expect(of(...refused, ...audit)).toEqual([
-      'No txn that writes was ever committed, so its effect was not tested. Run longer.',
-      "No read saw another process's write. Run longer, or on fewer keys.",
-    ]);
+    expect(of(...committed, ...refused, ...audit)).toMatchInlineSnapshot(`
+      [
+        "A txn that writes was committed 2 times and refused once.",
+      ]
+    `);
+    expect(of(...opened, ...refused, ...audit)).toMatchInlineSnapshot(`
+      [
+        "No txn that writes over what another one wrote was ever committed, so its effect was not tested. Run longer.",
+      ]
+    `);
+    expect(of(...refused, ...audit)).toMatchInlineSnapshot(`
+      [
+        "No txn that writes was ever committed, so its effect was not tested. Run longer.",
+        "No read saw another process's write. Run longer, or on fewer keys.",
+      ]
+    `);
     expect(of(...committed)).toContain("No read saw another process's write. Run longer, or on fewer keys.");
   });
 
@@ -162,15 +176,17 @@ describe('the coverage gate', () => {
   });
 
   it('is not met by an empty run', () => {
-    expect(unmet(given([]))).toEqual([
-      'read never succeeded outside of faults (0 times in all). Check the node logs.',
-      'write never succeeded outside of faults (0 times in all). Check the node logs.',
-      'cas never succeeded outside of faults (0 times in all). Check the node logs.',
-      'No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.',
-      "No read saw another process's write. Run longer, or on fewer keys.",
-      'The run never came to its final reads. Run it again.',
-      'No fault of cut was proven. Run longer, or make --nemesis-interval shorter.',
-    ]);
+    expect(unmet(given([]))).toMatchInlineSnapshot(`
+      [
+        "read never succeeded outside of faults (0 times in all). Check the node logs.",
+        "write never succeeded outside of faults (0 times in all). Check the node logs.",
+        "cas never succeeded outside of faults (0 times in all). Check the node logs.",
+        "No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.",
+        "No read saw another process's write. Run longer, or on fewer keys.",
+        "The run never came to its final reads. Run it again.",
+        "No fault of cut was proven. Run longer, or make --nemesis-interval shorter.",
+      ]
+    `);
   });
 
   it('does not count what touched a fault as being outside of it', () => {
@@ -213,20 +229,32 @@ describe('the coverage gate', () => {
       ...op(5, 'read', null, 2),
     ]);
     const finalFrom = fault.length + work.length - 1;
-    expect(unmet({ ...input, finalFrom })).toEqual([
-      'Only 1 of 2 final reads succeeded after all faults had healed. The others kept failing at n1. Check the node logs.',
-    ]);
-    expect(unmet({ ...input, finalFrom: Infinity })).toEqual(['The run never came to its final reads. Run it again.']);
-    expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads were not done in time.'] })).toEqual([
-      'The final reads were not done in time.',
-    ]);
+    expect(unmet({ ...input, finalFrom })).toMatchInlineSnapshot(`
+      [
+        "Only 1 of 2 final reads succeeded after all faults had healed. The others kept failing at n1. Check the node logs.",
+      ]
+    `);
+    expect(unmet({ ...input, finalFrom: Infinity })).toMatchInlineSnapshot(`
+      [
+        "The run never came to its final reads. Run it again.",
+      ]
+    `);
+    expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads were not done in time.'] }))
+      .toMatchInlineSnapshot(`
+      [
+        "The final reads were not done in time.",
+      ]
+    `);
   });
 
   it('wants a cas that swapped, not one that was refused', () => {
     const refused = op(1, 'cas', [5, 2], { swapped: false, current: 1 });
-    expect(unmet(given([...fault, ...op(1, 'write', 1), ...op(2, 'read', null, 1), ...refused]))).toEqual([
-      'No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.',
-    ]);
+    expect(unmet(given([...fault, ...op(1, 'write', 1), ...op(2, 'read', null, 1), ...refused])))
+      .toMatchInlineSnapshot(`
+      [
+        "No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.",
+      ]
+    `);
   });
 
   it('wants reads that saw what another process wrote, not their own and not nothing', () => {
@@ -236,9 +264,11 @@ describe('the coverage gate', () => {
       ...op(2, 'read', null),
       ...op(1, 'cas', [1, 2], { swapped: true }),
     ];
-    expect(unmet(given([...fault, ...own]))).toEqual([
-      "No read saw another process's write. Run longer, or on fewer keys.",
-    ]);
+    expect(unmet(given([...fault, ...own]))).toMatchInlineSnapshot(`
+      [
+        "No read saw another process's write. Run longer, or on fewer keys.",
+      ]
+    `);
   });
 
   it('takes the write of a swapped cas for a write, and a refused one for none', () => {
@@ -250,22 +280,30 @@ describe('the coverage gate', () => {
 
   it('wants every fault proven and healed', () => {
     const unproven: Step = { mark: 'begun', id: 1, kind: 'kill', held: false, text: 'n1 still answers' };
-    expect(unmet(given([begin, unproven, end, ended, ...work]))).toEqual([
-      'No fault of cut was proven.',
-      'Fault 1 (n1 | n2) was not proven: n1 still answers',
-    ]);
-    expect(unmet(given([...work, begin, begun]))).toEqual([
-      'Fault 1 (n1 | n2) did not end as it should: The run ended before it was healed.',
-    ]);
+    expect(unmet(given([begin, unproven, end, ended, ...work]))).toMatchInlineSnapshot(`
+      [
+        "No fault of cut was proven.",
+        "Fault 1 (n1 | n2) was not proven: n1 still answers",
+      ]
+    `);
+    expect(unmet(given([...work, begin, begun]))).toMatchInlineSnapshot(`
+      [
+        "Fault 1 (n1 | n2) did not end as it should: The run ended before it was healed.",
+      ]
+    `);
   });
 
   it('is not met by a run that was cut short or interrupted', () => {
     const input = given([...fault, ...work]);
-    expect(unmet({ ...input, ended: false })).toEqual([
-      'The history has no end mark: the run was cut short. Run it again.',
-    ]);
-    expect(unmet({ ...input, interrupted: true })).toEqual([
-      'The run was interrupted before its time limit. Run it again.',
-    ]);
+    expect(unmet({ ...input, ended: false })).toMatchInlineSnapshot(`
+      [
+        "The history has no end mark: the run was cut short. Run it again.",
+      ]
+    `);
+    expect(unmet({ ...input, interrupted: true })).toMatchInlineSnapshot(`
+      [
+        "The run was interrupted before its time limit. Run it again.",
+      ]
+    `);
   });
 });

@@ -28,8 +28,8 @@ function during(fault: Fault, from: number, to: number): readonly (readonly [num
 }
 
 it('says that failover was not tested if no other node led while the leader was paused', () => {
-  expect(remark([0, leader('n1')], ...during(pause, 1, 5), ...during(pause, 7, 10))).toBe(
-    'Failover was not tested: 2 faults hit the leader for up to 4.0 s, and no other node took over. If one should, make the faults longer (--nemesis-interval, or endAt in a schedule).',
+  expect(remark([0, leader('n1')], ...during(pause, 1, 5), ...during(pause, 7, 10))).toMatchInlineSnapshot(
+    `"Failover was not tested: 2 faults hit the leader for up to 4.0 s, and no other node took over. If one should, make the faults longer (--nemesis-interval, or endAt in a schedule)."`,
   );
 });
 

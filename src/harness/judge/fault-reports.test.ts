@@ -95,7 +95,14 @@ describe('the log of faults', () => {
     const within = (called: number, returned: number): boolean =>
       fault !== undefined && isWithin(fault, operation(called, returned));
     expect(within(11, 19)).toBe(true);
-    expect([within(9, 15), within(15, 21), within(21, 25), within(31, 35)]).toEqual([false, false, false, false]);
+    expect([within(9, 15), within(15, 21), within(21, 25), within(31, 35)]).toMatchInlineSnapshot(`
+      [
+        false,
+        false,
+        false,
+        false,
+      ]
+    `);
     const [unproven] = logged(begin, answer('begun', false), end, answer('ended'));
     expect(unproven !== undefined && isWithin(unproven, operation(11, 19))).toBe(false);
   });

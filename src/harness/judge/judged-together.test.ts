@@ -5,7 +5,7 @@ import { crowded } from './judged-together.ts';
 test('operations are judged together only if they fit into memory, and the reason says how they would', () => {
   const events = Array<HistoryEvent>(4_000_000);
   expect(crowded(events, 2 ** 31)).toBe(null);
-  expect(crowded(events, 2 ** 30)).toBe(
-    '2,000,000 operations do not fit into memory together. Give Node more of it: NODE_OPTIONS=--max-old-space-size=2048',
+  expect(crowded(events, 2 ** 30)).toMatchInlineSnapshot(
+    `"2,000,000 operations do not fit into memory together. Give Node more of it: NODE_OPTIONS=--max-old-space-size=2048"`,
   );
 });

@@ -28,37 +28,45 @@ const finding = { kind: 'crash', node: 'n1', at: 1, text: 'boom' };
 
 describe('the outcome', () => {
   it('is valid when each claim holds and the run proved enough', () => {
-    expect(judge(evidence({}))).toEqual({
-      kind: 'valid',
-      exitCode: 0,
-      headline: 'Raft kept its promise: linearizable.',
-      reasons: [],
-    });
+    expect(judge(evidence({}))).toMatchInlineSnapshot(`
+      {
+        "exitCode": 0,
+        "headline": "Raft kept its promise: linearizable.",
+        "kind": "valid",
+        "reasons": [],
+      }
+    `);
   });
 
   it('says that a planted bug was not found, and only then that the promise was kept', () => {
-    expect(judge(evidence({ subject: 'Raft with the bug stale-read', bug: 'stale-read' }))).toEqual({
-      kind: 'valid',
-      exitCode: 0,
-      headline: 'The planted bug stale-read was not found.',
-      reasons: ['Raft with the bug stale-read kept its promise: linearizable.'],
-    });
+    expect(judge(evidence({ subject: 'Raft with the bug stale-read', bug: 'stale-read' }))).toMatchInlineSnapshot(`
+      {
+        "exitCode": 0,
+        "headline": "The planted bug stale-read was not found.",
+        "kind": "valid",
+        "reasons": [
+          "Raft with the bug stale-read kept its promise: linearizable.",
+        ],
+      }
+    `);
   });
 
   it('is a violation if a judged model is broken, regardless of the rest', () => {
     const { kind, exitCode, headline } = judge(
       evidence({ models: [model('unknown'), model(false, { model: 'causal' })], findings: [finding], coverage: [gap] }),
     );
-    expect({ kind, exitCode, headline }).toEqual({
-      kind: 'violated',
-      exitCode: 1,
-      headline: 'Raft broke its promise: causal.',
-    });
+    expect({ kind, exitCode, headline }).toMatchInlineSnapshot(`
+      {
+        "exitCode": 1,
+        "headline": "Raft broke its promise: causal.",
+        "kind": "violated",
+      }
+    `);
   });
 
   it('does not call a promise that the user gave that of the system', () => {
     const { headline } = judge(evidence({ isGiven: true, models: [model(false)] }));
-    expect(headline).toBe('Raft broke the given promise: linearizable.');
+    expect(headline).toMatchInlineSnapshot(`"Raft broke the given promise: linearizable."`);
   });
 
   it('is a finding, and exit 1, also when every model holds', () => {
@@ -71,21 +79,30 @@ describe('the outcome', () => {
   });
 
   it('is unknown when a checker could not finish', () => {
-    expect(judge(evidence({ models: [model('unknown')], coverage: [gap] }))).toEqual({
-      kind: 'unknown',
-      exitCode: 2,
-      headline: 'The checkers could not decide whether Raft kept its promise: linearizable.',
-      reasons: ['linearizable: 3 of 4 keys proven.', 'read never succeeded.'],
-    });
+    expect(judge(evidence({ models: [model('unknown')], coverage: [gap] }))).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "headline": "The checkers could not decide whether Raft kept its promise: linearizable.",
+        "kind": "unknown",
+        "reasons": [
+          "linearizable: 3 of 4 keys proven.",
+          "read never succeeded.",
+        ],
+      }
+    `);
   });
 
   it('is inconclusive when no checker of the run can decide a claimed model', () => {
     const { kind, exitCode, reasons } = judge(evidence({ models: [model('unknown')], decidable: [] }));
-    expect({ kind, exitCode, reasons }).toEqual({
-      kind: 'inconclusive',
-      exitCode: 2,
-      reasons: ['It was not decided whether linearizable holds: 3 of 4 keys proven.'],
-    });
+    expect({ kind, exitCode, reasons }).toMatchInlineSnapshot(`
+      {
+        "exitCode": 2,
+        "kind": "inconclusive",
+        "reasons": [
+          "It was not decided whether linearizable holds: 3 of 4 keys proven.",
+        ],
+      }
+    `);
   });
 
   it('is inconclusive when the run tested too little', () => {
@@ -104,8 +121,10 @@ describe('the outcome', () => {
       exitCode: 2,
       reasons: ['No claim of Raft could be judged in this run. --promise MODEL judges it whatever its claims assume.'],
     });
-    expect(judge(evidence({ models: [], unclaimed: ['txn'] })).reasons).toEqual([
-      'Raft promises nothing about txn, so there was nothing to judge.',
-    ]);
+    expect(judge(evidence({ models: [], unclaimed: ['txn'] })).reasons).toMatchInlineSnapshot(`
+      [
+        "Raft promises nothing about txn, so there was nothing to judge.",
+      ]
+    `);
   });
 });

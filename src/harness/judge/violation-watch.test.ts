@@ -32,6 +32,13 @@ test('a key that comes back after a long time is judged with all that had happen
     [1, 'write', 1, 1],
     [100, 'write', 2, 2],
   ] as const;
-  expect(watched([...writes, [200, 'read', null, 2], [300, 'read', null, 2]])).toEqual([false, false, false, false]);
+  expect(watched([...writes, [200, 'read', null, 2], [300, 'read', null, 2]])).toMatchInlineSnapshot(`
+    [
+      false,
+      false,
+      false,
+      false,
+    ]
+  `);
   expect(watched([...writes, [200, 'read', null, 1]])).toEqual([false, false, true]);
 });

@@ -19,28 +19,50 @@ const refused = (request: Partial<PlanRequest>): string => {
 describe('a plan', () => {
   it('has defaults for everything that was not given', () => {
     const { plan } = fakeTest({ nodeCount: undefined, timeLimit: undefined, rate: undefined });
-    expect(plan).toEqual({
-      system: 'ledger',
-      source: null,
-      bug: null,
-      systemOptions: { pages: 8, ink: 'black', size: 1 },
-      workload: 'scribble',
-      workloadOptions: { lines: 1, size: 1, neat: true, swaps: 5 },
-      nemeses: ['none'],
-      environment: 'sim',
-      environmentReason: '--env sim was given',
-      nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
-      concurrency: 10,
-      rate: 100,
-      timeLimit: 20e9,
-      nemesisInterval: 2e9,
-      seed: 7,
-      weather: {},
-      nodeLimits: { memory: null, cpus: null },
-      liveness: false,
-      attemptTimeout: 1e9,
-      operationTimeout: 5e9,
-    });
+    expect(plan).toMatchInlineSnapshot(`
+      {
+        "attemptTimeout": 1000000000,
+        "bug": null,
+        "concurrency": 10,
+        "environment": "sim",
+        "environmentReason": "--env sim was given",
+        "liveness": false,
+        "nemeses": [
+          "none",
+        ],
+        "nemesisInterval": 2000000000,
+        "nodeLimits": {
+          "cpus": null,
+          "memory": null,
+        },
+        "nodes": [
+          "n1",
+          "n2",
+          "n3",
+          "n4",
+          "n5",
+        ],
+        "operationTimeout": 5000000000,
+        "rate": 100,
+        "seed": 7,
+        "source": null,
+        "system": "ledger",
+        "systemOptions": {
+          "ink": "black",
+          "pages": 8,
+          "size": 1,
+        },
+        "timeLimit": 20000000000,
+        "weather": {},
+        "workload": "scribble",
+        "workloadOptions": {
+          "lines": 1,
+          "neat": true,
+          "size": 1,
+          "swaps": 5,
+        },
+      }
+    `);
   });
 
   it('takes the options of a bug, and those that were set over them', () => {
@@ -76,9 +98,8 @@ describe('a plan', () => {
   it('leaves out calls that the system does not support, and refuses options that ask for them', () => {
     expect(fakeTest({ system: 'chronicle' }).plan.workloadOptions).toMatchObject({ swaps: 0 });
     expect(fakeTest({ system: 'chronicle', set: ['swaps=0'] }).plan.workloadOptions).toMatchObject({ swaps: 0 });
-    expect(refused({ system: 'chronicle', set: ['swaps=1'] })).toBe(
-      'The workload scribble uses cas, which chronicle does not support (it supports read, write). ' +
-        'Choose another workload, or set the share of cas to 0.',
+    expect(refused({ system: 'chronicle', set: ['swaps=1'] })).toMatchInlineSnapshot(
+      `"The workload scribble uses cas, which chronicle does not support (it supports read, write). Choose another workload, or set the share of cas to 0."`,
     );
   });
 
@@ -156,8 +177,8 @@ describe('bad input', () => {
       }
       return 'accepted';
     };
-    expect(asked(membership)).toBe(
-      'The system ledger cannot hand over its leadership. Choose another variant of membership.',
+    expect(asked(membership)).toMatchInlineSnapshot(
+      `"The system ledger cannot hand over its leadership. Choose another variant of membership."`,
     );
     expect(asked(able)).toBe('accepted');
   });

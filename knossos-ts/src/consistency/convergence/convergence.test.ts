@@ -33,10 +33,12 @@ test('a replica that reaches new values until the end has not diverged, and one 
     values.flatMap((value, round) => [peek('n1', 9, 100 * round), peek('n2', value, 100 * round)]);
   const judge = (values: readonly number[]) => judgeConvergence(operations, watched(values), { since: 0 }).verdict;
 
-  expect(judge([1, 2, 3, 4, 5])).toEqual({
-    valid: 'unknown',
-    detail: 'replica n2 was still catching up at the last read',
-  });
+  expect(judge([1, 2, 3, 4, 5])).toMatchInlineSnapshot(`
+    {
+      "detail": "replica n2 was still catching up at the last read",
+      "valid": "unknown",
+    }
+  `);
   expect(judge([1, 2, 3, 3, 3]).valid).toBe(false);
   expect(judge([1, 2, 1, 2, 1]).valid).toBe(false);
   expect(judge([1, 3, 5, 7, 9])).toEqual({ valid: true });
@@ -153,17 +155,22 @@ test('a register may hold a list, which is one value', () => {
 test('a key that was written to and never read leaves it unknown, however well the others agree', () => {
   const other = new Script('y').does(3, 'write', 3, null).events.map((event) => ({ ...event, index: event.index + 4 }));
   const both = [...new Script('x').does(1, 'write', 1, null).does(2, 'write', 2, null).events, ...other];
-  expect(judgeConvergence(pairOperations(both), [peek('n1', 2), peek('n2', 2)], { since: 0 }).verdict).toEqual({
-    valid: 'unknown',
-    detail: 'key y was written to, and no replica was read for it after the run',
-  });
+  expect(judgeConvergence(pairOperations(both), [peek('n1', 2), peek('n2', 2)], { since: 0 }).verdict)
+    .toMatchInlineSnapshot(`
+    {
+      "detail": "key y was written to, and no replica was read for it after the run",
+      "valid": "unknown",
+    }
+  `);
 });
 
 test('a replica that was never read, and a run without any peek, leave it unknown', () => {
   const options = { since: 0, replicas: ['n1', 'n2'] };
-  expect(judgeConvergence(twoWrites, [peek('n1', 2)], options).verdict).toEqual({
-    valid: 'unknown',
-    detail: 'replica n2 was not read for key x after the run',
-  });
+  expect(judgeConvergence(twoWrites, [peek('n1', 2)], options).verdict).toMatchInlineSnapshot(`
+    {
+      "detail": "replica n2 was not read for key x after the run",
+      "valid": "unknown",
+    }
+  `);
   expect(judgeConvergence(twoWrites, [], options).verdict.valid).toBe('unknown');
 });

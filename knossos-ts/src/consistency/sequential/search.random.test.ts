@@ -87,8 +87,8 @@ describe('if only the search refutes a history, its counterexample', () => {
       'write x',
       'write y',
     ]);
-    expect(sentence).toBe(
-      'No order of these 4 operations of 2 processes keeps the order of every process and explains what each returned: all were tried.',
+    expect(sentence).toMatchInlineSnapshot(
+      `"No order of these 4 operations of 2 processes keeps the order of every process and explains what each returned: all were tried."`,
     );
     expect(verified).toBe(true);
   });

@@ -71,7 +71,15 @@ test('the arrays can be reused for one register after the other, also for a smal
 
   const { keys } = checkSync(together, { model: 'cas-register', witness: true });
 
-  expect(keys.map(({ verdict }) => verdict.valid)).toEqual([true, true, true, true, true]);
+  expect(keys.map(({ verdict }) => verdict.valid)).toMatchInlineSnapshot(`
+    [
+      true,
+      true,
+      true,
+      true,
+      true,
+    ]
+  `);
   const all = pairOperations(together);
   for (const { key, verdict } of keys) {
     const own = all.filter((operation) => operation.key === key);

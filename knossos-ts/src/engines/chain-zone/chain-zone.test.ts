@@ -46,8 +46,8 @@ test('a stale read at the end of a long chain of cas is explained by nearby oper
   expect(cut).toEqual([operations[0]?.id]);
   expect(verified).toBe(true);
   expect(order.map(({ state }) => state)).toEqual(['998', '999']);
-  expect(sentence).toBe(
-    'Process 9 read 998 from key 17, 3 ms after process 3 had been told that its cas swapped 998 for 999.',
+  expect(sentence).toMatchInlineSnapshot(
+    `"Process 9 read 998 from key 17, 3 ms after process 3 had been told that its cas swapped 998 for 999."`,
   );
 });
 

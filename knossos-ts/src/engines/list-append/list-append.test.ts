@@ -87,8 +87,8 @@ test('a list may have initial elements', () => {
   const { events } = new Script().does(1, 'append', 1, null).does(2, 'read', null, [7, 1]);
 
   expect(judged(events, [7])).toEqual({ valid: true, witness: [0, 2] });
-  expect(sentenceOf(events, [8])).toBe(
-    'Process 2 read [7, 1] from key 17, which does not begin with what was there at the beginning.',
+  expect(sentenceOf(events, [8])).toMatchInlineSnapshot(
+    `"Process 2 read [7, 1] from key 17, which does not begin with what was there at the beginning."`,
   );
 });
 

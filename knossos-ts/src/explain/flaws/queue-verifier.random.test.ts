@@ -103,8 +103,8 @@ test('a proof names only values that were in the queue, and shows the dequeue of
   const { verdict } = checkSync(events, { model: 'fifo-queue' });
   if (verdict.valid !== false) throw new Error(`It is ${verdict.valid}`);
   const { sentence, operations, verified } = verdict.counterexample;
-  expect(sentence).toBe(
-    'Process 3 found the queue empty on key 17, although at no moment while it ran can it have been empty: 13 and 6 were in it; nobody returned 6, and no dequeue of unknown outcome may have taken one in time.',
+  expect(sentence).toMatchInlineSnapshot(
+    `"Process 3 found the queue empty on key 17, although at no moment while it ran can it have been empty: 13 and 6 were in it; nobody returned 6, and no dequeue of unknown outcome may have taken one in time."`,
   );
   expect(operations.map(({ id }) => id)).toEqual([0, 2, 3, 5, 10]);
   expect(verified).toBe(true);

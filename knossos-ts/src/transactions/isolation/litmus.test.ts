@@ -182,10 +182,13 @@ test.each(cases)('%s', (_what, events, anomaly, breaks, holds) => {
 test('each step of a cycle says why, and names what can be looked up in the history', () => {
   const { isolation } = checkTransactions(inTurn([1, [a('x', 1)]], [2, [r('x')]]));
 
-  expect(isolation?.anomalies[0]?.cycle.map(({ from, to, rule, why }) => `${from} ${rule} ${to}: ${why}`)).toEqual([
-    '2 rw 0: the first read x while it was empty, without 1, which the second appended',
-    '0 realtime 2: the first had ended 1 ms before the second began',
-  ]);
+  expect(isolation?.anomalies[0]?.cycle.map(({ from, to, rule, why }) => `${from} ${rule} ${to}: ${why}`))
+    .toMatchInlineSnapshot(`
+    [
+      "2 rw 0: the first read x while it was empty, without 1, which the second appended",
+      "0 realtime 2: the first had ended 1 ms before the second began",
+    ]
+  `);
 });
 
 test('a transaction of unknown outcome happened if and only if somebody read what it appended', () => {

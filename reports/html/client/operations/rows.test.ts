@@ -28,23 +28,32 @@ const listed = (...operations: readonly number[]): Rows =>
 
 describe('the rows', () => {
   test('are all operations and events by time', () => {
-    expect(shown(listed(0, 1, 2, 3, 4, 5))).toEqual([
-      'n1 becomes leader of term 1',
-      0,
-      1,
-      'kill n1 begins',
-      'n2 becomes head',
-      2,
-      3,
-      'kill n1 ends',
-      4,
-      'partition n1 | n2 begins',
-      5,
-    ]);
+    expect(shown(listed(0, 1, 2, 3, 4, 5))).toMatchInlineSnapshot(`
+      [
+        "n1 becomes leader of term 1",
+        0,
+        1,
+        "kill n1 begins",
+        "n2 becomes head",
+        2,
+        3,
+        "kill n1 ends",
+        4,
+        "partition n1 | n2 begins",
+        5,
+      ]
+    `);
   });
 
   test('leave out events that matter to no listed operation', () => {
-    expect(shown(listed(1, 4))).toEqual(['n1 becomes leader of term 1', 1, 'n2 becomes head', 4]);
+    expect(shown(listed(1, 4))).toMatchInlineSnapshot(`
+      [
+        "n1 becomes leader of term 1",
+        1,
+        "n2 becomes head",
+        4,
+      ]
+    `);
     expect(shown(listed(3))).toEqual(['kill n1 begins', 'n2 becomes head', 3, 'kill n1 ends']);
     expect(shown(listed())).toEqual([]);
   });

@@ -7,11 +7,11 @@ const whole = { from: 0, to: 10 };
 
 test('the note says how many operations the marks stand for, and whether the page has them all', () => {
   expect(noteOn(plotted(reads), { from: 1, to: 2 }, 200)).toBe('200 operations in view.');
-  expect(noteOn(plotted(reads), whole, 1234)).toBe(
-    '2,000 operations in view as 1,234 marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each.',
+  expect(noteOn(plotted(reads), whole, 1234)).toMatchInlineSnapshot(
+    `"2,000 operations in view as 1,234 marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each."`,
   );
-  expect(noteOn(plotted(reads, { total: 812_000 }), whole, 2000)).toBe(
-    '2,000 operations in view. The page holds 2,000 of 812,000; quantiles and rates are those of all.',
+  expect(noteOn(plotted(reads, { total: 812_000 }), whole, 2000)).toMatchInlineSnapshot(
+    `"2,000 operations in view. The page holds 2,000 of 812,000; quantiles and rates are those of all."`,
   );
 });
 

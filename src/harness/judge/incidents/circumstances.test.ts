@@ -65,11 +65,15 @@ describe('the circumstances of a failure', () => {
     const disk = logged({ kind: 'disk' }, 'n1', ['n1'], 20);
     const packets = logged({ kind: 'packets', weather: { type: 'hold' } }, 'n1', ['n1'], null);
     const told = (faults: readonly LoggedFault[], at: number) => inCircumstances('Process 1 read 2.', faults, at);
-    expect(told([kill, kill, pause, disk], 15)).toBe('While n2 was down after a kill, process 1 read 2.');
-    expect(told([kill, pause], 15)).toBe('While n2 was down after a kill and while n1 was paused, process 1 read 2.');
-    expect(told([pause, kill, disk], 25)).toBe('After n1 had been paused, process 1 read 2.');
-    expect(told([packets, pause], 25)).toBe('After n1 had been paused, process 1 read 2.');
-    expect(told([packets], 25)).toBe('Process 1 read 2, while packets were held back.');
+    expect(told([kill, kill, pause, disk], 15)).toMatchInlineSnapshot(
+      `"While n2 was down after a kill, process 1 read 2."`,
+    );
+    expect(told([kill, pause], 15)).toMatchInlineSnapshot(
+      `"While n2 was down after a kill and while n1 was paused, process 1 read 2."`,
+    );
+    expect(told([pause, kill, disk], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
+    expect(told([packets, pause], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
+    expect(told([packets], 25)).toMatchInlineSnapshot(`"Process 1 read 2, while packets were held back."`);
     expect(told([], 25)).toBe('Process 1 read 2.');
   });
 

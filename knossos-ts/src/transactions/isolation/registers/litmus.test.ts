@@ -146,15 +146,22 @@ test('nothing but reads of empty lists is a legal history of lists', () => {
 test('a stale read is a cycle with a reason for each step', () => {
   const events = history([[1, [['w', 'x', 1]]]], [[2, [['w', 'x', 2]]]], [[3, [['r', 'x', 1]]]]);
 
-  expect(checkTransactions(events).isolation?.anomalies[0]?.cycle).toEqual([
-    { from: 2, to: 4, rule: 'realtime', why: 'the first had ended 1 ms before the second began' },
-    {
-      from: 4,
-      to: 2,
-      rule: 'rw',
-      why: "the first read 1 from x, written by process 1's transaction #0 before the second began, and missed 2, which the second wrote there",
-    },
-  ]);
+  expect(checkTransactions(events).isolation?.anomalies[0]?.cycle).toMatchInlineSnapshot(`
+    [
+      {
+        "from": 2,
+        "rule": "realtime",
+        "to": 4,
+        "why": "the first had ended 1 ms before the second began",
+      },
+      {
+        "from": 4,
+        "rule": "rw",
+        "to": 2,
+        "why": "the first read 1 from x, written by process 1's transaction #0 before the second began, and missed 2, which the second wrote there",
+      },
+    ]
+  `);
 });
 
 test('a read skew is G-single, although each order of the writes has another cycle', () => {
