@@ -6,7 +6,7 @@ import type { NodeId } from '../src/core/ids.ts';
 import type { Cluster } from '../src/environments/environment.ts';
 import { drive } from '../src/harness/drive/drive.ts';
 import { expand } from '../src/harness/plan/expand.ts';
-import { Journal, fileSink } from '../src/harness/store/journal.ts';
+import { Journal, fileSink } from '../src/harness/results/journal.ts';
 import type { Test } from '../src/harness/plan/plan.ts';
 import type { System } from '../src/protocol/system.ts';
 import { nemeses } from '../nemeses/index.ts';

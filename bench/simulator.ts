@@ -2,7 +2,7 @@
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { drive } from '../src/harness/drive/drive.ts';
 import { expand } from '../src/harness/plan/expand.ts';
-import { Journal } from '../src/harness/store/journal.ts';
+import { Journal } from '../src/harness/results/journal.ts';
 import { systemOptionsOf } from '../src/harness/plan/plan.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';

@@ -22,7 +22,7 @@ import {
 } from 'knossos-ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { usageOf } from '../harness/store/history-errors.ts';
+import { usageOf } from '../harness/results/history-errors.ts';
 import { type Texts, secondsOf, textOf } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
-import { latestRun } from '../harness/store/run-folders.ts';
+import { latestRun } from '../harness/results/run-folders.ts';
 import { type Texts, defaultStore, textOf } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 

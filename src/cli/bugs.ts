@@ -22,7 +22,7 @@ import {
   shortCode,
   standingOf,
 } from '../explore/track-record.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import { scoreboardJson, scoreboardText } from './bugs-text.ts';
 import { builtCode } from './code-hash.ts';
 import { simulated } from './environments.ts';

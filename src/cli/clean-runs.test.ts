@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { writeRecord } from '../harness/store/records.ts';
-import { createRunFolder } from '../harness/store/store.ts';
+import { writeRecord } from '../harness/results/records.ts';
+import { createRunFolder } from '../harness/results/store.ts';
 import { recordOf } from '../report/testing/rows.ts';
 import { main } from './main.ts';
 

@@ -5,7 +5,7 @@ import { listingOf } from '../../reports/store/listing.ts';
 import { lastOfEach } from '../../reports/store/standing.ts';
 import { counted } from '../../reports/wording.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { oldRuns, removeRun, sizeOf } from '../harness/store/old-runs.ts';
+import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';
 import { type Texts, defaultStore, secondsOf, textOf } from './flags.ts';
 import { knownRecords } from './known-records.ts';
 import { runningTests } from './running-tests.ts';

@@ -1,8 +1,8 @@
 /** The rows of a command: shows each when it is there, and keeps all of them in the store. */
 import { messageOf } from '../core/errors.ts';
 import { inStore, machineError } from '../core/machine-error.ts';
-import { addToHistory } from '../harness/store/history.ts';
-import { newRecordId, writeRecord } from '../harness/store/records.ts';
+import { addToHistory } from '../harness/results/history.ts';
+import { newRecordId, writeRecord } from '../harness/results/records.ts';
 import { changesOf } from '../report/changes.ts';
 import type { RowReporter } from '../report/row-reporter.ts';
 import type { CommandRecord, Gap, RunSummary } from '../report/run-summary.ts';

@@ -1,7 +1,7 @@
 /** Judges the shards of one command together, and shows and keeps the result as that command does. */
 import { joinParts, readPart, type ExploredPart } from '../explore/part.ts';
 import { shardName } from '../harness/plan/shard.ts';
-import { type Moved, withFolders } from '../harness/store/join.ts';
+import { type Moved, withFolders } from '../harness/results/join.ts';
 import { missingText, unfinishedText } from '../matrix/gaps.ts';
 import { type MatrixPlan, Progress } from '../matrix/progress.ts';
 import type { Campaign, StoredShard } from '../matrix/shards.ts';

@@ -6,9 +6,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { summaryOf } from '../../reports/rows/summary.ts';
-import { recordIn } from '../harness/store/record-schema.ts';
-import { readRecords, recordsIn, writeRecord } from '../harness/store/records.ts';
-import { type StoredRun, runFolders } from '../harness/store/run-folders.ts';
+import { recordIn } from '../harness/results/record-schema.ts';
+import { readRecords, recordsIn, writeRecord } from '../harness/results/records.ts';
+import { type StoredRun, runFolders } from '../harness/results/run-folders.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
 

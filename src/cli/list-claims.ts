@@ -6,7 +6,7 @@ import { unknownName } from '../core/suggest.ts';
 import { claimsTable } from '../explore/claims-table.ts';
 import { consistencyPage } from '../explore/consistency-page.ts';
 import { type Measurement, claimed, measure } from '../explore/measure.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
 import { type Texts, countOf, textOf } from './flags.ts';

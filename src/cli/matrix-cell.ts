@@ -4,7 +4,7 @@ import { UnsupportedError, messageOf } from '../core/errors.ts';
 import { notableSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { removeRun } from '../harness/store/old-runs.ts';
+import { removeRun } from '../harness/results/old-runs.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 import { type Batch, inTurn, leftOf, simulate } from './batch-runs.ts';
 import { programName } from './program.ts';

@@ -1,7 +1,7 @@
 /** `harness matrix`: every combination of systems, option sets, workloads and faults, and one table at the end. */
 import { UsageError } from '../core/errors.ts';
 import { pullPolicyOf } from '../environments/docker/images/pull-policy.ts';
-import { readRecords } from '../harness/store/records.ts';
+import { readRecords } from '../harness/results/records.ts';
 import { expand } from '../harness/plan/expand.ts';
 import { shardName } from '../harness/plan/shard.ts';
 import { cellsOf } from '../matrix/cells.ts';

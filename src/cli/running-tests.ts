@@ -17,7 +17,7 @@ import {
   pidScope,
 } from '../environments/real/process-table.ts';
 import type { Progress } from '../harness/drive/progress.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import { phaseText } from './progress.ts';
 
 const number = v.pipe(v.number(), v.finite());

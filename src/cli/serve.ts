@@ -5,7 +5,7 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Running } from '../../reports/store/running-test.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { recordsChangedAt } from '../harness/store/records.ts';
+import { recordsChangedAt } from '../harness/results/records.ts';
 import { type Texts, defaultStore, numberOf, textOf } from './flags.ts';
 import { runningTests } from './running-tests.ts';
 import { storePageOf } from './store-page.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { listingOf } from '../../reports/store/listing.ts';
 import { storePage } from '../../reports/store/page.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import { type KnownIn, knownRecords, newestRecords } from './known-records.ts';
 import { harnessVersion } from './version.ts';
 

@@ -8,7 +8,7 @@ import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { type RunPlan, type Test, defaultsOf } from '../harness/plan/plan.ts';
 import { primaryTargets, randomPrimaryRemarks } from '../harness/plan/primary-targets.ts';
 import { timeLimitFor } from '../harness/plan/scheduled-faults.ts';
-import { readSchedule } from '../harness/store/schedule-file.ts';
+import { readSchedule } from '../harness/results/schedule-file.ts';
 import { summaryOf } from '../../reports/rows/summary.ts';
 import type { System } from '../protocol/system.ts';
 import { runBatch } from './batch.ts';

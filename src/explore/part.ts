@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shareOf } from '../harness/plan/shard.ts';
 import { type SeedTotals, joined, noSeeds } from '../harness/seed-totals.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import type { Shard } from '../report/run-summary.ts';
 
 export interface ExploredPart {

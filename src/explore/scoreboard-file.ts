@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { writeWhole } from '../harness/store/whole-file.ts';
+import { writeWhole } from '../harness/results/whole-file.ts';
 import { type Entry, detections } from './scoreboard.ts';
 
 /** A scoreboard can be resumed only with the same settings. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunReport } from '../report/run-report.ts';
-import { readRecording } from './store/recorded.ts';
+import { readRecording } from './results/recorded.ts';
 import { type FinishedRun, finish, run } from './run.ts';
 import { writeReports } from './reporting.ts';
 import { type FakeBehaviour, fakeEnvironment, serve } from './testing/fake-cluster.ts';

@@ -9,16 +9,16 @@ import { type Recording, analyse } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
 import { drive } from './drive/drive.ts';
 import { endStage, spareMemory } from './frugal-heap.ts';
-import { Journal, fileSink } from './store/journal.ts';
-import { marksOf } from './store/marks.ts';
-import { logFilesIn, logsIn } from './store/node-logs.ts';
+import { Journal, fileSink } from './results/journal.ts';
+import { marksOf } from './results/marks.ts';
+import { logFilesIn, logsIn } from './results/node-logs.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
 import type { Progress } from './drive/progress.ts';
-import { type RunLog, fileLog, silentLog } from './store/run-log.ts';
-import { formatSchedule } from './store/schedule-file.ts';
-import { type RunFolder, createRunFolder, folderTime, renameRun } from './store/store.ts';
-import { formatStoredPlan } from './store/stored-plan.ts';
+import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
+import { formatSchedule } from './results/schedule-file.ts';
+import { type RunFolder, createRunFolder, folderTime, renameRun } from './results/store.ts';
+import { formatStoredPlan } from './results/stored-plan.ts';
 
 export interface RunSettings {
   readonly test: Test;

@@ -1,7 +1,7 @@
 /** Finds the shards of a command in several stores, and whether they are complete. */
 import { UsageError } from '../core/errors.ts';
 import { shardName } from '../harness/plan/shard.ts';
-import { cellsLeft } from '../harness/store/records.ts';
+import { cellsLeft } from '../harness/results/records.ts';
 import type { CommandRecord, Shard } from '../report/run-summary.ts';
 
 export interface StoredShard {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { recordsIn } from '../../src/harness/store/records.ts';
+import { recordsIn } from '../../src/harness/results/records.ts';
 import { systems } from '../../systems/index.ts';
 import { Workplace } from './harness-program.ts';
 

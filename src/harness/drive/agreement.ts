@@ -8,7 +8,7 @@ import { type Duration, type Instant, inSeconds, plus } from '../../core/time.ts
 import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 import { agreesWithin, longestWait } from './converge-limit.ts';
 import { type Converging, beginConverging } from './converging.ts';
 

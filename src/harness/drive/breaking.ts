@@ -8,7 +8,7 @@ import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fa
 import type { Served } from '../../nemesis/fault-lane.ts';
 import { changesNothing } from '../../protocol/key-value.ts';
 import { isRefused } from '../judge/observed.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
 
 export interface BreakingPlan extends Pick<ScheduleEffects, 'finished'> {

@@ -4,7 +4,7 @@ import type { Json } from '../../core/json.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Done } from '../../environments/faults.ts';
 import { beginConverging } from './converging.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 
 /** What each node answers for x, round by round; `'silent'` is an error. The last is repeated. */
 function play(answers: { readonly [node: string]: readonly Json[] }, rounds: number) {

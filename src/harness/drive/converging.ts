@@ -9,7 +9,7 @@ import { type Json, sameJson } from '../../core/json.ts';
 import { type Cancel, type Duration, type Instant, milliseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
-import type { Mark, MarkOf } from '../store/marks.ts';
+import type { Mark, MarkOf } from '../results/marks.ts';
 
 /** Between two rounds. */
 const pause = milliseconds(200);

@@ -1,7 +1,7 @@
 /** What it takes to drive a run. */
 import type { Cluster } from '../../environments/environment.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Journal } from '../store/journal.ts';
+import type { Journal } from '../results/journal.ts';
 import type { Progress } from './progress.ts';
 
 export interface Drive {

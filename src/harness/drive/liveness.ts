@@ -19,7 +19,7 @@ import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Breaking } from './breaking.ts';
 import { type Breakage, type Candidates, type HealthySet, drawBreakage, drawHealthy } from './healthy-set.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 import { writtenBy } from '../judge/observed.ts';
 import type { EndedOperation } from './operations.ts';
 import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';

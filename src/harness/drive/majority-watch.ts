@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import { inTouch } from '../../nemesis/bounds.ts';
 import type { FaultRecord } from '../../nemesis/fault-record.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 
 export interface MajorityWatchPlan {
   readonly nodes: readonly NodeId[];

@@ -1,7 +1,7 @@
 /** Records events from outside the driver in the journal: findings, failures of the environment, an interruption. */
 import { Interruption } from '../../core/errors.ts';
 import type { Cluster } from '../../environments/environment.ts';
-import type { Mark } from '../store/marks.ts';
+import type { Mark } from '../results/marks.ts';
 
 export class News {
   readonly #cluster: Pick<Cluster, 'findings' | 'troubles'>;

@@ -15,7 +15,7 @@ import type { Call, ClientContext, ClientMachine } from '../../protocol/client.t
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { changesNothing } from '../../protocol/key-value.ts';
 import { ClientProcess } from './client-process.ts';
-import type { JournalEntry } from '../store/journal.ts';
+import type { JournalEntry } from '../results/journal.ts';
 import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 
 export interface OperationsPlan {

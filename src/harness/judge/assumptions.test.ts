@@ -5,7 +5,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { assumptionsOf, exceeded } from './assumptions.ts';
 import { faultLog } from './fault-log.ts';
-import { type Mark, markEvent, marksOf } from '../store/marks.ts';
+import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'] as NodeId[];
 const begin = (id: number, fault: Fault): Mark => ({

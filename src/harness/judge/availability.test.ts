@@ -5,7 +5,7 @@ import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { between } from '../../nemesis/grudge.ts';
 import { availabilityOf } from './availability.ts';
-import { type Mark, markEvent } from '../store/marks.ts';
+import { type Mark, markEvent } from '../results/marks.ts';
 
 const nodes = nodeNames(3);
 const [n1, n2, n3] = nodes as readonly [NodeId, NodeId, NodeId];

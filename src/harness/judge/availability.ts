@@ -11,7 +11,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, nanoseconds } from '../../core/time.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { homeOf } from '../../generators/interpreter.ts';
-import { marksOf } from '../store/marks.ts';
+import { marksOf } from '../results/marks.ts';
 
 /** The number of operations, and how many of them were served. */
 export interface Share {

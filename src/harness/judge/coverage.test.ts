@@ -4,7 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
 import { type CoverageInput, coverageOf } from './coverage.ts';
 import { faultLog } from './fault-log.ts';
-import { type Mark, markEvent, marksOf } from '../store/marks.ts';
+import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 
 type Step = Mark | readonly [process: number, type: HistoryEvent['type'], f: string, value: HistoryEvent['value']];
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
-import type { Mark, MarkEvent } from '../store/marks.ts';
+import type { Mark, MarkEvent } from '../results/marks.ts';
 import { failoverRemark } from './failover.ts';
 import { faultLog } from './fault-log.ts';
 

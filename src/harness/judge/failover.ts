@@ -1,6 +1,6 @@
 /** Whether another node ever led after a fault had hit the leader. Without that, a pass says nothing about failover. */
 import type { Fault } from '../../environments/faults.ts';
-import type { MarkEvent } from '../store/marks.ts';
+import type { MarkEvent } from '../results/marks.ts';
 import type { LoggedFault } from './fault-log.ts';
 
 /** A shorter fault is not expected to replace a leader, in nanoseconds. */

@@ -4,7 +4,7 @@ import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
-import { type MarkEvent, mainPhaseStart } from '../store/marks.ts';
+import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
 import { type LoggedFault, withinSome } from './fault-log.ts';
 
 export interface FaultCoverageInput {

@@ -1,6 +1,6 @@
 /** The faults of a run, from its history: when each was ordered, proven, ordered to heal, and proven healed. */
 import type { Operation } from 'knossos-ts';
-import type { MarkEvent, MarkOf } from '../store/marks.ts';
+import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { Spans } from './spans.ts';
 
 export interface LoggedFault {

@@ -3,7 +3,7 @@ import type { Operation } from 'knossos-ts';
 import { instant } from '../../core/time.ts';
 import { faultLog, isWithin } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
-import { type Mark, markEvent, marksOf } from '../store/marks.ts';
+import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 
 const begin: Mark = {
   mark: 'begin',

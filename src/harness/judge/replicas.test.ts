@@ -1,7 +1,7 @@
 import { type HistoryEvent, pairOperations } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { Instant } from '../../core/time.ts';
-import { type Mark, marksOf, markEvent } from '../store/marks.ts';
+import { type Mark, marksOf, markEvent } from '../results/marks.ts';
 import { replicasOf, stalenessReport } from './replicas.ts';
 
 const nodes = ['n1', 'n2'];

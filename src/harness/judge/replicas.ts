@@ -14,7 +14,7 @@ import {
 import { inMilliseconds, nanoseconds } from '../../core/time.ts';
 import type { ConvergenceReport, DeltaReport, StalenessReport } from '../../report/run-report.ts';
 import { type Found, undecided } from './model-finding.ts';
-import type { MarkEvent, MarkOf } from '../store/marks.ts';
+import type { MarkEvent, MarkOf } from '../results/marks.ts';
 
 type PeekMark = { readonly at: number; readonly mark: MarkOf<'peek'> };
 

@@ -13,7 +13,7 @@ import { faultReports } from './fault-reports.ts';
 import { incidentsOf } from './incidents/incidents.ts';
 import { type Evidence, judge } from './outcome.ts';
 import { operationErrors } from './operation-errors.ts';
-import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../store/marks.ts';
+import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results/marks.ts';
 import { extremes, isObservant, keyType } from './consistency.ts';
 import { deciderOf } from './isolation.ts';
 import { type Found, noKeys, undecided } from './model-finding.ts';
@@ -21,7 +21,7 @@ import { type CheckLimits, modelReports, unclaimed } from './model-reports.ts';
 import { replicasOf, stalenessReport } from './replicas.ts';
 import { type RunPlan, type Test, breakingNames, systemOptionsOf } from '../plan/plan.ts';
 import { primaryTargets, randomPrimaryRemarks } from '../plan/primary-targets.ts';
-import type { ReadLogs } from '../store/node-logs.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
 
 export interface Recording {
   readonly test: Test;

@@ -1,6 +1,6 @@
 /** Failures that nodes and clients show by themselves: crashes, unexpected exits, missing progress. */
 import type { FindingReport } from '../../../report/run-report.ts';
-import type { MarkEvent } from '../../store/marks.ts';
+import type { MarkEvent } from '../../results/marks.ts';
 import type { Sighting } from './sighting.ts';
 
 /** The story of a crash begins at least this long before it, in nanoseconds. */

@@ -4,8 +4,8 @@ import { nodeId } from '../../../core/ids.ts';
 import { instant } from '../../../core/time.ts';
 import type { Fault } from '../../../environments/faults.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
-import { type Mark, markEvent, marksOf } from '../../store/marks.ts';
-import type { ReadLogs } from '../../store/node-logs.ts';
+import { type Mark, markEvent, marksOf } from '../../results/marks.ts';
+import type { ReadLogs } from '../../results/node-logs.ts';
 import { faultLog } from '../fault-log.ts';
 import { incidentsOf } from './incidents.ts';
 

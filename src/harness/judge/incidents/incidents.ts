@@ -10,8 +10,8 @@ import {
 import type { Violation } from '../../../protocol/violation.ts';
 import type { Incident, RoleChange, Stretch } from '../../../report/incident.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
-import type { MarkEvent } from '../../store/marks.ts';
-import type { ReadLogs } from '../../store/node-logs.ts';
+import type { MarkEvent } from '../../results/marks.ts';
+import type { ReadLogs } from '../../results/node-logs.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { cycleSighting } from './cycle-sightings.ts';
 import { findingSightings } from './finding-sightings.ts';

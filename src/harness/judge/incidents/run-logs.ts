@@ -1,7 +1,7 @@
 /** What the node logs say about a run: the roles of the nodes, and the lines that belong to each incident. */
 import type { LogLine, RoleChange, Stretch } from '../../../report/incident.ts';
-import type { MarkEvent } from '../../store/marks.ts';
-import type { ReadLogs } from '../../store/node-logs.ts';
+import type { MarkEvent } from '../../results/marks.ts';
+import type { ReadLogs } from '../../results/node-logs.ts';
 
 /** More lines than this say nothing more about an incident. */
 const mostLines = 200;
