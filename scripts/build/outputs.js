@@ -33,8 +33,8 @@ export const bundles = [
   },
   /** The same for the page of a store. */
   {
-    source: 'reports/store/client/main.ts',
-    file: 'dist/reports/store/client-bundle.js',
+    source: 'reports/site/client/main.ts',
+    file: 'dist/reports/site/client-bundle.js',
     platform: 'browser',
     format: 'iife',
     sourcemap: false,

@@ -1,8 +1,8 @@
 /** `harness clean --runs`: deletes old runs of a store. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { listingOf } from '../../reports/store/listing.ts';
-import { lastOfEach } from '../../reports/store/standing.ts';
+import { listingOf } from '../../reports/site/listing.ts';
+import { lastOfEach } from '../../reports/site/standing.ts';
 import { counted } from '../../reports/wording.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Running } from '../../reports/store/running-test.ts';
+import type { Running } from '../../reports/site/running-test.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { recordsChangedAt } from '../harness/results/records.ts';
 import { type Texts, defaultStore, numberOf, textOf } from './flags.ts';

@@ -1,8 +1,8 @@
 /** Writes the page of a store, which lists all of its results. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { listingOf } from '../../reports/store/listing.ts';
-import { storePage } from '../../reports/store/page.ts';
+import { listingOf } from '../../reports/site/listing.ts';
+import { storePage } from '../../reports/site/page.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
 import { type KnownIn, knownRecords, newestRecords } from './known-records.ts';
 import { harnessVersion } from './version.ts';

@@ -35,7 +35,7 @@ const existingStores = 'stores/index.ts';
 /** Runs in one row, which commands show in several ways. */
 const rows = 'reports/rows';
 /** The page of a store, which is written when a command ends. */
-const storePage = 'reports/store';
+const storePage = 'reports/site';
 const registries = [...runnable, reported, existingStores];
 
 /** The files that pass on what they did not make: the public face of the library, and the entry of the program. */
