@@ -1,24 +1,14 @@
 /** The summary at the end of `harness test`: about twenty lines, the verdict first and the next command last. */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
+import { formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { faultsOf, incidentsOf } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
 import { type Verdict, reasonsOf, verdictOf } from './verdict.ts';
-import {
-  clip,
-  count,
-  counted,
-  deltaText,
-  duration,
-  moment,
-  tally,
-  faultName,
-  standingOf,
-  versionText,
-} from './wording.ts';
+import { clip, deltaText, duration, moment, tally, faultName, standingOf, versionText } from './wording.ts';
 
 export const consoleReport: Reporter = {
   name: 'console',
@@ -72,7 +62,7 @@ function listed<T>(
 ): string[] {
   const lines = items.slice(0, limit).map(lineOf);
   const where = files.length === 0 ? '' : ', see index.html';
-  if (items.length > limit) lines.push(`and ${count(items.length - limit)} more${where}`);
+  if (items.length > limit) lines.push(`and ${formatCount(items.length - limit)} more${where}`);
   return lines;
 }
 
@@ -134,8 +124,8 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
 function stalenessLines({ staleness }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
-  const sum = `${count(stale)} of ${counted(reads, 'read')} behind`;
-  const k = `writes missed p50 ${count(writes.p50)}, p99 ${count(writes.p99)}, max ${count(writes.max)}`;
+  const sum = `${formatCount(stale)} of ${pluralize(reads, 'read')} behind`;
+  const k = `writes missed p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}`;
   return [
     `${sum}; ${k}; late by p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}`,
     deltaText(delta),
@@ -145,18 +135,18 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
 /** Empty unless writes were lost. */
 function replicaLines({ convergence }: RunReport): readonly string[] {
   if (convergence === undefined || convergence.lost === 0) return [];
-  return [`${counted(convergence.lost, 'acknowledged write')} lost without a successor`];
+  return [`${pluralize(convergence.lost, 'acknowledged write')} lost without a successor`];
 }
 
 function operationLines({ counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
-  const split = `${count(counts.ok)} ok, ${count(counts.fail)} fail, ${count(counts.info)} info`;
+  const split = `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   const each = functions
-    .map(({ f, operations, ok }) => `${said(f)} ${count(ok)} of ${count(operations)} ok`)
+    .map(({ f, operations, ok }) => `${said(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
     .join(', ');
-  const leaders = leaderChanges === null ? '' : `; ${counted(leaderChanges, 'leader change')}`;
+  const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
   const took = `${duration(durations.run * 1e9)} of operations, checked in ${duration(durations.check * 1e9)}${leaders}`;
   return [
-    `${count(counts.operations)}: ${split}; ${count(counts.okDuringFaults)} ok during faults`,
+    `${formatCount(counts.operations)}: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),
     took,
   ];
@@ -167,7 +157,7 @@ const errorLines = (run: RunReport): readonly string[] =>
   listed(
     run.operationErrors ?? [],
     3,
-    ({ type, text, count: times }) => `${count(times)} ${type}: ${said(text.split('\n', 1)[0] ?? '', 160)}`,
+    ({ type, text, count: times }) => `${formatCount(times)} ${type}: ${said(text.split('\n', 1)[0] ?? '', 160)}`,
     run,
   );
 
@@ -208,8 +198,8 @@ function becauseLines(run: RunReport): readonly string[] {
     placeOf(first, run),
     ...(likelyCause === undefined ? [] : [`likely cause: ${said(likelyCause)}`]),
     ...(weakest === undefined ? [] : [`so even ${said(weakest)} is broken`]),
-    ...(keyCount > 1 ? [`and ${counted(keyCount - 1, 'more key')} like it`] : []),
-    ...(others.length > 0 ? [`and ${counted(others.length, 'more incident')}, see index.html`] : []),
+    ...(keyCount > 1 ? [`and ${pluralize(keyCount - 1, 'more key')} like it`] : []),
+    ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
 }
 

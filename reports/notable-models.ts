@@ -2,8 +2,8 @@
  * Selects the consistency models that a reader sees first. There are a dozen, and most verdicts follow from others.
  * Shown are the claimed models, the strongest that hold, and the weakest that are broken; the rest is one line.
  */
+import { formatCount } from '../src/core/format.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
-import { count } from './wording.ts';
 
 export interface NotableModels {
   readonly shown: readonly ModelReport[];
@@ -24,7 +24,9 @@ export function notableModels({ models, consistency }: Pick<RunReport, 'models' 
   ] as const;
   const rest = parts
     .filter(([, , of]) => of.length > 0)
-    .map(([kind, word, of]) => `${word}: ${count(of.length)} ${kind} (${of.map(({ model }) => model).join(', ')})`)
+    .map(
+      ([kind, word, of]) => `${word}: ${formatCount(of.length)} ${kind} (${of.map(({ model }) => model).join(', ')})`,
+    )
     .map((text) => text.replace(/ {2,}/g, ' '));
   return { shown: models.filter(isShown), rest: rest.join('; ') };
 }

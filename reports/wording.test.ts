@@ -1,14 +1,13 @@
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
+import { formatCount, formatPercent } from '../src/core/format.ts';
 import {
   call,
   clip,
-  count,
   day,
   deltaText,
   duration,
   moment,
-  percent,
   shown,
   shownKey,
   tally,
@@ -34,7 +33,7 @@ const operation = (parts: Partial<Operation>): Operation => ({
 
 describe('numbers', () => {
   test('are grouped by thousands', () => {
-    expect([0, 999, 1000, 9787, 1_204_511].map(count)).toEqual(['0', '999', '1,000', '9,787', '1,204,511']);
+    expect([0, 999, 1000, 9787, 1_204_511].map(formatCount)).toEqual(['0', '999', '1,000', '9,787', '1,204,511']);
   });
 
   test('of time have three digits at most and carry their unit', () => {
@@ -50,7 +49,12 @@ describe('numbers', () => {
   });
 
   test('of a share say when there is nothing to divide', () => {
-    expect([percent(1, 0), percent(0, 3), percent(1, 3), percent(3, 3)]).toEqual(['–', '0 %', '33.3 %', '100 %']);
+    expect([formatPercent(1, 0), formatPercent(0, 3), formatPercent(1, 3), formatPercent(3, 3)]).toEqual([
+      '–',
+      '0 %',
+      '33.3 %',
+      '100 %',
+    ]);
   });
 
   test('of an instant are exact enough to find it in the history', () => {

@@ -3,20 +3,14 @@
  * printable.
  */
 import { type Operation, printable, type Value } from 'knossos-ts';
+import { capitalize, formatCount } from '../src/core/format.ts';
 import type { DeltaReport, FaultReport, ModelReport, RunReport } from '../src/report/run-report.ts';
 import type { RunSummary } from '../src/report/run-summary.ts';
-
-/** `9,787`. */
-export const count = (number: number): string => String(number).replace(/\B(?=(?:\d{3})+$)/g, ',');
-
-/** `1 key`, `51 keys`. */
-export const counted = (number: number, noun: string, plural: string = `${noun}s`): string =>
-  `${count(number)} ${number === 1 ? noun : plural}`;
 
 /** `seed 118`, `20 seeds from 1`, `20 seeds from 1, 3 of them failed` */
 export function seedsText({ first, count: seeds, failed }: RunSummary['seeds']): string {
   if (seeds <= 1) return `seed ${first}`;
-  return `${count(seeds)} seeds from ${first}${failed === 0 ? '' : `, ${count(failed)} of them failed`}`;
+  return `${formatCount(seeds)} seeds from ${first}${failed === 0 ? '' : `, ${formatCount(failed)} of them failed`}`;
 }
 
 /** `redis 7.0.15`, or `mykv (version unknown)`. Empty for systems that are written for harness. */
@@ -41,14 +35,10 @@ export function duration(nanoseconds: number): string {
 }
 
 const threeDigits = (number: number): string =>
-  number >= 99.95 ? count(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
+  number >= 99.95 ? formatCount(Math.round(number)) : number >= 9.995 ? number.toFixed(1) : number.toFixed(2);
 
 /** A moment of the run, exact enough to find it in the history: `18.9340 s`. */
 export const moment = (nanoseconds: number, decimals = 4): string => `${(nanoseconds / 1e9).toFixed(decimals)} s`;
-
-/** `97.1 %`; a dash where there is nothing to divide. */
-export const percent = (part: number, whole: number): string =>
-  whole === 0 ? '–' : `${((100 * part) / whole).toFixed(part === 0 || part === whole ? 0 : 1)} %`;
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
@@ -62,7 +52,7 @@ export function day(iso: string): string {
 export function clip(text: string, limit: number): string {
   if (text.length <= limit) return text;
   const kept = text.slice(0, limit).replace(/[\ud800-\udbff]$/, '');
-  return limit < 60 ? `${kept}…` : `${kept}… (${count(text.length - kept.length)} characters more)`;
+  return limit < 60 ? `${kept}…` : `${kept}… (${formatCount(text.length - kept.length)} characters more)`;
 }
 
 /** A value in the notation of JSON; a big integer as its digits. Cut at `limit` characters. */
@@ -131,8 +121,7 @@ function seen(output: Value, limit: number): string {
 const acronyms: ReadonlySet<string> = new Set(['pram']);
 
 /** `Linearizable`, `PRAM`. */
-export const modelTitle = (model: string): string =>
-  acronyms.has(model) ? model.toUpperCase() : model.charAt(0).toUpperCase() + model.slice(1);
+export const modelTitle = (model: string): string => (acronyms.has(model) ? model.toUpperCase() : capitalize(model));
 
 /** `partition n1 | n2 n3`. What the liveness phase breaks, it breaks until its end. */
 export const faultName = ({ nemesis, kind, targets }: Pick<FaultReport, 'nemesis' | 'kind' | 'targets'>): string =>
@@ -144,7 +133,7 @@ export const faultName = ({ nemesis, kind, targets }: Pick<FaultReport, 'nemesis
 export function tally(names: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-  return [...counts].map(([name, times]) => `${count(times)} ${name}`).join(', ');
+  return [...counts].map(([name, times]) => `${formatCount(times)} ${name}`).join(', ');
 }
 
 /** The Delta-atomicity of the run as a sentence. */

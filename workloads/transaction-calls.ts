@@ -3,6 +3,7 @@
  * transaction whose value it saw.
  */
 import { transactionModels } from 'knossos-ts';
+import { capitalize } from '../src/core/format.ts';
 import { noKey } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
 import type { Random } from '../src/core/random.ts';
@@ -25,7 +26,7 @@ interface Kind {
 const optionsOf = ({ thing, change }: Kind): readonly OptionDefinition[] => [
   {
     name: 'keys',
-    summary: `${thing.charAt(0).toUpperCase()}${thing.slice(1)}s that are in use at once.`,
+    summary: `${capitalize(thing)}s that are in use at once.`,
     fallback: 5,
     range: [1, 1000],
   },

@@ -1,9 +1,10 @@
 /** docs/real-stores.md: what the runs of all stores showed. */
+import { formatCount, formatPercent } from '../../src/core/format.ts';
 import { table } from '../../src/explore/table.ts';
 import { quote } from '../../src/harness/plan/command.ts';
 import { figuresOfAll } from '../../src/report/figures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { count, duration, percent } from '../../reports/wording.ts';
+import { duration } from '../../reports/wording.ts';
 import { type StoreCase, published } from './cases.ts';
 
 export interface Seen extends StoreCase {
@@ -63,9 +64,9 @@ function cells({ flags, expected, note, rows, lost }: Seen): readonly string[] {
     flags.length === 0 ? 'none' : `\`${flags.map(quote).join(' ')}\``,
     expected === 'broken' ? `**${verdict}**` : verdict,
     worst?.holds.join(', ') || '–',
-    served.all === 0 ? '–' : percent(served.ok, served.all),
+    served.all === 0 ? '–' : formatPercent(served.ok, served.all),
     recovery === null ? '–' : duration(recovery),
-    lost === null ? '–' : count(lost),
+    lost === null ? '–' : formatCount(lost),
     note,
   ];
 }

@@ -1,8 +1,8 @@
 /**
  * Coverage that was not met, and why operations did not succeed. Each section is left out if it is empty.
  */
+import { formatCount } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { count } from '../wording.ts';
 import { type Content, html } from './markup.ts';
 import { mark } from './marks.ts';
 
@@ -51,7 +51,7 @@ export function errorsSection(run: RunReport): Content {
       ${(run.operationErrors ?? []).slice(0, most).map(
         ({ type, text, count: times }) =>
           html`<li>
-            ${mark('open')}<span><b>${count(times)} ${type}</b><span class="why">${text}</span></span>
+            ${mark('open')}<span><b>${formatCount(times)} ${type}</b><span class="why">${text}</span></span>
           </li>`,
       )}
     </ul>

@@ -1,6 +1,7 @@
 /** The run in numbers: what was tested, for how long, and how much of it succeeded. */
+import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { count, counted, duration, percent } from '../wording.ts';
+import { duration } from '../wording.ts';
 import { type Markup, html } from './markup.ts';
 
 export function facts(run: RunReport): Markup {
@@ -11,14 +12,14 @@ export function facts(run: RunReport): Markup {
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
   const version = versions.store === undefined ? null : `version ${versions.store ?? 'unknown'}`;
   return html`<dl class="facts">
-    ${fact('Operations', count(counts.operations), `${count(counts.ok)} ok · ${count(counts.fail)} fail · ${count(counts.info)} info`)}
-    ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${counted(plan.nodes.length, 'node')}`)}
+    ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
+    ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
     ${fact('Duration', duration(durations.run * 1e9), `set-up ${duration(durations.setup * 1e9)} · checked in ${duration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
-    ${fact('Workload', plan.workload, settings.join(' · ') || counted(plan.concurrency, 'client'))}
-    ${fact('Ok during faults', during === 0 ? '–' : count(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${percent(counts.ok, counts.operations)} of all operations ok`)}
+    ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
+    ${fact('Ok during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations ok`)}
     ${fact('Coverage', `${met} of ${coverage.length} met`, 'what a run must show before it counts')}
-    ${fact('Leader changes', leaderChanges === null ? '–' : count(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${counted(trace.events, 'event')}`)}
+    ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
   </dl>`;
 }
 

@@ -1,6 +1,7 @@
 /** The faults that were injected, the proof of each, and the operations that succeeded meanwhile. */
+import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { count, counted, duration, percent } from '../wording.ts';
+import { duration } from '../wording.ts';
 import { type Markup, html } from './markup.ts';
 import { faultClass, mark } from './marks.ts';
 import { meter } from './meter.ts';
@@ -36,7 +37,7 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
       </div>
     </div>
     <div class="card">${all.length === 0 ? html`<p class="nothing">${asked}</p>` : table}</div>
-    ${all.length > rows.length && html`<p class="sub">${counted(all.length - rows.length, 'more fault')} in results.json.</p>`}
+    ${all.length > rows.length && html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`}
   </section>`;
 }
 
@@ -69,22 +70,22 @@ function servedOf({ reads, writes, waited }: Served, { againAfter }: Counted['wr
     { ...writes, what: 'writes' },
   ].filter(({ all }) => all > 0);
   if (lines.length === 0) return html`<div class="sub">No operation began.</div>`;
-  return html`${lines.map(({ ok, all, what }) => html`<div class="served">${meter(ok, all)} ${count(ok)} of ${count(all)} ${what}</div>`)}
+  return html`${lines.map(({ ok, all, what }) => html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`)}
     <div class="sub">Clients waited ${duration(waited)} in all. ${writes.all > 0 && again}</div>`;
 }
 
 /** The same of an older report, which counts what began during the fault. */
 function servedBefore({ during, writes }: Counted): Markup {
   const total = during.ok + during.fail + during.info;
-  return html`${meter(during.ok, total)} ${percent(during.ok, total)}
-    <div class="sub">${count(during.ok)} of ${count(total)} ok</div>
+  return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}
+    <div class="sub">${formatCount(during.ok)} of ${formatCount(total)} ok</div>
     ${writes.all > 0 && html`<div class="sub">${writesMeanwhile(writes)}</div>`}`;
 }
 
 /** How many writes succeeded during the fault, and how soon the first one did after healing. */
 function writesMeanwhile({ ok, all, againAfter }: FaultReport['writes']): string {
   const again = againAfter === null ? 'never again' : `again ${duration(againAfter)} after healing`;
-  return `${count(ok)} of ${counted(all, 'write')} done, ${again}`;
+  return `${formatCount(ok)} of ${pluralize(all, 'write')} done, ${again}`;
 }
 
 const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2);

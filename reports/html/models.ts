@@ -1,8 +1,9 @@
 /** Every consistency model with its verdict. Below, how stale reads were and whether the replicas came to agree. */
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
-import { clip, count, counted, deltaText, duration, modelTitle, standingOf } from '../wording.ts';
+import { clip, deltaText, duration, modelTitle, standingOf } from '../wording.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 import { meter } from './meter.ts';
@@ -72,12 +73,12 @@ function bars({ histogram }: Distribution, least: number, named: (from: number, 
   return shown.flatMap(({ upTo, count: own }, place) => {
     const many = place === 0 ? own + small : own;
     const from = place === 0 ? 0 : (shown[place - 1]?.upTo ?? 0);
-    return many === 0 ? [] : [line(html`${meter(many, all)} ${named(from, upTo)}: ${count(many)}`)];
+    return many === 0 ? [] : [line(html`${meter(many, all)} ${named(from, upTo)}: ${formatCount(many)}`)];
   });
 }
 
 const missed = (from: number, upTo: number): string =>
-  upTo - from === 1 ? counted(upTo, 'write') : `${from + 1} to ${counted(upTo, 'write')}`;
+  upTo - from === 1 ? pluralize(upTo, 'write') : `${from + 1} to ${pluralize(upTo, 'write')}`;
 
 type Numbers = readonly [title: string, text: string, bars?: Content];
 
@@ -85,10 +86,10 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   const all: Numbers[] = [];
   if (staleness !== undefined) {
     const { reads, stale, undecided, writes, age, delta } = staleness;
-    const unclear = undecided === 0 ? '' : ` Of ${counted(undecided, 'more read')} nobody knows what they saw.`;
+    const unclear = undecided === 0 ? '' : ` Of ${pluralize(undecided, 'more read')} nobody knows what they saw.`;
     all.push([
-      `Staleness: ${count(stale)} of ${counted(reads, 'read')} behind`,
-      `Writes missed: p50 ${count(writes.p50)}, p99 ${count(writes.p99)}, max ${count(writes.max)}. ` +
+      `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} behind`,
+      `Writes missed: p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}. ` +
         `For how long: p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}. ${deltaText(delta)}${unclear}`,
       stale === 0
         ? null
@@ -106,8 +107,8 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
     const { agreed, keys, nodes, after, lost } = convergence;
     const when = after === null ? '' : ` ${duration(after)} after healing, at the latest.`;
     all.push([
-      `Convergence: ${count(agreed)} of ${counted(keys, 'key')} the same at all ${counted(nodes, 'node')}`,
-      `${counted(lost, 'acknowledged write')} lost without a successor.${when}`,
+      `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} the same at all ${pluralize(nodes, 'node')}`,
+      `${pluralize(lost, 'acknowledged write')} lost without a successor.${when}`,
     ]);
   }
   return all;

@@ -1,9 +1,9 @@
 /** The list of all operations. The page script fills it from the packed operations that the section carries. */
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
 import { type Fitted, type Room, fit } from '../operations/fit.ts';
 import type { WholeRun } from '../operations/run-operations.ts';
-import { count, counted } from '../wording.ts';
 import { mostClients } from './client/operations/clients.ts';
 import { type Markup, html, packedElement } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
@@ -30,11 +30,11 @@ function introduction({ shown, isComplete }: Fitted, total: number, concurrency:
   if (total === 0) return 'There is nothing to list.';
   const lines = concurrency > mostClients ? '' : ' The lines show which clients were waiting at the same time.';
   const order = `in the order of their invocation.${lines}`;
-  if (shown === total) return `${total === 1 ? '' : 'All '}${counted(total, 'operation')} ${order}`;
+  if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete
     ? 'Every failed, open and stale operation and everything around incidents is kept.'
     : 'There is not even room for all that failed, are open or stale.';
-  return `Shown: ${count(shown)} of ${counted(total, 'operation')}, ${order} ${kept}`;
+  return `Shown: ${formatCount(shown)} of ${pluralize(total, 'operation')}, ${order} ${kept}`;
 }
 
 function list(packed: string, run: RunReport): Markup {

@@ -1,8 +1,9 @@
 /** What each plot shows, in one sentence. */
+import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
-import { counted, duration, moment, percent } from '../wording.ts';
+import { duration, moment } from '../wording.ts';
 import { functionsOf } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
 import { quantileOf } from './summary.ts';
@@ -23,7 +24,7 @@ export function latencyFinding({ operations }: PlottedRun): string {
   const more = others.slice(0, 3).map(([name, time]) => `, half of the ${name} ${time}`);
   let unanswered = 0;
   for (const type of operations.type) if (type === info) unanswered++;
-  const end = unanswered === 0 ? '' : `; ${counted(unanswered, 'operation')} got no answer`;
+  const end = unanswered === 0 ? '' : `; ${pluralize(unanswered, 'operation')} got no answer`;
   return `Half of the ${first[0]} took ${first[1]} or less${more.join('')}${end}.`;
 }
 
@@ -49,7 +50,7 @@ export function rateFinding({ operations, end }: PlottedRun, faults: readonly Fa
   const worst = worstKind(faults);
   const gap = longestGap(operations, end);
   if (gap === null) return 'No operation succeeded.';
-  const share = worst === null ? '' : `${percent(worst.ok, worst.all)} of the writes succeeded ${worst.when}. `;
+  const share = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of the writes succeeded ${worst.when}. `;
   const { from, to } = gap;
   const length = duration((to - from) * 1e9);
   return to - from < shortPause

@@ -1,10 +1,11 @@
 /** What the plots of a run show. All times are in seconds since the run began. */
 import { printable } from 'knossos-ts';
+import { pluralize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
-import { clip, counted, shownKey } from '../wording.ts';
+import { clip, shownKey } from '../wording.ts';
 
 export interface TimeSpan {
   readonly from: number;
@@ -73,7 +74,7 @@ export function outlineOf(run: RunReport, { operations, faults }: RunOperations)
 
 function nameOf({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;
-  const where = keyCount === 1 ? `key ${shownKey(key, 20)}` : counted(keyCount, 'key');
+  const where = keyCount === 1 ? `key ${shownKey(key, 20)}` : pluralize(keyCount, 'key');
   const who = clip(printable(nodes.slice(0, 3).join(', ')), 30);
   if (evidence.kind === 'crash') return `${who} failed`;
   if (evidence.kind === 'progress') return 'no progress';

@@ -1,7 +1,8 @@
 /** A run in a plain log: one line if it passed, up to six if not. */
 import { printable } from 'knossos-ts';
+import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { clip, count, counted, versionText } from '../wording.ts';
+import { clip, versionText } from '../wording.ts';
 
 const marks: { readonly [code in RunSummary['exitCode']]: string } = { 0: '✓', 1: '✗', 2: '?' };
 
@@ -22,7 +23,7 @@ export const headingOf = ({ title, brief }: Pick<Named, 'title' | 'brief'>): str
 export function sentenceOf({ sentence, failures, seeds }: Pick<RunSummary, 'sentence' | 'failures' | 'seeds'>): string {
   if (sentence === null) return '';
   const what = seeds.failed > 1 ? 'failed seeds' : 'failures';
-  const notes = [...(failures > 1 ? [`first of ${count(failures)} ${what}`] : []), ...seedsRun(seeds)];
+  const notes = [...(failures > 1 ? [`first of ${formatCount(failures)} ${what}`] : []), ...seedsRun(seeds)];
   // A plan that could not be run has no report, so its whole error is shown: the advice comes last.
   const text = seeds.count === 0 ? said(inOneLine(sentence), 4_000) : said(sentence);
   return `${text}${notes.length === 0 ? '' : ` (${notes.join('; ')})`}`;
@@ -39,7 +40,7 @@ const inOneLine = (text: string): string =>
 /** Nothing for a single run, and where the sentence says that seeds are missing. */
 function seedsRun({ count: ran, wanted = ran, left }: RunSummary['seeds']): readonly string[] {
   if (wanted <= 1 || left !== undefined) return [];
-  return [`${ran === wanted ? '' : `${count(ran)} of `}${counted(wanted, 'seed')} run`];
+  return [`${ran === wanted ? '' : `${formatCount(ran)} of `}${pluralize(wanted, 'seed')} run`];
 }
 
 /** `repeat: harness test ...`, or `continue: ...` if seeds are missing. */
@@ -51,8 +52,8 @@ export function briefText(row: RunSummary, store: string): string {
   const { exitCode, during, folder, seeds, figures } = row;
   const version = versionText(row);
   if (exitCode === 0) {
-    const many = seeds.count === 1 ? '' : `, ${counted(seeds.count, 'seed')}`;
-    return `${briefLine(row)}${many}, ${counted(figures.operations, 'operation')}${version === '' ? '' : `, ${version}`}`;
+    const many = seeds.count === 1 ? '' : `, ${pluralize(seeds.count, 'seed')}`;
+    return `${briefLine(row)}${many}, ${pluralize(figures.operations, 'operation')}${version === '' ? '' : `, ${version}`}`;
   }
   return [
     briefLine(row),

@@ -1,7 +1,8 @@
 /** What changed since the earlier runs of a plan, in words. */
+import { formatPercent } from '../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
-import { day, duration, percent } from '../wording.ts';
+import { day, duration } from '../wording.ts';
 
 /** `new`, `still, 3 times since 20 Nov`, `recovered`; empty if there is nothing to say. */
 export function verdictChange(change: VerdictChange): string {
@@ -20,7 +21,7 @@ export function driftText({ figure, value, usual }: Drift): string {
 
 export const figureTexts: { readonly [figure in Drift['figure']]: (value: number) => string } = {
   throughput: (rate) => `${rate >= 99.95 ? Math.round(rate) : rate.toFixed(1)}/s`,
-  availability: (share) => percent(share, 1),
+  availability: (share) => formatPercent(share, 1),
   recovery: duration,
 };
 

@@ -1,7 +1,7 @@
 /** What the result of a command lacks. The log, the summary, the files and the page take it from here. */
 import { printable } from 'knossos-ts';
+import { formatCount } from '../../src/core/format.ts';
 import type { CommandRecord, Gap } from '../../src/report/run-summary.ts';
-import { count } from '../wording.ts';
 import { headingOf } from './brief.ts';
 
 /** Older versions named only the places of the cells that were left. */
@@ -34,7 +34,7 @@ export function groupsOf(gaps: readonly Gap[]): readonly GapGroup[] {
 
 /** `raft × kill: not run`, `3 not run` */
 export const gapHeading = ({ titles, brief }: GapGroup): string =>
-  titles.length === 1 ? headingOf({ title: titles.join(), brief }) : `${count(titles.length)} ${brief}`;
+  titles.length === 1 ? headingOf({ title: titles.join(), brief }) : `${formatCount(titles.length)} ${brief}`;
 
 /** The reason, and the command that fills the gap. */
 export const gapText = ({ sentence, repeat }: Pick<Gap, 'sentence' | 'repeat'>): string =>

@@ -1,8 +1,9 @@
 /** The cells of a matrix: a row for each system and its options, a column for each nemesis. */
+import { formatPercent } from '../../src/core/format.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { faultClass, mark } from '../html/marks.ts';
-import { duration, percent } from '../wording.ts';
+import { duration } from '../wording.ts';
 import { changeMark } from './change-mark.ts';
 import { filtered } from './filter.ts';
 import { grouped } from './grouped.ts';
@@ -58,7 +59,7 @@ function result(one: ListedRow): Markup {
   const { row, tone, page } = one;
   const { served, recovery } = row.figures;
   const figures = [
-    ...(served.all === 0 ? [] : [`served ${percent(served.ok, served.all)}`]),
+    ...(served.all === 0 ? [] : [`served ${formatPercent(served.ok, served.all)}`]),
     ...(recovery === null ? [] : [`recovery ${duration(recovery)}`]),
   ];
   return html`<div class="result ${tone}" ${filtered(one)}>

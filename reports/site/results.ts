@@ -1,10 +1,11 @@
 /** All results by day, the newest first. */
+import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { mark } from '../html/marks.ts';
 import { sentenceOf } from '../rows/brief.ts';
 import { groupsOf, notRunIn } from '../rows/gaps.ts';
-import { count, counted, day, duration, percent, seedsText, versionText } from '../wording.ts';
+import { day, duration, seedsText, versionText } from '../wording.ts';
 import { changeMark } from './change-mark.ts';
 import { filterBar, filtered } from './filter.ts';
 import { grid } from './grid.ts';
@@ -56,7 +57,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
     <header>
       <h4>${title}</h4>
       <p class="sub">
-        ${passed} of ${counted(rows.length + left.length, 'cell')} passed${record.isOpen === true && ' so far'}, in
+        ${passed} of ${pluralize(rows.length + left.length, 'cell')} passed${record.isOpen === true && ' so far'}, in
         ${lengthOf(record.seconds)}
       </p>
     </header>
@@ -70,7 +71,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
     ${
       left.length > 0 &&
       html`<details class="skipped">
-        <summary>${counted(left.length, 'cell')} ${record.isOpen === true ? 'still to run' : 'did not run'}</summary>
+        <summary>${pluralize(left.length, 'cell')} ${record.isOpen === true ? 'still to run' : 'did not run'}</summary>
         <ul>
           ${groupsOf(left).map(
             ({ titles, sentence, repeat }) =>
@@ -85,7 +86,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
     ${
       record.skipped.length > 0 &&
       html`<details class="skipped">
-        <summary>${counted(record.skipped.length, 'cell')} could not be run here</summary>
+        <summary>${pluralize(record.skipped.length, 'cell')} could not be run here</summary>
         <ul>
           ${record.skipped.map(({ title: skipped, reason }) => html`<li><b>${skipped}</b> ${reason}</li>`)}
         </ul>
@@ -133,7 +134,7 @@ const single = (commands: readonly ListedCommand[]): Markup =>
 const others = ({ others: pages }: ListedRow): Content =>
   pages.length > 0 &&
   html`<details class="sub">
-    <summary>${counted(pages.length, 'more run')}</summary>
+    <summary>${pluralize(pages.length, 'more run')}</summary>
     ${pages.slice(0, 100).map((page) => html`<a href="${page}">${page.replace(/^.*\/(.*)\/index.html$/, '$1')}</a> `)}
   </details>`;
 
@@ -150,8 +151,8 @@ function line(one: ListedRow): Markup {
       >
       ${explained(one)} ${others(one)}
     </td>
-    <td data-label="Operations">${count(operations)}</td>
-    <td data-label="Served">${percent(served.ok, served.all)}</td>
+    <td data-label="Operations">${formatCount(operations)}</td>
+    <td data-label="Served">${formatPercent(served.ok, served.all)}</td>
     <td data-label="Recovery">${recovery === null ? '–' : duration(recovery)}</td>
     <td data-label="Time">${timeOf(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;

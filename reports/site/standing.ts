@@ -1,10 +1,11 @@
 /** How every plan stands now: the first part of the page. */
+import { pluralize } from '../../src/core/format.ts';
 import { changeTexts } from '../rows/change-words.ts';
 import { sentenceOf } from '../rows/brief.ts';
 import { notRunIn } from '../rows/gaps.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { type Tone, mark } from '../html/marks.ts';
-import { counted, day } from '../wording.ts';
+import { day } from '../wording.ts';
 import { changeMark } from './change-mark.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
@@ -63,7 +64,7 @@ export function standing(listing: Listing): Markup {
         ${notable.slice(0, mostNotable).map((one) => notableItem(one, troubleBefore(one, listing), hasTwin(one)))}
       </ul>`
     }
-    ${notable.length > mostNotable && html`<p class="sub">And ${counted(notable.length - mostNotable, 'plan')} more.</p>`}
+    ${notable.length > mostNotable && html`<p class="sub">And ${pluralize(notable.length - mostNotable, 'plan')} more.</p>`}
   </section>`;
 }
 
@@ -72,9 +73,9 @@ const mostNotable = 25;
 function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]): string {
   const planted = latest.filter(({ row }) => row.bug !== null);
   const found = planted.filter(({ row }) => row.exitCode === 1);
-  const bugs = planted.length === 0 ? '' : ` ${found.length} of ${counted(planted.length, 'planted bug')} found.`;
+  const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
   const last = newest === undefined ? '' : ` The last command began on ${day(newest.record.startedAt)}.`;
-  return `${counted(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
+  return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
 }
 
 const pillWords: { readonly [tone in Tone]?: string } = {
@@ -108,12 +109,12 @@ function headlineOf(
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
     const trouble = isMissed ? 'did not find the planted bug' : 'proved too little';
-    return { tone: 'open', headline: `Nothing fails, but ${counted(open.length, 'plan')} ${trouble}.` };
+    return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${trouble}.` };
   }
   const [last] = commands;
   const left = last === undefined ? 0 : notRunIn(last.record).length;
   if (left > 0) {
-    const cells = `${counted(left, 'cell')} of the last matrix`;
+    const cells = `${pluralize(left, 'cell')} of the last matrix`;
     const headline =
       last?.record.isOpen === true
         ? `Nothing fails so far, with ${cells} still to run.`
@@ -128,7 +129,7 @@ function headlineOf(
   }
   const worse = latest.filter(({ change }) => change.drifts.some(({ isWorse }) => isWorse)).length;
   if (worse > 0)
-    return { tone: 'ok', headline: `Everything passes, but ${counted(worse, 'plan')} did worse than usual.` };
+    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'plan')} did worse than usual.` };
   const [back] = recovered;
   if (back === undefined) return { tone: 'ok', headline: 'Everything passes.' };
   const who = recovered.length === 1 ? `${back.row.title} has` : `${recovered.length} plans have`;

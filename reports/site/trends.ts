@@ -1,8 +1,9 @@
 /** How each plan went over time: verdicts, throughput, availability and recovery. */
+import { pluralize } from '../../src/core/format.ts';
 import { type FigureName, comparedFigures } from '../../src/report/drift.ts';
 import { figureTexts } from '../rows/change-words.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
-import { counted, day } from '../wording.ts';
+import { day } from '../wording.ts';
 import { curve } from './curve.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
@@ -45,7 +46,7 @@ export function trends(listing: Listing, order: readonly ListedRow[]): Content {
     ${
       rest.length > 0 &&
       html`<details class="more">
-        <summary>${counted(rest.length, 'more plan')}</summary>
+        <summary>${pluralize(rest.length, 'more plan')}</summary>
         ${table(rest, 'trends-title')}
       </details>`
     }

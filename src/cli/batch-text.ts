@@ -1,5 +1,6 @@
+import { formatPercentFloor } from '../core/format.ts';
 import { versionText } from '../../reports/wording.ts';
-import { type BatchReport, percent } from '../harness/batch.ts';
+import { type BatchReport } from '../harness/batch.ts';
 import type { FinishedRun } from '../harness/run.ts';
 
 /** The summary of a batch, for people. */
@@ -17,7 +18,7 @@ export function batchText(report: BatchReport, elapsed: number, nemesis: string,
     '',
     ...(tested === '' ? [] : [`  tested      ${tested}`]),
     `  seeds       ${seeds} (${report.first} to ${report.last}): ${ended.map(([kind, count]) => `${number(count)} ${kind}`).join(', ')}`,
-    `  conclusive  ${percent(conclusiveShare)} of the seeds on their own`,
+    `  conclusive  ${formatPercentFloor(conclusiveShare)} of the seeds on their own`,
     `  operations  ${number(counts.ok)} ok, ${number(counts.fail)} fail, ${number(counts.info)} info`,
     `  faults      ${faults.length === 0 ? `none (--nemesis ${nemesis})` : `proven: ${faults.join(', ')}`}`,
     `  leaders     ${number(report.leaderChanges)} changes`,

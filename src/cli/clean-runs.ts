@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listingOf } from '../../reports/site/listing.ts';
 import { lastOfEach } from '../../reports/site/standing.ts';
-import { counted } from '../../reports/wording.ts';
+import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';
 import { type Texts, defaultStore, secondsOf, textOf } from './flags.ts';
@@ -54,7 +54,9 @@ export async function cleanRuns(flags: Texts, { print, note }: Terminal): Promis
   else {
     for (const { run } of deleted) print(`${isDry ? 'Would delete' : 'Deleted'} ${store}/${run}`);
     const freed = isDry ? 'would come free' : 'came free';
-    print(found.length === 0 ? 'No run to delete.' : `${counted(deleted.length, 'run')}: ${sizeText(bytes)} ${freed}.`);
+    print(
+      found.length === 0 ? 'No run to delete.' : `${pluralize(deleted.length, 'run')}: ${sizeText(bytes)} ${freed}.`,
+    );
   }
   for (const failure of failures) note(`Could not delete ${failure}`);
   // Its links would lead to runs that are gone.

@@ -1,6 +1,6 @@
+import { formatPercentFloor } from '../core/format.ts';
 import type { Exploration } from '../explore/exploration.ts';
 import type { SeedResult } from '../harness/seed-result.ts';
-import { percent } from '../harness/batch.ts';
 
 export interface ExplorationText {
   readonly exploration: Exploration;
@@ -31,7 +31,7 @@ export function explorationText({ exploration, elapsed, checksDeterminism, comma
     ...outcome.reasons.slice(0, 5).map((reason) => indented(reason)),
     '',
     `  seeds       ${number(seeds)} (${exploration.first} to ${exploration.last}): ${ended.map(([kind, count]) => `${number(count)} ${kind}`).join(', ')}`,
-    `  conclusive  ${percent(conclusiveShare)} of the seeds on their own${doubts.length === 0 ? '' : '; the others:'}`,
+    `  conclusive  ${formatPercentFloor(conclusiveShare)} of the seeds on their own${doubts.length === 0 ? '' : '; the others:'}`,
     ...doubts
       .slice(0, maxDoubts)
       .map(({ reason, seeds: some, first }) => `              ${some} times: ${reason} (seed ${first})`),

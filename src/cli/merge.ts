@@ -1,6 +1,7 @@
 /** `harness merge`: joins the stores of several machines, and judges their shards as if one machine had done all. */
 import { existsSync, realpathSync } from 'node:fs';
 import { sep } from 'node:path';
+import { pluralize } from '../core/format.ts';
 import { UsageError } from '../core/errors.ts';
 import { machineError, inStore } from '../core/machine-error.ts';
 import { readPart, seedsLeft, type ExploredPart } from '../explore/part.ts';
@@ -11,7 +12,6 @@ import { linkRuns } from '../harness/results/store.ts';
 import { gapsOf } from '../matrix/gaps.ts';
 import { type StoredShard, campaignsOf } from '../matrix/shards.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
-import { counted } from '../../reports/wording.ts';
 import { type Texts, defaultStore, textOf } from './flags.ts';
 import { judgeShards } from './joined-shards.ts';
 import type { Terminal } from './terminal.ts';
@@ -24,7 +24,7 @@ export async function mergeCommand(flags: Texts, terminal: Terminal): Promise<nu
   refuseInputs(stores, target);
   const campaigns = campaignsOf(stores.flatMap(shardsIn));
   const moved = copied(stores, target);
-  terminal.note(`Joined ${counted(stores.length, 'store')} in ${target}.`);
+  terminal.note(`Joined ${pluralize(stores.length, 'store')} in ${target}.`);
   if (campaigns.length === 0) {
     terminal.note('None of them has a result of --shard, so there is nothing to judge.');
     return 2;
@@ -88,7 +88,7 @@ type Work = Pick<ExploredPart, 'asked'> & Pick<StoredShard, 'left'>;
 
 const matrixLeft = ({ asked, left }: NonNullable<CommandRecord['matrix']>): Work => ({
   asked,
-  left: left.length === 0 ? null : counted(left.length, 'cell'),
+  left: left.length === 0 ? null : pluralize(left.length, 'cell'),
 });
 
 function exploredIn(store: string, { id, shard }: StoredShard['record']): Work {
@@ -99,5 +99,5 @@ function exploredIn(store: string, { id, shard }: StoredShard['record']): Work {
         'shard again.',
     );
   const left = seedsLeft(part, shard);
-  return { asked: part.asked, left: left === 0 ? null : counted(left, 'seed') };
+  return { asked: part.asked, left: left === 0 ? null : pluralize(left, 'seed') };
 }

@@ -1,8 +1,9 @@
 /** `harness runs`: the results of a store by command, the newest first. */
 import { existsSync } from 'node:fs';
+import { pluralize } from '../core/format.ts';
 import { briefLine, sentenceOf } from '../../reports/rows/brief.ts';
 import { changeTexts } from '../../reports/rows/change-words.ts';
-import { counted, day, seedsText } from '../../reports/wording.ts';
+import { day, seedsText } from '../../reports/wording.ts';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Change, changesOf } from '../report/changes.ts';
@@ -42,7 +43,7 @@ export async function runsCommand(flags: Texts, { print, note }: Terminal): Prom
       print(`${index === 0 ? '' : '\n'}${day(record.startedAt)}, harness ${record.command}`);
     print(textOfRow(row, changes.get(row), store));
   }
-  if (rows.length > limit) note(`\n${counted(rows.length - limit, 'older result')}: show more with --limit.`);
+  if (rows.length > limit) note(`\n${pluralize(rows.length - limit, 'older result')}: show more with --limit.`);
   if (rows.length === 0) note('No result matches.');
   return 0;
 }

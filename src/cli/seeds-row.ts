@@ -1,6 +1,6 @@
 /** The row of many seeds of one plan. */
+import { formatCount, pluralize } from '../core/format.ts';
 import { type Identity, missedText, outcomeWords, rowCodeOf, summaryOf } from '../../reports/rows/summary.ts';
-import { count, counted } from '../../reports/wording.ts';
 import type { BatchReport } from '../harness/batch.ts';
 import type { SeedTotals } from '../harness/seed-totals.ts';
 import type { FinishedRun } from '../harness/run.ts';
@@ -70,7 +70,7 @@ function explanation({ identity: { bug }, report: { outcome }, kept, exitCode, r
   const none = { failures: undefined, during: null };
   if (rest !== null) {
     const wanted = totals.count + rest.count;
-    const sentence = `Only ${count(totals.count)} of ${counted(wanted, 'seed')} were run.${rest.why === '' ? '' : ` ${rest.why}`}`;
+    const sentence = `Only ${formatCount(totals.count)} of ${pluralize(wanted, 'seed')} were run.${rest.why === '' ? '' : ` ${rest.why}`}`;
     return { ...none, brief, sentence };
   }
   if (outcome.exitCode === 0 && bug !== null) return { ...none, brief: 'bug not found', sentence: missedText(bug) };

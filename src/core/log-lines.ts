@@ -7,6 +7,7 @@
  *
  * The log of somebody else's program also has the lines of that program, as they are.
  */
+import { pluralize } from './format.ts';
 import type { NodeId } from './ids.ts';
 import { type Inspection, isLeading } from './inspection.ts';
 import { type LogTime, logTimeOf } from './log-times.ts';
@@ -72,11 +73,9 @@ export const foreignLifeText = (life: number, system: string, wall: string): str
 /** `written`: how many records there were when the last life ended, if that is known. `cut`: bytes of a torn record. */
 export function survivalText(survived: number, cut: number, written: number | null = null): string {
   const records = written === null || written === survived ? '' : `${survived} of `;
-  const torn = cut === 0 ? '' : `, ${counted(cut, 'byte')} of a torn tail were cut off`;
-  return `${records}${counted(written ?? survived, 'record')} survived${torn}`;
+  const torn = cut === 0 ? '' : `, ${pluralize(cut, 'byte')} of a torn tail were cut off`;
+  return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
 }
-
-export const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
 /**
  * Reads the log of a node from its beginning, line by line. `startedAt`: the start of the run in milliseconds since 1970,

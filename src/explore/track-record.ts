@@ -1,5 +1,5 @@
 /** The verdict of the scoreboard of planted bugs, and its table. */
-import { percent } from '../harness/batch.ts';
+import { formatPercentFloor } from '../core/format.ts';
 import { type Entry, type Detection, detections } from './scoreboard.ts';
 import { table } from './table.ts';
 
@@ -79,7 +79,7 @@ export function complaintOf(standing: Standing, wanted: Pick<Strength, 'campaign
   if (twinRuns < wanted.twinRuns)
     return `${name}: its correct twin was run only ${times(twinRuns)} of ${wanted.twinRuns}.`;
   if (conclusiveShare < leastConclusive)
-    return `${name}: only ${percent(conclusiveShare)} of the runs of its twin were conclusive.`;
+    return `${name}: only ${formatPercentFloor(conclusiveShare)} of the runs of its twin were conclusive.`;
   return null;
 }
 
@@ -136,7 +136,7 @@ export function standingTable(
     one.medianSeconds === null ? '-' : one.medianSeconds.toFixed(1),
     `${one.blind.found} of ${one.campaigns}${one.blind.medianSeconds === null ? '' : `, ${one.blind.medianSeconds.toFixed(1)} s`}`,
     `${one.accused.length} in ${one.twinRuns} runs`,
-    percent(one.conclusiveShare),
+    formatPercentFloor(one.conclusiveShare),
   ]);
   return table([header, ...rows]);
 }

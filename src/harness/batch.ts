@@ -2,6 +2,7 @@
  * Judges many seeds of one plan together. The coverage gate applies to the batch: every nemesis proven, everything else met
  * by some seed, and at least 80% of the seeds conclusive. A proven violation wins over an unknown.
  */
+import { formatPercentFloor } from '../core/format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { SeedResult } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
@@ -92,7 +93,7 @@ function gapsOf({ count, coverage, doubts }: SeedTotals, { wanted, proven, concl
     if (!met && !name.startsWith('faults ')) gaps.push(`No seed met: ${name}.`);
   if (conclusiveShare < leastConclusive) {
     gaps.push(
-      `Only ${percent(conclusiveShare)} of the seeds were conclusive; at least ${percent(leastConclusive)} must be.`,
+      `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; at least ${formatPercentFloor(leastConclusive)} must be.`,
     );
     const [doubt] = doubts;
     if (doubt !== undefined) gaps.push(`Seed ${doubt.first}: ${doubt.reason}`);
@@ -110,5 +111,3 @@ export function checkedAgain(report: BatchReport, one: SeedResult, again: SeedRe
   ];
   return { ...report, outcome: { kind: 'finding', exitCode: 1, headline, reasons } };
 }
-
-export const percent = (share: number): string => `${(Math.floor(share * 1000) / 10).toFixed(1)}%`;

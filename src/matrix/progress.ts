@@ -1,5 +1,5 @@
 /** How far a matrix is: which cells have a row, which were skipped, and which are left. Its record keeps that. */
-import { counted } from '../../reports/wording.ts';
+import { pluralize } from '../core/format.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../report/run-summary.ts';
 
 export interface MatrixPlan {
@@ -55,7 +55,7 @@ export class Progress {
     const left = this.left.map((cell): Gap => ({ title: cells[cell] ?? '', brief: 'not run', ...whyLeft(cell) }));
     if (asked['fail-on-skip'] !== true || this.#skipped.size === 0) return left;
     const sentence =
-      `--fail-on-skip was given, and the matrix skipped ${counted(this.#skipped.size, 'cell')}. ` +
+      `--fail-on-skip was given, and the matrix skipped ${pluralize(this.#skipped.size, 'cell')}. ` +
       'Fix the reason given for each, or select only supported cells, for example with --nemeses.';
     return [...left, { title: 'skipped cells', brief: 'not allowed', sentence, repeat: null }];
   }

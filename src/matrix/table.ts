@@ -1,8 +1,9 @@
 /** The table at the end of a matrix, at most 100 columns wide, and what people have to look at. */
 import { printable } from 'knossos-ts';
+import { formatCount, formatPercent, pluralize } from '../core/format.ts';
 import { briefLine, markOf, sentenceOf } from '../../reports/rows/brief.ts';
 import { gapsIn, groupsOf, notRunIn } from '../../reports/rows/gaps.ts';
-import { count, counted, duration, percent, testedLines } from '../../reports/wording.ts';
+import { duration, testedLines } from '../../reports/wording.ts';
 import type { CommandRecord, Gap, RunSummary } from '../report/run-summary.ts';
 
 const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
@@ -46,9 +47,9 @@ function lineOf(row: RunSummary): readonly string[] {
     columns(
       start,
       heldText(holds),
-      percent(served.ok, served.all),
+      formatPercent(served.ok, served.all),
       recovery === null ? '–' : duration(recovery),
-      count(operations),
+      formatCount(operations),
     );
   const name = `${markOf(row)} ${printable(title)}`;
   return name.length <= widths.title + 2 ? [figuresAfter(name)] : [name, figuresAfter('')];
@@ -94,7 +95,7 @@ function totalOf(rows: readonly RunSummary[], skipped: number, left: number): st
     ...(skipped === 0 ? [] : [`${skipped} skipped`]),
     ...(left === 0 ? [] : [`${left} not run`]),
   ];
-  return `${counted(rows.length + skipped + left, 'cell')}: ${parts.join(', ')}.`;
+  return `${pluralize(rows.length + skipped + left, 'cell')}: ${parts.join(', ')}.`;
 }
 
 function wrapped(text: string, indent: string): readonly string[] {

@@ -1,13 +1,13 @@
 /** How a node puts into words what it holds and answers, for the people who read its log. */
+import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { brief } from '../../src/core/json.ts';
-import { counted } from '../../src/core/log-lines.ts';
 import type { Version } from './dialect.ts';
 import type { Stamp } from './stamps.ts';
 
 /** What a node knows when it starts again. */
 export const recovery = (keyCount: number, hintCount: number): string =>
-  `goes on with a version of ${counted(keyCount, 'key')} and ${counted(hintCount, 'hint')} for others`;
+  `goes on with a version of ${pluralize(keyCount, 'key')} and ${pluralize(hintCount, 'hint')} for others`;
 
 export const stampText = ({ counter, id }: Stamp): string => `stamp ${counter} ${id}`;
 

@@ -1,13 +1,13 @@
 /** How a node puts into words its votes, locks and decisions, for the people who read its log. */
+import { pluralize } from '../../src/core/format.ts';
 import { brief } from '../../src/core/json.ts';
-import { counted } from '../../src/core/log-lines.ts';
 import type { Journal } from './journal.ts';
 import { type Transaction, type TransactionId, nameOf } from './transactions.ts';
 
 /** What a node knows when it starts again. */
 export function recovery(journal: Journal): string {
   const open = journal.ready().map(({ id }) => nameOf(id));
-  return `goes on with ${counted(journal.keyCount, 'key')}, and ${open.length === 0 ? 'nothing' : open.join(' ')} to be decided`;
+  return `goes on with ${pluralize(journal.keyCount, 'key')}, and ${open.length === 0 ? 'nothing' : open.join(' ')} to be decided`;
 }
 
 /** As in `n1.1.3 (k2 = 7)`. */

@@ -1,8 +1,9 @@
 /** One explanation of an incident: the drawing, its reasons in words, and the proof. An incident has one for each key. */
 import type { HistoryEvent } from 'knossos-ts';
+import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { call, count, moment } from '../../wording.ts';
+import { call, moment } from '../../wording.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { functionClass } from '../marks.ts';
 import { orderCards } from '../order.ts';
@@ -69,7 +70,7 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
           >
         </li>`,
     )}
-    ${all.length > mostReasons && html`<li>and ${count(all.length - mostReasons)} more</li>`}
+    ${all.length > mostReasons && html`<li>and ${formatCount(all.length - mostReasons)} more</li>`}
   </ol>`;
 }
 

@@ -1,9 +1,10 @@
 /** Where an incident happened and what was wrong with the cluster at that time, in two short entries, and its likely cause. */
 import { printable } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
 import type { Incident } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { faultsOf } from '../../incidents.ts';
-import { call, clip, counted, duration, moment, tally, faultName } from '../../wording.ts';
+import { call, clip, duration, moment, tally, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { lastChange } from './last-change.ts';
@@ -28,7 +29,7 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
     html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
       ${faults.length === 0 && html`<dd>none<small>No fault was active or had just ended.</small></dd>`}
       ${faults.slice(0, most.faults).map((fault) => html`<dd>${named(fault)}<small>${timeOf(fault, window.to)}</small></dd>`)}
-      ${others > 0 && html`<dd class="more"><small>and ${counted(others, 'more fault')}</small></dd>`}`,
+      ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
     incident.likelyCause,
   );
 }

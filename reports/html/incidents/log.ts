@@ -1,8 +1,9 @@
 /** What the nodes logged around an incident, in one list, with the faults and the failure itself between their lines. */
+import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { faultsOf } from '../../incidents.ts';
-import { call, clip, counted, moment, faultName } from '../../wording.ts';
+import { call, clip, moment, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { hasLost } from './last-change.ts';
@@ -39,7 +40,7 @@ export function nodeLog(incident: Incident, run: RunReport, most: number): Conte
           ${
             logLeftOut > 0 &&
             html`<tr class="left-out">
-              <td colspan="3">${counted(logLeftOut, 'earlier line')} in the files of the nodes</td>
+              <td colspan="3">${pluralize(logLeftOut, 'earlier line')} in the files of the nodes</td>
             </tr>`
           }
           ${rows.map(({ markup }) => markup)}

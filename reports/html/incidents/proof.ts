@@ -1,6 +1,7 @@
 /** Why no order of a few operations is legal: the longest one that is, to step through, and what was tried instead. */
 import type { Counterexample } from 'knossos-ts';
-import { clip, count, counted } from '../../wording.ts';
+import { formatCount, pluralize } from '../../../src/core/format.ts';
+import { clip } from '../../wording.ts';
 import { type Markup, html } from '../markup.ts';
 import { functionClass, mark } from '../marks.ts';
 import type { OrderCard } from '../order.ts';
@@ -34,9 +35,10 @@ function order({ order: steps, operations, verified }: Counterexample, cards: re
   return html`<div data-stepper>
     <h3>Longest legal order</h3>
     <p class="sub">
-      ${count(steps.length)} of the ${counted(operations.length, 'operation')} ${steps.length === 1 ? 'fits' : 'fit'},
-      in this order. Then comes one that cannot. ${!verified && 'It was not confirmed by a second method.'}
-      ${hidden > 0 && html`The first ${count(hidden)} are not shown.`}
+      ${formatCount(steps.length)} of the ${pluralize(operations.length, 'operation')}
+      ${steps.length === 1 ? 'fits' : 'fit'}, in this order. Then comes one that cannot.
+      ${!verified && 'It was not confirmed by a second method.'}
+      ${hidden > 0 && html`The first ${formatCount(hidden)} are not shown.`}
     </p>
     <ol class="order">
       ${cards.map(({ who, what, state, colour }) => html`<li class="${colour}" data-step><span>${who}</span><span class="what">${what}</span><span class="state">${state}</span></li>`)}

@@ -1,9 +1,10 @@
 /** Makes the drawing of an incident from its evidence: what was done on top, the nodes below, the faults behind both. */
 import type { HistoryEvent, Operation } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Stretch } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { faultsOf } from '../../incidents.ts';
-import { counted, moment } from '../../wording.ts';
+import { moment } from '../../wording.ts';
 import { faultBands, laneName, nodeLanes } from './node-lanes.ts';
 import { type Told, arrowsOf, drawnOperations, operationLanes } from './operation-lanes.ts';
 import { withHeld, writesOf } from './replica-lanes.ts';
@@ -40,9 +41,9 @@ export function sceneOf(incident: Incident, run: RunReport, history: readonly Hi
       quiet: incident.quiet.map(({ from, to }) => ({ from: from / 1e9, to: to / 1e9 })),
     },
     notes: [
-      ...(hidden ? [`${counted(hidden, 'more operation')} left out.`] : []),
-      ...(later ? [`${counted(later, 'more operation')} on the same keys cannot be explained either.`] : []),
-      ...(leftOut > 0 ? [`${counted(leftOut, 'more fault')} at that time: see the table of faults.`] : []),
+      ...(hidden ? [`${pluralize(hidden, 'more operation')} left out.`] : []),
+      ...(later ? [`${pluralize(later, 'more operation')} on the same keys cannot be explained either.`] : []),
+      ...(leftOut > 0 ? [`${pluralize(leftOut, 'more fault')} at that time: see the table of faults.`] : []),
     ],
   };
 }

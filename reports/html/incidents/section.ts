@@ -1,9 +1,10 @@
 /** What went wrong: each incident once, with its drawing, the log of its nodes, and the proof. The first one is open. */
 import type { HistoryEvent, Value } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { incidentsOf } from '../../incidents.ts';
-import { clip, counted, moment, shown, shownKey } from '../../wording.ts';
+import { clip, moment, shown, shownKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { caseOf } from './case.ts';
 import { circumstances } from './circumstances.ts';
@@ -41,7 +42,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
           </article>
         </details>`,
     )}
-    ${left > 0 && html`<p class="sub">${counted(left, 'more incident')} in results.json.</p>`}
+    ${left > 0 && html`<p class="sub">${pluralize(left, 'more incident')} in results.json.</p>`}
   </section>`;
 }
 
@@ -49,7 +50,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
 function titleOf({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
   const [key] = keys;
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(' ');
-  const what = keyCount > 1 ? counted(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
+  const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
   const kinds = { crash: 'crash', progress: 'no progress', replicas: '', key: '', cycle: '' } as const;
   return [moment(window.to, 2), where, what, models[0] ?? kinds[evidence.kind]]
     .filter((part) => part !== '')
@@ -90,10 +91,10 @@ function chooser(cases: readonly Incident[], keyCount: number): Markup {
         ({ evidence }, index) =>
           evidence.kind === 'key' &&
           html`<option value="${index}">
-            key ${shownKey(evidence.counterexample.key, 24)} · ${counted(evidence.operations.length, 'operation')}
+            key ${shownKey(evidence.counterexample.key, 24)} · ${pluralize(evidence.operations.length, 'operation')}
           </option>`,
       )}
-      ${more > 0 && html`<option disabled>and ${counted(more, 'more key')} like them</option>`}
+      ${more > 0 && html`<option disabled>and ${pluralize(more, 'more key')} like them</option>`}
     </select>
   </label>`;
 }

@@ -1,8 +1,9 @@
 /** For an incident without a wrong answer: when clients were served, by function, and since when they were not. */
 import type { HistoryEvent } from 'knossos-ts';
 import { printable } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
 import type { Stretch } from '../../../src/report/incident.ts';
-import { clip, counted, duration, moment } from '../../wording.ts';
+import { clip, duration, moment } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { placeAt } from './place-at.ts';
 import type { Item, Lane } from './scene.ts';
@@ -46,7 +47,7 @@ function laneOf(f: string, times: readonly number[], drawn: Stretch, first: bool
   }
   const name = clip(printable(f), 16);
   const served = stretches.map(({ from, to, count }): Item => {
-    const text = counted(count, 'success', 'successes');
+    const text = pluralize(count, 'success', 'successes');
     const lines = [`${name}: ${text}`, `${moment(from)} to ${moment(to)}`];
     const look = { look: 'operation', colour: functionClass(f), operation: null, open: false, verdict: '' } as const;
     return { ...look, from: from / 1e9, to: to / 1e9, label: text, lines };

@@ -1,6 +1,7 @@
 /** The annotations of a command: what the page of a workflow run shows above everything else. */
+import { pluralize } from '../../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
-import { counted, testedLines } from '../../wording.ts';
+import { testedLines } from '../../wording.ts';
 import { headingOf, sentenceOf, stepOf } from '../brief.ts';
 import { gapHeading, gapText, gapsIn, groupsOf } from '../gaps.ts';
 import { workflowCommand } from './commands.ts';
@@ -40,5 +41,5 @@ function annotated(type: 'error' | 'warning', noun: string, all: readonly Annota
   if (rest.length === 0) return lines;
   const plural = noun.replace(/^\w+/, '$&s');
   const names = rest.map(({ heading }) => heading).join('\n');
-  return [...lines, workflowCommand(type, names, `and ${counted(rest.length, `more ${noun}`, `more ${plural}`)}`)];
+  return [...lines, workflowCommand(type, names, `and ${pluralize(rest.length, `more ${noun}`, `more ${plural}`)}`)];
 }

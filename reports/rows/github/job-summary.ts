@@ -1,7 +1,8 @@
 /** What the page of a workflow run shows of a command: a table of what was tested, and what did not pass. */
+import { capitalize, formatCount, pluralize } from '../../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
-import { clip, count, counted, testedLines } from '../../wording.ts';
+import { clip, testedLines } from '../../wording.ts';
 import { changeTexts, verdictChange } from '../change-words.ts';
 import { briefLine, headingOf, markOf, sentenceOf } from '../brief.ts';
 import { type GapGroup, gapHeading, gapsIn, groupsOf } from '../gaps.ts';
@@ -82,7 +83,7 @@ function headline(record: CommandRecord): string {
     { mark: '✓', number: having(0), word: 'passed' },
     { mark: '–', number: skipped.length, word: 'skipped' },
   ].filter(({ number }) => number > 0);
-  const text = counts.map(({ number, word }) => `${count(number)} ${word}`).join(', ');
+  const text = counts.map(({ number, word }) => `${formatCount(number)} ${word}`).join(', ');
   const mark = gaps.length > 0 && having(1) === 0 ? '?' : (counts[0]?.mark ?? '?');
   return `${mark} harness ${command}: ${text === '' ? 'nothing was run' : text}`;
 }
@@ -101,7 +102,7 @@ function detailsOf(row: RunSummary, change: VerdictChange | undefined, { artifac
 /** `**New:** `, `**Still, 3 times since 20 Nov:** ` */
 function newsOf(change: VerdictChange | undefined): string {
   const text = change === undefined ? '' : verdictChange(change);
-  return text === '' ? '' : `**${text.charAt(0).toUpperCase()}${text.slice(1)}:** `;
+  return text === '' ? '' : `**${capitalize(text)}:** `;
 }
 
 /** What is different in runs that passed. */
@@ -131,7 +132,7 @@ function shortened(head: string, troubles: readonly Trouble[], room: number): st
   return sizeOf(whole) <= room ? whole : '';
 }
 
-const moreText = (number: number): string => `- ${counted(number, 'more failure')}, which the log shows\n`;
+const moreText = (number: number): string => `- ${pluralize(number, 'more failure')}, which the log shows\n`;
 
 /** The first parts, as lines of at most `room` bytes. */
 function thatFit(parts: readonly string[], room: number): readonly string[] {

@@ -1,5 +1,6 @@
 /** Analyses a plan and a history, and makes the report of the run. Used by `test` and `analyze`. */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
+import { capitalize } from '../../core/format.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
@@ -215,7 +216,7 @@ function leaderChangesIn(marks: readonly MarkEvent[]): number | null {
 
 const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mark.phase === 'end';
 
-const titleOf = ({ name, title }: Test['system']): string => title ?? name.charAt(0).toUpperCase() + name.slice(1);
+const titleOf = ({ name, title }: Test['system']): string => title ?? capitalize(name);
 
 const subjectOf = ({ system, plan: { bug, promise } }: Test): Pick<Evidence, 'subject' | 'bug' | 'isGiven'> => {
   const title = titleOf(system);

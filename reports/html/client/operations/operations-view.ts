@@ -1,7 +1,7 @@
 /** The list of all operations: filters, rows, and the way to one of them from anywhere in the page. */
+import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import { count, counted } from '../../../wording.ts';
 import type { PageElement, PageWindow } from '../dom.ts';
 import { operationIn } from '../go-to.ts';
 import { Clients, mostClients } from './clients.ts';
@@ -64,7 +64,7 @@ export class OperationsView {
     const all = this.#run.operations.length;
     const listed = this.#rows.operations.length;
     this.#part('count').textContent =
-      listed === all ? counted(all, 'operation') : `${count(listed)} of ${counted(all, 'operation')}`;
+      listed === all ? pluralize(all, 'operation') : `${formatCount(listed)} of ${pluralize(all, 'operation')}`;
     this.#part('nothing').hidden = listed > 0;
   }
 

@@ -1,7 +1,8 @@
 /** What the line below the plots says. */
+import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { firstFrom } from '../../../operations/first-from.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
-import { count, counted, moment } from '../../../wording.ts';
+import { moment } from '../../../wording.ts';
 import { leadersAt } from '../operations/leaders-at.ts';
 
 /** What was going on at a time: `18.9340 s · partition n1 | n2 n3 · n3 leader of term 4`. */
@@ -18,9 +19,9 @@ export function noteOn({ operations: { invoked }, total }: PlottedRun, { from, t
   const shown = firstFrom(invoked, to) - firstFrom(invoked, from);
   const all =
     marks === shown
-      ? `${counted(marks, 'operation')} in view.`
-      : `${count(shown)} operations in view as ${count(marks)} marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each.`;
+      ? `${pluralize(marks, 'operation')} in view.`
+      : `${formatCount(shown)} operations in view as ${formatCount(marks)} marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each.`;
   return invoked.length === total
     ? all
-    : `${all} The page holds ${count(invoked.length)} of ${count(total)}; quantiles and rates are those of all.`;
+    : `${all} The page holds ${formatCount(invoked.length)} of ${formatCount(total)}; quantiles and rates are those of all.`;
 }

@@ -1,4 +1,5 @@
 /** Says what was wrong with the cluster when something happened: `while n1 was cut off from n2 and n3`. */
+import { capitalize } from '../../../core/format.ts';
 import type { LoggedFault } from '../fault-log.ts';
 
 /** More would hide the sentence that follows. */
@@ -18,7 +19,7 @@ export function inCircumstances(sentence: string, faults: readonly LoggedFault[]
   const active = [first, ...others].filter((fault) => !isOver(fault, at));
   const named = active.includes(first) ? active.slice(0, mostFaults) : [first];
   const clause = [...new Set(named.map((fault) => circumstance(fault, at)))].join(' and ');
-  return `${capital(clause)}, ${startOf(sentence)}`;
+  return `${capitalize(clause)}, ${startOf(sentence)}`;
 }
 
 const isOver = ({ endedAt }: LoggedFault, at: number): boolean => endedAt !== null && endedAt <= at;
@@ -96,9 +97,7 @@ const wordsOf = (targets: string): readonly string[] | null =>
 export const namesOf = (names: readonly string[]): string =>
   names.length < 2 ? (names[0] ?? 'no node') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-/** Only ordinary words lose their capital, not names. */
+/** Only ordinary words lose their capitalize, not names. */
 const startOf = (sentence: string): string =>
   /^(?:Process|Replica|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(sentence)
     ? sentence.charAt(0).toLowerCase() + sentence.slice(1)

@@ -1,0 +1,17 @@
+/** Formats words and numbers for messages and reports. */
+
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Formats an integer with thousands separators: `9,787`. */
+export const formatCount = (count: number): string => String(count).replace(/\B(?=(?:\d{3})+$)/g, ',');
+
+/** Formats a count with its noun: `1 key`, `51 keys`. */
+export const pluralize = (count: number, noun: string, plural: string = `${noun}s`): string =>
+  `${formatCount(count)} ${count === 1 ? noun : plural}`;
+
+/** Formats `part / whole` as `97.1 %`. Returns a dash if `whole` is 0. */
+export const formatPercent = (part: number, whole: number): string =>
+  whole === 0 ? '–' : `${((100 * part) / whole).toFixed(part === 0 || part === whole ? 0 : 1)} %`;
+
+/** Formats a fraction as `97.1%`. Rounds down, so that a value just below a threshold does not appear to reach it. */
+export const formatPercentFloor = (fraction: number): string => `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;
