@@ -35,8 +35,8 @@ export class InstantCluster implements Cluster {
     };
     this.faults = {
       kinds: new Set(),
-      begin: (_id, _fault, done) => done({ ok: false, error: 'nothing breaks here' }),
-      end: (_id, done) => done({ ok: true, value: '' }),
+      inject: (_id, _fault, done) => done({ ok: false, error: 'nothing breaks here' }),
+      heal: (_id, done) => done({ ok: true, value: '' }),
       inspect: (_node, done) => done({ ok: true, value: { role: 'replica' } }),
       peek: (_node, key, done) => done({ ok: true, value: this.#state.get(key) ?? null }),
     };

@@ -87,8 +87,8 @@ function seenIn(store: string, record: string): Pick<Seen, 'rows' | 'lost'> {
  * tell: a missing engine, image or program has it, too.
  */
 async function isUnsupportedFault(message: string): Promise<boolean> {
-  const { lacksForServices } = await chooseEnvironment('local');
-  return [...(lacksForServices?.().values() ?? [])].some((reason) => message.includes(reason));
+  const { serviceLimitations } = await chooseEnvironment('local');
+  return [...(serviceLimitations?.().values() ?? [])].some((reason) => message.includes(reason));
 }
 
 /** Null if the verdict is the expected one. */

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { can, cannot, unfit } from '../environments/fitness.ts';
-import type { Fitness } from '../environments/fitness.ts';
+import { supported, unsupported, unusable } from '../environments/capabilities.ts';
+import type { Capabilities } from '../environments/capabilities.ts';
 import { doctorCommand, fitnessText } from './doctor.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -12,7 +12,7 @@ describe('what the doctor says', () => {
       summary: 'Docker 27.',
       advice: null,
       facts: ['Images: made from node:22-bookworm-slim.'],
-      faults: [can('partition', 'dropped'), cannot('packets:delay', 'no netem', 'sudo modprobe sch_netem')],
+      faults: [supported('partition', 'dropped'), unsupported('packets:delay', 'no netem', 'sudo modprobe sch_netem')],
     });
     expect(text).toMatchInlineSnapshot(`
       "--env docker can be used
@@ -25,7 +25,7 @@ describe('what the doctor says', () => {
   });
 
   it('says what to do about an environment that cannot be used', () => {
-    expect(fitnessText(unfit('docker', 'No engine: there is no socket.', 'Install Docker.'))).toMatchInlineSnapshot(`
+    expect(fitnessText(unusable('docker', 'No engine: there is no socket.', 'Install Docker.'))).toMatchInlineSnapshot(`
       "--env docker cannot be used
         No engine: there is no socket.
         Fix: Install Docker."
@@ -33,7 +33,7 @@ describe('what the doctor says', () => {
   });
 
   it('breaks long lines where they begin again under their first word', () => {
-    const lines = fitnessText(unfit('local', 'word '.repeat(60).trim(), 'Do.')).split('\n');
+    const lines = fitnessText(unusable('local', 'word '.repeat(60).trim(), 'Do.')).split('\n');
     expect(lines.map((line) => line.length <= 110)).toEqual(lines.map(() => true));
     expect(lines.slice(1, -1).join(' ').replaceAll(/\s+/g, ' ').trim()).toBe('word '.repeat(60).trim());
     expect(lines.length).toBe(5);
@@ -43,11 +43,11 @@ describe('what the doctor says', () => {
 describe('harness doctor', () => {
   afterEach(() => void vi.unstubAllEnvs());
 
-  const asked = async (env: string): Promise<{ readonly code: number; readonly found: readonly Fitness[] }> => {
+  const asked = async (env: string): Promise<{ readonly code: number; readonly found: readonly Capabilities[] }> => {
     const printed: string[] = [];
     const screen: Terminal = { print: (text) => void printed.push(text), note: () => {}, colour: false };
     const code = await doctorCommand({ env, json: true }, screen);
-    return { code, found: JSON.parse(printed.join('')) as Fitness[] };
+    return { code, found: JSON.parse(printed.join('')) as Capabilities[] };
   };
 
   it('ends with 2 where the environment that was asked about cannot be used, and says what to do', async () => {

@@ -1,26 +1,26 @@
 /** `harness doctor`: tries every environment and fault, and shows how to fix those that do not work here. */
 import { unknownName } from '../core/suggest.ts';
-import { dockerFitness } from '../environments/docker/fitness/docker-fitness.ts';
+import { dockerCapabilities } from '../environments/docker/capabilities/docker-capabilities.ts';
 import { type PullPolicy, pullPolicyOf } from '../environments/docker/images/pull-policy.ts';
-import { type FaultFitness, type Fitness, unfit } from '../environments/fitness.ts';
-import { localFitness } from '../environments/local/local-fitness.ts';
-import { simulatedFitness } from '../environments/simulation/simulated-fitness.ts';
+import { type FaultSupport, type Capabilities, unusable } from '../environments/capabilities.ts';
+import { localCapabilities } from '../environments/local/local-capabilities.ts';
+import { simulatedCapabilities } from '../environments/simulation/simulated-fitness.ts';
 import { type Texts, textOf } from './flags.ts';
 import { isWindows, noNodesOnWindows } from './platform.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 
-type Examination = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Fitness>;
+type Examination = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Capabilities>;
 
 const exceptOnWindows =
-  (environment: Fitness['environment'], examine: Examination): Examination =>
+  (environment: Capabilities['environment'], examine: Examination): Examination =>
   async (...given) =>
-    isWindows() ? unfit(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await examine(...given);
+    isWindows() ? unusable(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await examine(...given);
 
 /** In the order in which runs prefer them. */
 const examinations: { readonly [environment: string]: Examination } = {
-  docker: exceptOnWindows('docker', (progress, signal, pull) => dockerFitness({ pull, progress, signal })),
-  local: exceptOnWindows('local', localFitness),
-  sim: () => Promise.resolve(simulatedFitness()),
+  docker: exceptOnWindows('docker', (progress, signal, pull) => dockerCapabilities({ pull, progress, signal })),
+  local: exceptOnWindows('local', localCapabilities),
+  sim: () => Promise.resolve(simulatedCapabilities()),
 };
 
 /**
@@ -35,7 +35,7 @@ export async function doctorCommand(flags: Texts, { print, note }: Terminal): Pr
   const found = await interruptible(
     note,
     async (signal) => {
-      const all: Fitness[] = [];
+      const all: Capabilities[] = [];
       for (const [name, examine] of Object.entries(examinations))
         if (wanted === undefined || wanted === name) all.push(await examine(note, signal, pull));
       return all;
@@ -46,7 +46,7 @@ export async function doctorCommand(flags: Texts, { print, note }: Terminal): Pr
   return found.some(({ usable, environment }) => usable && (wanted !== undefined || environment !== 'sim')) ? 0 : 2;
 }
 
-export function fitnessText({ environment, usable, summary, advice, facts, faults }: Fitness): string {
+export function fitnessText({ environment, usable, summary, advice, facts, faults }: Capabilities): string {
   return [
     `--env ${environment} ${usable ? 'can be used' : 'cannot be used'}`,
     ...wrapped(summary, 2),
@@ -56,7 +56,7 @@ export function fitnessText({ environment, usable, summary, advice, facts, fault
   ].join('\n');
 }
 
-const faultLines = ({ fault, can, seen, advice }: FaultFitness): readonly string[] => {
+const faultLines = ({ fault, can, seen, advice }: FaultSupport): readonly string[] => {
   const [first = '', ...rest] = wrapped(seen, 23);
   return [
     `  ${can ? 'yes' : ' no'}  ${fault.padEnd(16)}${first.trimStart()}`,

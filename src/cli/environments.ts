@@ -19,7 +19,7 @@ export interface ChosenEnvironment {
 /** An environment that is not open yet: opening it may take a while and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
-  'name' | 'faults' | 'lacks' | 'serviceFaults' | 'lacksForServices'
+  'name' | 'faults' | 'limitations' | 'serviceFaults' | 'serviceLimitations'
 > {
   readonly reason: string;
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
@@ -68,7 +68,7 @@ async function runningAlready(
     throw new UsageError(
       `--nodes is for a cluster that runs already, and --env ${name} starts one. Leave one of them out.`,
     );
-  const { attached, namesOf } = await import('../environments/attached/attached.ts');
+  const { attached, describeAddresses: namesOf } = await import('../environments/attached/attached.ts');
   const environment = await attached(cluster);
   return ready(environment, `--nodes was given (${namesOf(cluster)})`, limits);
 }
@@ -88,17 +88,29 @@ async function onThisMachine(reason: string, limits: Partial<NodeLimits>): Promi
 }
 
 async function inContainers(engine: Engine, reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
-  const { dockerFaultKinds, dockerLacks, openDocker } = await import('../environments/docker/docker.ts');
+  const {
+    dockerFaultKinds,
+    dockerLimitations: dockerLacks,
+    openDocker,
+  } = await import('../environments/docker/docker.ts');
   const open: EnvironmentChoice['open'] = (options) => openDocker(engine, nodeProgram, { ...options, limits });
-  return { name: 'docker', faults: dockerFaultKinds, lacks: dockerLacks, reason, open };
+  return { name: 'docker', faults: dockerFaultKinds, limitations: dockerLacks, reason, open };
 }
 
 function ready(environment: Environment, reason: string, limits: Partial<NodeLimits>): EnvironmentChoice {
-  const { name, faults, lacks = new Map() } = environment;
+  const { name, faults, limitations = new Map() } = environment;
   if (Object.keys(limits).length > 0)
     throw new UsageError(
       `--node-memory and --node-cpus work with --env docker only. Leave them out for --env ${name}.`,
     );
-  const { serviceFaults = new Set(), lacksForServices = () => new Map() } = environment;
-  return { name, faults, lacks, serviceFaults, lacksForServices, reason, open: async () => environment };
+  const { serviceFaults = new Set(), serviceLimitations = () => new Map() } = environment;
+  return {
+    name,
+    faults,
+    limitations,
+    serviceFaults,
+    serviceLimitations,
+    reason,
+    open: async () => environment,
+  };
 }

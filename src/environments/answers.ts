@@ -1,11 +1,11 @@
-import type { Answer } from './faults.ts';
+import type { Result } from './faults.ts';
 
 export const failure = (error: string): { readonly ok: false; readonly error: string } => ({ ok: false, error });
 
-export const success = <T>(value: T): Answer<T> => ({ ok: true, value });
+export const success = <T>(value: T): Result<T> => ({ ok: true, value });
 
 /** Combines the answers about several nodes or links: all proofs, or all errors if there are any. */
-export function combineAnswers(answers: readonly Answer<string>[]): Answer<string> {
+export function combineResults(answers: readonly Result<string>[]): Result<string> {
   const errors = answers.flatMap((answer) => (answer.ok ? [] : [answer.error]));
   if (errors.length > 0) return failure(errors.join('; '));
   return success(answers.flatMap((answer) => (answer.ok ? [answer.value] : [])).join('; '));

@@ -5,11 +5,11 @@ import type { Attempt } from '../protocol/client.ts';
 import type { SystemOptions } from '../protocol/protocol.ts';
 import type { Bug, System } from '../protocol/system.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../protocol/wire.ts';
-import type { FaultKind, Faults, FaultVariety } from './faults.ts';
+import type { FaultKind, Faults, FaultVariant } from './faults.ts';
 
 export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached';
 
-export type Lacks = ReadonlyMap<FaultKind | FaultVariety, string>;
+export type Limitations = ReadonlyMap<FaultKind | FaultVariant, string>;
 
 export interface Environment {
   readonly name: EnvironmentName;
@@ -19,11 +19,11 @@ export interface Environment {
    * Parts of these kinds that it does not support, and kinds for which there is a remedy. The values explain why and what
    * to do, in whole sentences.
    */
-  readonly lacks?: Lacks;
+  readonly limitations?: Limitations;
   /** Kinds that it supports for services only. */
   readonly serviceFaults?: ReadonlySet<FaultKind>;
   /** What it does not support for services in addition. A function, because finding out takes a moment. */
-  readonly lacksForServices?: () => Lacks;
+  readonly serviceLimitations?: () => Limitations;
   /**
    * Starts the nodes. If a node cannot be started, rejects with the end of its log. A node that crashed or was ended by
    * somebody else is reported by the cluster (`findings`, `troubles`) instead.
@@ -50,13 +50,13 @@ export interface Deployment {
   /** The folder for logs and data, with a subfolder per node. Null if nothing is kept on disk. */
   readonly directory: string | null;
   /** Whether faults are observed only for a moment, so that they can be short. Only supported by the simulation. */
-  readonly quickProofs?: boolean;
+  readonly quickChecks?: boolean;
   /** Normal network conditions between the nodes. Only supported by the simulation, which has defaults. */
-  readonly weather?: Partial<Weather>;
+  readonly networkProfile?: Partial<NetworkProfile>;
 }
 
 /** Network conditions without faults, which apply to each frame independently. Shares are from 0 to 1. */
-export interface Weather {
+export interface NetworkProfile {
   /** The normal delay of a frame, uniformly distributed in this range. */
   readonly delay: readonly [least: Duration, most: Duration];
   /** The share of frames that take up to `slowest` instead. */
@@ -92,7 +92,7 @@ export interface Cluster extends AsyncDisposable {
    * Failures of the environment, in whole sentences, such as an engine that stopped or a container that did not start.
    * They are never the system's fault. The first one ends the run, which is then inconclusive.
    */
-  troubles?(): readonly string[];
+  failures?(): readonly string[];
   /** Asks the nodes of a store for the version of their program. Missing or null for systems that are written for harness. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
   /** The number of simulated events and the hash of their trace. Null in other environments. */

@@ -21,7 +21,7 @@ export type Fault =
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
-  | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskTrouble }
+  | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
   /**
    * Removes the node from the cluster's configuration, and adds it again at the end. With `leads`, transfers the
    * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself.
@@ -53,7 +53,7 @@ export type ClockSkew =
  * Only some kinds of messages, such as votes, on some links; only in simulation. Each kind on each link is concerned with
  * the probability `share`. The same `draw` gives the same choice again.
  */
-export interface SomeKinds {
+export interface MessageFilter {
   readonly share: number;
   readonly draw: number;
   /** If set, the same kinds are chosen on all links, and only this share of their frames is concerned. */
@@ -62,13 +62,13 @@ export interface SomeKinds {
 
 /** Interference with frames, on top of normal network behaviour. Shares are from 0 to 1. */
 export type PacketInterference =
-  | { readonly type: 'delay'; readonly delay: Duration; readonly jitter: Duration; readonly only?: SomeKinds }
+  | { readonly type: 'delay'; readonly delay: Duration; readonly jitter: Duration; readonly only?: MessageFilter }
   | { readonly type: 'loss'; readonly share: number }
   | { readonly type: 'duplicate'; readonly share: number }
   /** Each frame is delayed separately by up to `within`, so that frames overtake each other. */
   | { readonly type: 'reorder'; readonly share: number; readonly within: Duration }
   /** Frames are held until the fault ends, and are then released all at once. */
-  | { readonly type: 'hold'; readonly only?: SomeKinds }
+  | { readonly type: 'hold'; readonly only?: MessageFilter }
   /** Limits the bandwidth of a link. Frames beyond it have to wait. */
   | { readonly type: 'rate'; readonly bytesPerSecond: number };
 
@@ -78,7 +78,7 @@ export type PacketInterference =
  * the fault ends. `full`: every write fails until the fault ends; each failure is fatal to the node, which is restarted
  * each time.
  */
-export type DiskTrouble =
+export type DiskProblem =
   | { readonly type: 'torn' }
   | { readonly type: 'slow'; readonly sync: Duration }
   | { readonly type: 'sync-error' }
@@ -87,21 +87,21 @@ export type DiskTrouble =
 export type FaultKind = Fault['kind'];
 
 /** A part of a fault kind that an environment or a system may not support although it supports the kind. */
-export type FaultVariety =
+export type FaultVariant =
   | `packets:${PacketInterference['type']}`
-  | `disk:${DiskTrouble['type']}`
+  | `disk:${DiskProblem['type']}`
   | 'partition:one-way'
   | 'membership:transfer'
   | 'kill:power';
 
 export type FaultId = number;
 
-export type Answer<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
+export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
-export type Done<T> = (answer: Answer<T>) => void;
+export type Done<T> = (answer: Result<T>) => void;
 
 /** A step of a node after which a fault is likely to matter. */
-export type Cue =
+export type Trigger =
   /** Its role has changed, or whether it leads, or a list that it shows as a leader, such as its members. */
   | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
   /** `counted`: it has ended a countdown. `setback`: a field that seldom falls has fallen, as when a log is cut. */
@@ -119,28 +119,28 @@ export interface Countdown {
 export interface Faults {
   readonly kinds: ReadonlySet<FaultKind>;
   /** Answers with the proof that the fault took effect, as text for people. */
-  begin(id: FaultId, fault: Fault, done: Done<string>): void;
+  inject(id: FaultId, fault: Fault, done: Done<string>): void;
   /** Undoes the fault and answers with the proof that it is undone. */
-  end(id: FaultId, done: Done<string>): void;
+  heal(id: FaultId, done: Done<string>): void;
   inspect(node: NodeId, done: Done<Inspection>): void;
   /**
    * Answers when a node has just taken an input of a certain kind, with the node and the sender, if that is a node. Each kind
    * that was seen before is as likely as any other, so that rare moments are met as often as ordinary ones. Only the
    * latest call is answered. Default: the environment does not see such moments.
    */
-  awaitMoment?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
+  awaitInput?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
   /**
    * Answers for every cue from now on. Its `nodes` are those of a moment. `favoured`: about which share of the kinds of steps
    * are rarities. Default: the environment does not see steps.
    */
-  watchCues?(favoured: number, done: (cue: Cue) => void): void;
+  watchTriggers?(favoured: number, done: (cue: Trigger) => void): void;
   /** Brings the cue `counted`. Replaces the previous countdown. */
   countSteps?(countdown: Countdown): void;
   peek(node: NodeId, key: string, done: Done<Json>): void;
 }
 
 /** The nodes of a fault. A node may occur several times. */
-export function nodesOf(fault: Fault): readonly NodeId[] {
+export function affectedNodes(fault: Fault): readonly NodeId[] {
   if (fault.kind === 'partition') return fault.cut.flat();
   if (fault.kind === 'packets') return fault.links.flat();
   return fault.kind === 'membership' ? [fault.node] : fault.nodes;

@@ -1,7 +1,7 @@
 /** Judges a partition by the results of probes, and describes the result. Shared by all environments. */
 import { failure, success } from './answers.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { Answer, Link } from './faults.ts';
+import type { Result, Link } from './faults.ts';
 
 export interface LinkCounts {
   /** Number of links that the fault cuts. */
@@ -15,7 +15,7 @@ export interface LinkCounts {
   readonly delivered: number;
 }
 
-export function linkProof({ cut, dropped, through, open, delivered }: LinkCounts): Answer<string> {
+export function linkProof({ cut, dropped, through, open, delivered }: LinkCounts): Result<string> {
   if (through > 0) return failure(`${through} of ${cut} cut links still delivered a probe`);
   if (dropped < cut) return failure(`only ${dropped} of ${cut} cut links were seen to drop a probe`);
   if (delivered < open) return failure(`${open - delivered} of ${open} open links lost every probe`);
@@ -35,7 +35,7 @@ export interface HealedLinkCounts {
   readonly disturbed: number;
 }
 
-export function healedLinkProof({ delivered, silent, unwell = 0, disturbed }: HealedLinkCounts): Answer<string> {
+export function healedLinkProof({ delivered, silent, unwell = 0, disturbed }: HealedLinkCounts): Result<string> {
   const expected = delivered + silent;
   if (silent > 0) return failure(`only ${delivered} of ${expected} restored links deliver`);
   const parts = [

@@ -3,7 +3,7 @@ import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { AnyProtocolSystem } from '../protocol/system.ts';
 import type { RequestBody } from '../protocol/wire.ts';
-import type { Answer } from './faults.ts';
+import type { Result } from './faults.ts';
 
 /** The leader of the highest term, and the members that it reports. */
 export interface Leader {
@@ -23,7 +23,7 @@ export interface MembershipGoal {
    */
   begin(leader: Leader | null): string | null;
   /** Returns the answer once the goal has been reached or can no longer be reached. Null until then. */
-  judge(leader: Leader | null, mayBeUnderWay: boolean): Answer<string> | null;
+  judge(leader: Leader | null, mayBeUnderWay: boolean): Result<string> | null;
 }
 
 type Able = NonNullable<AnyProtocolSystem['membership']>;

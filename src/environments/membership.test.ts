@@ -6,7 +6,7 @@ import { instant, plus } from '../core/time.ts';
 import type { System } from '../protocol/system.ts';
 import { errorBody, type RequestBody, type ResponseBody } from '../protocol/wire.ts';
 import type { ClientReceiver, World } from './environment.ts';
-import type { Answer, Fault } from './faults.ts';
+import type { Result, Fault } from './faults.ts';
 import { Membership } from './membership.ts';
 
 type MembershipFault = Extract<Fault, { kind: 'membership' }>;
@@ -45,7 +45,7 @@ const lead = (script: Script): Played => play(script, { kind: 'membership', node
 
 interface Played {
   asked: string[];
-  result: Answer<string> | null;
+  result: Result<string> | null;
   seconds: number;
   open: number;
 }
@@ -75,7 +75,7 @@ function play({ answer, leader }: Script, fault: MembershipFault): Played {
       };
     },
   };
-  const inspect = (node: NodeId, report: (answer: Answer<Inspection>) => void): void => {
+  const inspect = (node: NodeId, report: (answer: Result<Inspection>) => void): void => {
     const known = leader(asked.length);
     queue.push(now, () =>
       report({
@@ -84,9 +84,9 @@ function play({ answer, leader }: Script, fault: MembershipFault): Played {
       }),
     );
   };
-  let result: Answer<string> | null = null;
+  let result: Result<string> | null = null;
   let endedAt = 0;
-  new Membership({ system, nodes, world, faults: { inspect } }).begin(fault, (given) => {
+  new Membership({ system, nodes, world, faults: { inspect } }).inject(fault, (given) => {
     expect(result).toBe(null);
     result = given;
     endedAt = now;

@@ -11,7 +11,7 @@ import type { AnyProtocolSystem, System } from '../protocol/system.ts';
 import { classOf, codes } from '../protocol/outcomes.ts';
 import type { ClientId, ErrorBody, ResponseBody } from '../protocol/wire.ts';
 import type { ClientConnection, World } from './environment.ts';
-import type { Answer, Done, Fault, Faults } from './faults.ts';
+import type { Result, Done, Fault, Faults } from './faults.ts';
 import { type Leader, type MembershipGoal, changeGoal, transferGoal } from './membership-goal.ts';
 
 export interface MembershipParts {
@@ -50,7 +50,7 @@ export class Membership {
    * Answers within about twenty seconds. A change that is already in effect is not an error, except if the node already
    * leads.
    */
-  begin({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
+  inject({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
     if (leads === true)
       return this.#transfer(node, hasty === true ? plus(this.#parts.world.now(), passOn) : null, done);
     this.#changing.set(node, (this.#changing.get(node) ?? 0) + 1);
@@ -58,7 +58,7 @@ export class Membership {
   }
 
   /** Answers within about twenty seconds. */
-  end({ node, leads }: MembershipFault, done: Done<string>): void {
+  heal({ node, leads }: MembershipFault, done: Done<string>): void {
     if (leads === true) return done({ ok: true, value: 'nothing to undo: who leads from now on is up to the system' });
     const left = (this.#changing.get(node) ?? 1) - 1;
     this.#changing.set(node, left);
@@ -209,7 +209,7 @@ class Operator {
     });
   }
 
-  #end(answer: Answer<string>): void {
+  #end(answer: Result<string>): void {
     this.#connection.close();
     this.#done(answer);
   }

@@ -157,8 +157,8 @@ function deploymentOf(planned: Test, folder: RunFolder | null): Deployment {
       ({ nemesis, variants }) => nemesis.needs.includes('disk') || variants.some(({ needs }) => needs === 'kill:power'),
     ),
     directory: folder === null ? null : join(folder.path, 'nodes'),
-    quickProofs: hasShortFaults(plan),
-    weather: plan.weather,
+    quickChecks: hasShortFaults(plan),
+    networkProfile: plan.weather,
   };
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeNames } from '../core/ids.ts';
 import { seeded } from '../core/random.ts';
 import { type Instant, instant, seconds } from '../core/time.ts';
-import type { Answer, Fault, FaultId } from '../environments/faults.ts';
+import type { Result, Fault, FaultId } from '../environments/faults.ts';
 import { inTouch, noLimits } from './bounds.ts';
 import type { Assumptions, Nemesis } from './nemesis.ts';
 import { Schedule } from './schedule.ts';
@@ -37,7 +37,7 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
     random: seeded(7),
     ...(assumes === undefined ? {} : { assumes }),
   });
-  const proof: Answer<string> = { ok: true, value: 'seen' };
+  const proof: Result<string> = { ok: true, value: 'seen' };
   const active = new Map<FaultId, Fault>();
   let now: Instant = instant(0);
   const alarm = { at: instant(0) };

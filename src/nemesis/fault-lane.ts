@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Instant } from '../core/time.ts';
-import type { Answer, Cue } from '../environments/faults.ts';
+import type { Result, Trigger } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Hits } from './hits.ts';
 
@@ -17,11 +17,11 @@ export interface FaultLane {
   stop(now: Instant, effects: ScheduleEffects): void;
   expire(now: Instant, effects: ScheduleEffects): void;
   /** Optional: for lanes that look at the cluster before they break something. */
-  inspected?(now: Instant, round: number, node: NodeId, answer: Answer<Inspection>, effects: ScheduleEffects): void;
+  inspected?(now: Instant, round: number, node: NodeId, answer: Result<Inspection>, effects: ScheduleEffects): void;
   /** Optional: for lanes that wait for moments. */
   moment?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
   /** Optional: for lanes that watch cues. */
-  cued?(now: Instant, cue: Cue, effects: ScheduleEffects): void;
+  cued?(now: Instant, cue: Trigger, effects: ScheduleEffects): void;
   /** Optional: for lanes that follow the clients. */
   served?(now: Instant, served: Served, effects: ScheduleEffects): void;
 }

@@ -2,7 +2,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import { type Instant } from '../core/time.ts';
-import type { Answer, Countdown, Fault, FaultId } from '../environments/faults.ts';
+import type { Result, Countdown, Fault, FaultId } from '../environments/faults.ts';
 
 /** Effects may be answered immediately, from within the step. */
 export interface ScheduleEffects {
@@ -48,9 +48,9 @@ export interface FaultRecord {
   readonly beginAt: Instant;
   /** When `begin` was answered or timed out. Null before that. */
   readonly begunAt: Instant | null;
-  readonly proof: Answer<string> | null;
+  readonly proof: Result<string> | null;
   readonly endAt: Instant | null;
   readonly endedAt: Instant | null;
   /** The proof that the fault is undone, or an error. Null before `ended`. */
-  readonly healed: Answer<string> | null;
+  readonly healed: Result<string> | null;
 }

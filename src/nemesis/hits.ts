@@ -1,6 +1,6 @@
 /** Faults on their way: each is begun, held until its time, and ended, with a deadline for every answer. They may overlap. */
 import { type Instant, inMilliseconds, plus } from '../core/time.ts';
-import type { Answer, FaultId } from '../environments/faults.ts';
+import type { Result, FaultId } from '../environments/faults.ts';
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import type { PlannedFault } from './nemesis.ts';
 import type { Shared } from './schedule-state.ts';
@@ -92,7 +92,7 @@ export class Hits {
     }
   }
 
-  begun(now: Instant, id: FaultId, proof: Answer<string>, effects: ScheduleEffects): void {
+  begun(now: Instant, id: FaultId, proof: Result<string>, effects: ScheduleEffects): void {
     const hit = this.#hits.find(({ fault }) => fault.id === id);
     if (hit?.stage !== 'beginning') return;
     const fault = { ...hit.fault, begunAt: now, proof };
@@ -102,7 +102,7 @@ export class Hits {
     if (this.#stopping || held.until <= now) this.#end(now, held, effects);
   }
 
-  ended(now: Instant, id: FaultId, healed: Answer<string>, effects: ScheduleEffects): void {
+  ended(now: Instant, id: FaultId, healed: Result<string>, effects: ScheduleEffects): void {
     const hit = this.#hits.find(({ fault }) => fault.id === id);
     if (hit?.stage !== 'ending') return;
     this.#replace(hit, null);
@@ -121,7 +121,7 @@ export class Hits {
     this.#hits = this.#hits.flatMap((one) => (one !== old ? [one] : hit === null ? [] : [hit]));
   }
 
-  #noAnswer(): Answer<string> {
+  #noAnswer(): Result<string> {
     return { ok: false, error: `no answer within ${inMilliseconds(this.#shared.answerTimeout)} ms` };
   }
 }

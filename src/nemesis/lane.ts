@@ -6,7 +6,7 @@ import type { NodeId } from '../core/ids.ts';
 import { type Inspection, hasLeadership } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../core/time.ts';
-import { nodesOf, type Answer, type Fault } from '../environments/faults.ts';
+import { affectedNodes, type Result, type Fault } from '../environments/faults.ts';
 import { excess } from './bounds.ts';
 import { type FaultLane, earlier } from './fault-lane.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -28,7 +28,7 @@ const hitsRemoved = (faults: readonly Fault[]): boolean =>
       removal.kind === 'membership' &&
       faults.some(
         (other) =>
-          !['membership', 'partition', 'packets'].includes(other.kind) && nodesOf(other).includes(removal.node),
+          !['membership', 'partition', 'packets'].includes(other.kind) && affectedNodes(other).includes(removal.node),
       ),
   );
 
@@ -78,7 +78,7 @@ export class Lane implements FaultLane {
     else this.#plan(now, effects);
   }
 
-  inspected(now: Instant, round: number, node: NodeId, answer: Answer<Inspection>, effects: ScheduleEffects): void {
+  inspected(now: Instant, round: number, node: NodeId, answer: Result<Inspection>, effects: ScheduleEffects): void {
     if (this.#stage?.kind !== 'inspecting' || this.#stage.round !== round) return;
     if (answer.ok) this.#inspections.set(node, answer.value);
     this.#hasLeaders ||= answer.ok && hasLeadership(answer.value);

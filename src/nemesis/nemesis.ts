@@ -5,7 +5,7 @@
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import type { Duration } from '../core/time.ts';
-import type { Fault, FaultId, FaultKind, FaultVariety } from '../environments/faults.ts';
+import type { Fault, FaultId, FaultKind, FaultVariant } from '../environments/faults.ts';
 import type { Inspection } from '../core/inspection.ts';
 
 export interface Nemesis {
@@ -63,7 +63,7 @@ export interface NemesisVariant {
   /** The minimum size of the cluster. */
   readonly minimumNodes: number;
   /** What the environment must support in addition to the fault kinds of the nemesis. */
-  readonly needs?: FaultVariety;
+  readonly needs?: FaultVariant;
   /**
    * Whether the variant finds the most bugs for its cost. It is used twice in every round of variants, the first time
    * at the start.

@@ -12,7 +12,7 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { Serial } from '../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../core/time.ts';
-import type { Answer, Cue, FaultId } from '../environments/faults.ts';
+import type { Result, Trigger, FaultId } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
 import { type FaultLane, type Served, earlier } from './fault-lane.ts';
 import { Lane } from './lane.ts';
@@ -59,11 +59,11 @@ export interface Strikes {
 export type ScheduleInput =
   /** The first tick starts the schedule; later ones answer `wakeAt`. Additional ticks are harmless. */
   | { readonly kind: 'tick' }
-  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly answer: Answer<Inspection> }
+  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly answer: Result<Inspection> }
   | { readonly kind: 'moment'; readonly round: number; readonly nodes: readonly NodeId[] }
-  | { readonly kind: 'cued'; readonly cue: Cue }
-  | { readonly kind: 'begun'; readonly id: FaultId; readonly answer: Answer<string> }
-  | { readonly kind: 'ended'; readonly id: FaultId; readonly answer: Answer<string> }
+  | { readonly kind: 'cued'; readonly cue: Trigger }
+  | { readonly kind: 'begun'; readonly id: FaultId; readonly answer: Result<string> }
+  | { readonly kind: 'ended'; readonly id: FaultId; readonly answer: Result<string> }
   | ({ readonly kind: 'served' } & Served)
   /** Ends every fault and begins no new ones. */
   | { readonly kind: 'stop' };

@@ -169,7 +169,10 @@ test('what the environment or the system does not support is rejected', () => {
 
 test('the reason why an environment does not support a kind is shown instead of a general one', () => {
   const { environment, ...rest } = context({ faults: [] });
-  const lacking = { ...rest, environment: { ...environment, lacks: new Map([['kill' as const, 'Add a script.']]) } };
+  const lacking = {
+    ...rest,
+    environment: { ...environment, limitations: new Map([['kill' as const, 'Add a script.']]) },
+  };
   for (const text of ['kill', 'all'])
     expect(() => parseSelection(text, known, lacking)).toThrow(new UnsupportedError('Add a script.'));
 });
@@ -189,8 +192,8 @@ describe('what the environment lacks of a kind', () => {
   };
   const lacking = (...names: readonly ('loss' | 'rate')[]): NemesisContext => {
     const { environment, ...rest } = context({ faults: ['packets'] });
-    const lacks = new Map(names.map((name) => [`packets:${name}` as const, `No ${name} here.`]));
-    return { ...rest, environment: { ...environment, lacks } };
+    const limitations = new Map(names.map((name) => [`packets:${name}` as const, `No ${name} here.`]));
+    return { ...rest, environment: { ...environment, limitations } };
   };
   const variantsOf = (text: string, ...names: readonly ('loss' | 'rate')[]): readonly string[] =>
     parseSelection(text, { packets }, lacking(...names)).flatMap(({ variants }) => variants.map(({ name }) => name));
@@ -230,8 +233,8 @@ describe('where links cannot be cut one way', () => {
   const nemeses = { partition: { name: 'partition', summary: '', needs: ['partition'], variants } satisfies Nemesis };
   const chosen = (text: string, nodeCount: number): readonly string[] => {
     const { environment, ...rest } = { ...context({ faults: ['partition'] }), nodeCount };
-    const lacks = new Map([['partition:one-way' as const, 'Not here.']]);
-    return parseSelection(text, nemeses, { ...rest, environment: { ...environment, lacks } }).flatMap((each) =>
+    const limitations = new Map([['partition:one-way' as const, 'Not here.']]);
+    return parseSelection(text, nemeses, { ...rest, environment: { ...environment, limitations } }).flatMap((each) =>
       each.variants.map(({ name }) => name),
     );
   };

@@ -3,7 +3,7 @@ import { UnsupportedError, UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { seeded } from '../core/random.ts';
 import { unknownName } from '../core/suggest.ts';
-import type { FaultKind, FaultVariety } from '../environments/faults.ts';
+import type { FaultKind, FaultVariant } from '../environments/faults.ts';
 import { isOneWay } from '../environments/faults.ts';
 import { excess } from './bounds.ts';
 import type { Assumptions, Nemesis, NemesisVariant } from './nemesis.ts';
@@ -26,7 +26,7 @@ export interface NemesisContext {
     readonly name: string;
     readonly faults: ReadonlySet<FaultKind>;
     /** What it does not support, with the reasons in whole sentences. Kinds without a reason get a general one. */
-    readonly lacks?: ReadonlyMap<FaultKind | FaultVariety, string>;
+    readonly limitations?: ReadonlyMap<FaultKind | FaultVariant, string>;
   };
   readonly system: {
     readonly name: string;
@@ -109,7 +109,7 @@ function selectAll(names: readonly string[], known: Known, context: NemesisConte
     return carried.some((variant) => canStayWithin(variant, context));
   });
   if (able.length > 0) return parseSelection(able.join(','), known, context);
-  const [remedy] = context.environment.faults.size === 0 ? (context.environment.lacks?.values() ?? []) : [];
+  const [remedy] = context.environment.faults.size === 0 ? (context.environment.limitations?.values() ?? []) : [];
   if (remedy !== undefined) throw new UnsupportedError(remedy);
   throw new UsageError(
     `No nemesis is supported by ${context.environment.name} and allowed by the claims of ${context.system.name} with ` +
@@ -141,10 +141,10 @@ function canStayWithin(variant: NemesisVariant, { nodeCount, assumes }: NemesisC
 function lacking(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
   if (context.system.hidesLeader === true && variants.some(({ targetsPrimary }) => targetsPrimary === true))
     return `The store ${context.system.name} has no field status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.`;
-  const { lacks } = context.environment;
-  if (lacks === undefined) return null;
-  const reasons = variants.flatMap(({ needs }) => (needs === undefined ? [] : (lacks.get(needs) ?? [])));
-  const noOneWay = lacks.get('partition:one-way') ?? null;
+  const { limitations } = context.environment;
+  if (limitations === undefined) return null;
+  const reasons = variants.flatMap(({ needs }) => (needs === undefined ? [] : (limitations.get(needs) ?? [])));
+  const noOneWay = limitations.get('partition:one-way') ?? null;
   return (
     reasons[0] ?? (noOneWay !== null && variants.some((variant) => plansOneWay(variant, context)) ? noOneWay : null)
   );
@@ -179,14 +179,14 @@ function tooFewNodes(
 }
 
 /** Losing power is a kind of kill, with a nemesis of its own. */
-const supportedBy = ({ faults, lacks }: NemesisContext['environment']): readonly string[] => [
+const supportedBy = ({ faults, limitations }: NemesisContext['environment']): readonly string[] => [
   ...faults,
-  ...(faults.has('kill') && lacks !== undefined && !lacks.has('kill:power') ? ['power'] : []),
+  ...(faults.has('kill') && limitations !== undefined && !limitations.has('kill:power') ? ['power'] : []),
 ];
 
 function obstacle({ name, needs }: Nemesis, { environment, system }: NemesisContext): string | null {
   const unable = needs.filter((kind) => !environment.faults.has(kind));
-  const [reason] = unable.flatMap((kind) => environment.lacks?.get(kind) ?? []);
+  const [reason] = unable.flatMap((kind) => environment.limitations?.get(kind) ?? []);
   if (reason !== undefined) return reason;
   if (unable.length > 0)
     return (

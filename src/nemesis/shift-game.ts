@@ -7,7 +7,7 @@ import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { type Duration, type Instant, microseconds, nanoseconds, plus } from '../core/time.ts';
-import type { Cue } from '../environments/faults.ts';
+import type { Trigger } from '../environments/faults.ts';
 import { Agenda } from './agenda.ts';
 import { type Served, earlier } from './fault-lane.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -127,7 +127,7 @@ export class ShiftGame {
     this.#prodAt = callsAfter === null ? null : this.#after(now, callsAfter);
   }
 
-  cued(now: Instant, cue: Cue, effects: ScheduleEffects): void {
+  cued(now: Instant, cue: Trigger, effects: ScheduleEffects): void {
     const [awaited, random] = [this.#awaited, this.#random];
     const soon = (): Duration => (random.chance(0.5) ? atOnce : takes.sync);
     if ((cue.kind === 'setback' || cue.kind === 'rarity') && this.#progress.at(now) === 'stuck') return;

@@ -8,7 +8,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../core/time.ts';
-import type { Answer, Cue } from '../environments/faults.ts';
+import type { Result, Trigger } from '../environments/faults.ts';
 import { type FaultLane, type Served, earlier } from './fault-lane.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { Hits } from './hits.ts';
@@ -87,13 +87,13 @@ export class ShiftLane implements FaultLane {
     effects.finished();
   }
 
-  inspected(_now: Instant, round: number, node: NodeId, answer: Answer<Inspection>): void {
+  inspected(_now: Instant, round: number, node: NodeId, answer: Result<Inspection>): void {
     if (this.#stage.kind !== 'inspecting' || this.#stage.round !== round || !answer.ok) return;
     this.#inspections.set(node, answer.value);
     this.#sightings.see(node, answer.value);
   }
 
-  cued(now: Instant, cue: Cue, effects: ScheduleEffects): void {
+  cued(now: Instant, cue: Trigger, effects: ScheduleEffects): void {
     if (cue.kind === 'turn') this.#sightings.see(cue.node, cue.after);
     if (this.#stage.kind === 'playing') this.#stage.game.cued(now, cue, effects);
   }

@@ -7,7 +7,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../core/time.ts';
-import type { Answer } from '../environments/faults.ts';
+import type { Result } from '../environments/faults.ts';
 import { excess } from './bounds.ts';
 import { type FaultLane, earlier } from './fault-lane.ts';
 import type { ScheduleEffects } from './fault-record.ts';
@@ -86,7 +86,7 @@ export class StrikeLane implements FaultLane {
     else this.#strike(now, next, effects);
   }
 
-  inspected(_now: Instant, round: number, node: NodeId, answer: Answer<Inspection>): void {
+  inspected(_now: Instant, round: number, node: NodeId, answer: Result<Inspection>): void {
     if (round === this.#round && answer.ok) this.#inspections.set(node, answer.value);
   }
 

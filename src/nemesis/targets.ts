@@ -5,7 +5,7 @@
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
 import type { FaultKind } from '../environments/faults.ts';
-import { nodesOf } from '../environments/faults.ts';
+import { affectedNodes } from '../environments/faults.ts';
 import type { NemesisView } from './nemesis.ts';
 
 export type TargetName = 'one' | 'minority' | 'majority' | 'all' | 'primary';
@@ -68,7 +68,7 @@ export function inRole(role: string, view: NemesisView, available: readonly Node
 export function untouchedBy(kinds: readonly FaultKind[], view: NemesisView): readonly NodeId[] {
   const held = new Set<NodeId>();
   for (const { fault } of view.active) {
-    if (kinds.includes(fault.kind)) for (const node of nodesOf(fault)) held.add(node);
+    if (kinds.includes(fault.kind)) for (const node of affectedNodes(fault)) held.add(node);
   }
   return view.nodes.filter((node) => !held.has(node));
 }

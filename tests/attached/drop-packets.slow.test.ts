@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { namespaceObstacle } from '../../src/environments/local/namespace-network.ts';
+import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
 import { Workplace } from '../integration/harness-program.ts';
 import { root } from '../layers/program.ts';
 
@@ -28,7 +28,7 @@ async function run(command: string, tools: { readonly [name: string]: string } =
   return { exitCode, output: all };
 }
 
-describe.skipIf(namespaceObstacle() !== null).concurrent('drop-packets.sh', () => {
+describe.skipIf(whyNoNamespaces() !== null).concurrent('drop-packets.sh', () => {
   it('cuts an open connection despite an earlier ACCEPT rule, and heals it', async () => {
     const command = '"$cut" 127.0.0.9 2>/dev/null || iptables -I INPUT -j ACCEPT; "$cut" 127.0.0.2; "$cut"';
     const { exitCode, output } = await run(`${command}; iptables -S harness`);

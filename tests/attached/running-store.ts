@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { observe } from '../../src/environments/real/waiting.ts';
+import { poll } from '../../src/environments/real/waiting.ts';
 import { Workplace } from '../integration/harness-program.ts';
 
 const server = `
@@ -53,7 +53,7 @@ esac
 `;
 
 async function eventually(isTrue: () => boolean): Promise<void> {
-  if ((await observe(120_000, () => isTrue() || null)) === null) throw new Error(`never true: ${isTrue.toString()}`);
+  if ((await poll(120_000, () => isTrue() || null)) === null) throw new Error(`never true: ${isTrue.toString()}`);
 }
 
 const names = ['one', 'two', 'three'] as const;

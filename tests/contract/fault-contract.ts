@@ -4,7 +4,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { milliseconds } from '../../src/core/time.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import type { DiskTrouble, Fault, FaultKind, PacketInterference } from '../../src/environments/faults.ts';
+import type { DiskProblem, Fault, FaultKind, PacketInterference } from '../../src/environments/faults.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { clockContract, type DriftOf } from './clock-contract.ts';
 import { failed, ok, type Stage, theatre } from './stage.ts';
@@ -14,7 +14,7 @@ const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 /** From n1 to n2 only. */
 const weather = (how: PacketInterference): Fault => ({ kind: 'packets', links: [[n1, n2]], weather: how });
 
-const trouble = (how: DiskTrouble): Fault => ({ kind: 'disk', nodes: [n2], trouble: how });
+const trouble = (how: DiskProblem): Fault => ({ kind: 'disk', nodes: [n2], trouble: how });
 
 /** Lets n1 send numbered notes to all nodes, this many milliseconds apart. */
 async function send(stage: Stage, count: number, apart: number, word: string): Promise<void> {
@@ -151,7 +151,7 @@ export function faultContract(name: string, environment: () => Environment, drif
 
   if (can('disk'))
     describe(`the disks of the ${name} environment`, () => {
-      test.each<readonly [DiskTrouble, RegExp]>([
+      test.each<readonly [DiskProblem, RegExp]>([
         [{ type: 'torn' }, /^n2 was killed in the midst of a write: \d+ whole records and a torn one are on its disk$/],
         [{ type: 'sync-error' }, /^a write of n2 failed \(EIO: .*\), and it went down$/],
       ])(

@@ -5,7 +5,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import { milliseconds } from '../../src/core/time.ts';
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
-import type { Answer, Fault } from '../../src/environments/faults.ts';
+import type { Result, Fault } from '../../src/environments/faults.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import type { System } from '../../src/protocol/system.ts';
 import type { RequestBody } from '../../src/protocol/wire.ts';
@@ -46,20 +46,20 @@ export class Stage {
     });
   }
 
-  begin(fault: Fault): Promise<{ readonly id: number; readonly answer: Answer<string> }> {
+  begin(fault: Fault): Promise<{ readonly id: number; readonly answer: Result<string> }> {
     const id = ++this.#fault;
-    return new Promise((resolve) => this.cluster.faults.begin(id, fault, (answer) => resolve({ id, answer })));
+    return new Promise((resolve) => this.cluster.faults.inject(id, fault, (answer) => resolve({ id, answer })));
   }
 
-  end(id: number): Promise<Answer<string>> {
-    return new Promise((resolve) => this.cluster.faults.end(id, resolve));
+  end(id: number): Promise<Result<string>> {
+    return new Promise((resolve) => this.cluster.faults.heal(id, resolve));
   }
 
-  inspect(node: NodeId): Promise<Answer<unknown>> {
+  inspect(node: NodeId): Promise<Result<unknown>> {
     return new Promise((resolve) => this.cluster.faults.inspect(node, resolve));
   }
 
-  peek(node: NodeId, key: string): Promise<Answer<Json>> {
+  peek(node: NodeId, key: string): Promise<Result<Json>> {
     return new Promise((resolve) => this.cluster.faults.peek(node, key, resolve));
   }
 

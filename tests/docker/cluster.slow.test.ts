@@ -12,7 +12,7 @@ import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Deployment, Environment } from '../../src/environments/environment.ts';
-import type { Answer, Fault, Link } from '../../src/environments/faults.ts';
+import type { Result, Fault, Link } from '../../src/environments/faults.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, ledgers } from './engine.ts';
@@ -42,10 +42,10 @@ const deploy = async (
   return cluster;
 };
 
-const begin = (cluster: DockerCluster, id: number, fault: Fault): Promise<Answer<string>> =>
-  new Promise((resolve) => cluster.faults.begin(id, fault, resolve));
-const end = (cluster: DockerCluster, id: number): Promise<Answer<string>> =>
-  new Promise((resolve) => cluster.faults.end(id, resolve));
+const begin = (cluster: DockerCluster, id: number, fault: Fault): Promise<Result<string>> =>
+  new Promise((resolve) => cluster.faults.inject(id, fault, resolve));
+const end = (cluster: DockerCluster, id: number): Promise<Result<string>> =>
+  new Promise((resolve) => cluster.faults.heal(id, resolve));
 
 const isolated = (node: NodeId): readonly Link[] =>
   [n1, n2, n3].filter((other) => other !== node).flatMap((other): Link[] => [[node, other], [other, node]]); // prettier-ignore
@@ -89,8 +89,8 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
     const cluster = await deploy();
     await container(cluster, 'n3').kill();
     await container(cluster, 'n2').remove({ force: true });
-    await expect.poll(() => cluster.troubles()).toHaveLength(2);
-    const [removed, killed] = cluster.troubles().toSorted();
+    await expect.poll(() => cluster.failures()).toHaveLength(2);
+    const [removed, killed] = cluster.failures().toSorted();
     expect(removed).toMatch(/^n2 (?:exited|was)/);
     expect(killed).toMatch(/^n3 exited with code 137 after somebody had sent it SIGKILL through the engine \(/);
     expect(cluster.findings()).toEqual([]);
@@ -113,7 +113,7 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
     await expect.poll(said).toContain('taken');
     expect(await end(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.troubles()).toEqual([
+    expect(cluster.failures()).toEqual([
       expect.stringMatching(/^Harness could not start n2, through no fault of the system: [^]*EADDRINUSE[^]*7001/),
     ]);
   });
@@ -121,14 +121,14 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
   test('a holder that somebody else kills is a failure of the environment, and no finding', async () => {
     const cluster = await deploy({ directory: null });
     await container(cluster, 'n2-net').kill();
-    await expect.poll(() => cluster.troubles()).toHaveLength(1);
-    expect(cluster.troubles()).toEqual([
+    await expect.poll(() => cluster.failures()).toHaveLength(1);
+    expect(cluster.failures()).toEqual([
       'The network holder of n2 has ended: somebody or something stopped its container.',
     ]);
     expect(await begin(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchObject({ ok: true });
     expect(await end(cluster, 1)).toMatchObject({ ok: false });
-    expect(cluster.troubles()).toHaveLength(2);
-    expect(cluster.troubles()[0]).toMatch(
+    expect(cluster.failures()).toHaveLength(2);
+    expect(cluster.failures()[0]).toMatch(
       /^n2 could not be started: The network holder \S+ has ended \(\d+\.\d s after the start\)\.$/,
     );
     expect(cluster.findings()).toEqual([]);

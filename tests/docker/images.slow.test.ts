@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { systems } from '../../systems/index.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { engineMessage } from '../../src/environments/docker/engine-failure.ts';
-import { dockerFitness } from '../../src/environments/docker/fitness/docker-fitness.ts';
+import { dockerCapabilities } from '../../src/environments/docker/capabilities/docker-capabilities.ts';
 import { dataDirectory, ensureImages, sizesOf } from '../../src/environments/docker/images/images.ts';
 import { labelsOf, ownOwner } from '../../src/environments/docker/labels.ts';
 import { findRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
@@ -120,7 +120,7 @@ describe.skipIf(engine === null)('the images', () => {
 
 describe.skipIf(engine === null)('the doctor, with an engine', () => {
   test('tries the faults on a node of its own, and leaves nothing behind', async () => {
-    const { usable, faults } = await dockerFitness({
+    const { usable, faults } = await dockerCapabilities({
       pull: 'never',
       progress: () => {},
       signal: AbortSignal.timeout(50_000),

@@ -81,7 +81,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
     });
   });
 
-  const why = engine === null ? undefined : environment.lacks?.get('packets:delay');
+  const why = engine === null ? undefined : environment.limitations?.get('packets:delay');
   if (why === undefined)
     test('a delay is proved, and its end as well', async () => {
       await play(await deploy(), async (stage) => {

@@ -23,7 +23,7 @@ describe.skipIf(engine === null)('an engine that reads the head of a request fir
       const { id } = await stage.begin({ kind: 'kill', nodes: [n1] });
       expect(await stage.end(id)).toEqual({ ok: true, value: 'n1: runs (life 2) and answers' });
     });
-    expect({ findings: cluster.findings(), troubles: cluster.troubles?.() }).toEqual({ findings: [], troubles: [] });
+    expect({ findings: cluster.findings(), troubles: cluster.failures?.() }).toEqual({ findings: [], troubles: [] });
     expect(new Set(proxy.bodiesOfUpgrades)).toEqual(new Set(['']));
   });
 });

@@ -90,8 +90,8 @@ describe.skipIf(possibleEngine === null)('clients come to the nodes', () => {
         await play(cluster, everythingWorks);
         relay.close();
         for (const socket of sockets) socket.destroy();
-        await expect.poll(() => cluster.troubles?.()).toHaveLength(3);
-        expect(cluster.troubles?.().toSorted()[0]).toBe(
+        await expect.poll(() => cluster.failures?.()).toHaveLength(3);
+        expect(cluster.failures?.().toSorted()[0]).toBe(
           `The engine at tcp://127.0.0.1:${port} does not answer any more: the connection to the network holder of n1 broke.`,
         );
         expect(cluster.findings()).toEqual([]);

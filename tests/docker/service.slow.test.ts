@@ -110,8 +110,8 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     await deploy();
     const { runName } = cluster as DockerCluster;
     await engine.docker.getContainer(`harness-${runName}-n1`).stop();
-    await expect.poll(() => cluster?.troubles?.()).toHaveLength(1);
-    expect(cluster?.troubles?.()[0]).toMatch(
+    await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
+    expect(cluster?.failures?.()[0]).toMatch(
       /^n1 exited with code 0 after somebody had sent it SIGTERM through the engine \(/,
     );
     expect(cluster?.findings()).toEqual([]);
@@ -124,8 +124,8 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     const isHere = processNamed(state.Pid).includes('redis-server');
     skip(!isHere, 'the processes of this engine are elsewhere');
     process.kill(state.Pid, 'SIGTERM');
-    await expect.poll(() => cluster?.troubles?.()).toHaveLength(1);
-    expect(cluster?.troubles?.()[0]).toMatch(/^n1 exited with code 0, as a program does that is asked to stop \(/);
+    await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
+    expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, as a program does that is asked to stop \(/);
     expect(cluster?.findings()).toEqual([]);
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     expect(cluster?.findings()[0]?.text).toMatch(
       /^n1 was killed because it used more memory than --node-memory allows \(64 MiB\)\./,
     );
-    expect(cluster?.troubles?.()).toEqual([]);
+    expect(cluster?.failures?.()).toEqual([]);
   });
 
   test('is cut off on connections that either side has opened before, and hears again afterwards', async () => {

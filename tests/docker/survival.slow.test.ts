@@ -146,7 +146,7 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
 
   test('a cluster ends once, in every state of its nodes', async () => {
     const cluster = await deploy();
-    await new Promise((resolve) => cluster.faults.begin(1, { kind: 'pause', nodes: nodeNames(1) }, resolve));
+    await new Promise((resolve) => cluster.faults.inject(1, { kind: 'pause', nodes: nodeNames(1) }, resolve));
     await Promise.all([cluster[Symbol.asyncDispose](), cluster[Symbol.asyncDispose]()]);
     expect(await remains(cluster.runName)).toEqual([0, 0, 0]);
     expect(cluster.findings()).toEqual([]);

@@ -6,8 +6,8 @@ import { partNames, testFlags } from '../../src/cli/flags.ts';
 import { reporters } from '../../src/cli/reporters.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
-import { dockerFaultKinds, dockerLacks } from '../../src/environments/docker/docker.ts';
-import { localAbilities } from '../../src/environments/local/local.ts';
+import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';
+import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { table } from '../../src/explore/table.ts';
 import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/harness/plan/expand.ts';
@@ -21,8 +21,8 @@ const reason = 'this page asks';
 const simulated = { ...simulation(), reason };
 const environments: readonly EnvironmentChoice[] = [
   simulated,
-  { name: 'local', ...localAbilities, reason },
-  { name: 'docker', faults: dockerFaultKinds, lacks: dockerLacks, reason },
+  { name: 'local', ...localFaultSupport, reason },
+  { name: 'docker', faults: dockerFaultKinds, limitations: dockerLimitations, reason },
 ];
 
 const systems = Object.values(catalogue.systems);

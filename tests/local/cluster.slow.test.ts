@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeId, nodeNames } from '../../src/core/ids.ts';
 import type { Deployment } from '../../src/environments/environment.ts';
-import type { Answer, Fault, Link } from '../../src/environments/faults.ts';
+import type { Result, Fault, Link } from '../../src/environments/faults.ts';
 import { local } from '../../src/environments/local/local.ts';
 import type { LocalCluster } from '../../src/environments/local/local-cluster.ts';
 import { identify } from '../../src/environments/real/process-table.ts';
@@ -47,11 +47,11 @@ const deploy = async (changes?: Partial<Deployment>, signal = new AbortControlle
   return cluster;
 };
 
-const begin = (cluster: LocalCluster, id: number, fault: Fault): Promise<Answer<string>> =>
-  new Promise((resolve) => cluster.faults.begin(id, fault, resolve));
-const end = (cluster: LocalCluster, id: number): Promise<Answer<string>> =>
-  new Promise((resolve) => cluster.faults.end(id, resolve));
-const inspect = (cluster: LocalCluster, node: NodeId): Promise<Answer<unknown>> =>
+const begin = (cluster: LocalCluster, id: number, fault: Fault): Promise<Result<string>> =>
+  new Promise((resolve) => cluster.faults.inject(id, fault, resolve));
+const end = (cluster: LocalCluster, id: number): Promise<Result<string>> =>
+  new Promise((resolve) => cluster.faults.heal(id, resolve));
+const inspect = (cluster: LocalCluster, node: NodeId): Promise<Result<unknown>> =>
   new Promise((resolve) => cluster.faults.inspect(node, resolve));
 
 const isolated = (node: NodeId): readonly Link[] =>
@@ -168,8 +168,8 @@ describe('a local node', () => {
     const cluster = await deploy();
     const signals = ['SIGTERM', 'SIGHUP', 'SIGKILL'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
-    await expect.poll(() => cluster.troubles()).toHaveLength(3);
-    const texts = cluster.troubles().map((text) => text.replace(/\d+\.\d/, 'T'));
+    await expect.poll(() => cluster.failures()).toHaveLength(3);
+    const texts = cluster.failures().map((text) => text.replace(/\d+\.\d/, 'T'));
     expect(texts.toSorted()).toEqual(
       signals.map(
         (signal, index) => `n${index + 1} was ended by ${signal}, which harness did not send (T s after the start).`,
@@ -192,8 +192,8 @@ describe('a local node', () => {
       { ok: false },
       { ok: false },
     ]);
-    await expect.poll(() => cluster.troubles()).toHaveLength(1);
-    expect(cluster.troubles()[0]).toMatch(
+    await expect.poll(() => cluster.failures()).toHaveLength(1);
+    expect(cluster.failures()[0]).toMatch(
       /^n2 was paused by somebody else, and not by harness \(\d+\.\d s after the start\)\.$/,
     );
     expect(await end(cluster, 1)).toMatchObject({ ok: true });
@@ -204,7 +204,7 @@ describe('a local node', () => {
     const cluster = await deploy({ directory: join(temporary, 'kept') });
     const signals = ['SIGSEGV', 'SIGABRT', 'SIGTERM'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
-    await expect.poll(() => [...cluster.findings(), ...cluster.troubles()]).toHaveLength(3);
+    await expect.poll(() => [...cluster.findings(), ...cluster.failures()]).toHaveLength(3);
     const findings = cluster.findings().toSorted((one, other) => (one.node < other.node ? -1 : 1));
     expect(findings).toMatchObject([
       {
@@ -225,7 +225,7 @@ describe('a local node', () => {
     mkdirSync(join(address, 'taken'), { recursive: true });
     expect(await end(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.troubles()).toEqual([
+    expect(cluster.failures()).toEqual([
       expect.stringMatching(
         /^Harness could not start n1, through no fault of the system: n1 exited with code 64\.\nIts log ends with\n[^]* exit 64: .*n1\.clients/,
       ),
@@ -243,7 +243,7 @@ describe('a local node', () => {
       /n1 did not start: it exited with code 71[^]*does not match its checksum/,
     );
     expect(cluster.findings()).toEqual([]);
-    expect(cluster.troubles()).toEqual([
+    expect(cluster.failures()).toEqual([
       expect.stringMatching(
         /^The disk failed: n1 exited with code 71\.\nIts log ends with\n[^]*does not match its checksum/,
       ),

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type NodeId, nodeNames } from '../../src/core/ids.ts';
-import type { Answer, Fault } from '../../src/environments/faults.ts';
+import type { Result, Fault } from '../../src/environments/faults.ts';
 import { local } from '../../src/environments/local/local.ts';
-import { nodeConfigOf } from '../../src/environments/real/node-config-of.ts';
+import { buildNodeConfig } from '../../src/environments/real/node-config-of.ts';
 import { clientId } from '../../src/protocol/wire.ts';
 import { exitCodes } from '../../src/runtimes/real/exit-codes.ts';
 import { ledger } from '../fixtures/ledger.ts';
@@ -46,12 +46,12 @@ test('a node that was killed does not start without its data, which somebody has
   const directory = join(temporary, 'nodes');
   await using cluster = await deploy(directory);
   const kill: Fault = { kind: 'kill', nodes: [n1] };
-  await new Promise<Answer<string>>((resolve) => cluster.faults.begin(1, kill, resolve));
+  await new Promise<Result<string>>((resolve) => cluster.faults.inject(1, kill, resolve));
   rmSync(directory, { recursive: true });
-  const ended = await new Promise<Answer<string>>((resolve) => cluster.faults.end(1, resolve));
+  const ended = await new Promise<Result<string>>((resolve) => cluster.faults.heal(1, resolve));
   expect(ended.ok).toBe(false);
   expect(cluster.findings()).toEqual([]);
-  expect(withoutTime(cluster.troubles?.())).toEqual([
+  expect(withoutTime(cluster.failures?.())).toEqual([
     `n1 could not be started: The folder ${directory}/n1/data was deleted during the run. Keep it until the run has ended`,
   ]);
   expect(existsSync(directory)).toBe(false);
@@ -65,18 +65,18 @@ test('a node that finds no space names the disk, and what to do', async ({ skip 
   disk.fill(0);
   const connection = cluster.world.connect(clientId(0), { reply: () => {}, undeliverable: () => {} });
   connection.request(1, n1, { type: 'enter', key: 'k', value: 'x'.repeat(10_000) });
-  await expect.poll(() => cluster.troubles?.()).toHaveLength(1);
+  await expect.poll(() => cluster.failures?.()).toHaveLength(1);
   expect(cluster.findings()).toEqual([]);
-  expect(withoutTime(cluster.troubles?.())).toEqual([
+  expect(withoutTime(cluster.failures?.())).toEqual([
     `n1 could not write to its disk: No space left on ${disk.path}. Free some space, or choose another folder with --store DIR`,
   ]);
 });
 
 test('the sockets of the nodes are missed when somebody deletes them', async () => {
   await using cluster = await deploy(null);
-  expect(cluster.troubles?.()).toEqual([]);
+  expect(cluster.failures?.()).toEqual([]);
   rmSync(temporary, { recursive: true });
-  expect(cluster.troubles?.()).toEqual([
+  expect(cluster.failures?.()).toEqual([
     expect.stringMatching(
       /^The folder .*\/harness-run-\w+ was deleted during the run\. Keep it until the run has ended\.$/,
     ),
@@ -85,7 +85,7 @@ test('the sockets of the nodes are missed when somebody deletes them', async () 
 
 test.skipIf(!existsSync('/dev/full'))('a node whose log cannot be written goes on', async () => {
   const socket = (name: string): string => `unix:${join(temporary, name)}`;
-  const config = nodeConfigOf(deploymentIn(null), {
+  const config = buildNodeConfig(deploymentIn(null), {
     self: n1,
     life: 1,
     epoch: Date.now(),

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { expect, test } from 'vitest';
-import { namespaceObstacle } from '../../src/environments/local/namespace-network.ts';
+import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
 import { Workplace } from '../integration/harness-program.ts';
 
 /** The first node has the data, and the others ask it. */
@@ -48,7 +48,7 @@ test('the links of local processes are cut with proof, or it is said before the 
   const before = networks();
   const command = 'test --system ./store.mjs --env local --nemesis partition:one --node-count 3 --seed 1';
   const { code, out, err } = await place.harness(...command.split(' '), '--time-limit', '6', '--nemesis-interval', '1');
-  const obstacle = namespaceObstacle();
+  const obstacle = whyNoNamespaces();
   const proven = /faults +(\d+) of \1 proven, \1 of \1 healed: \1 partition/.test(out);
   expect(obstacle === null ? { code, proven } : { code, err }).toEqual(
     obstacle === null ? { code: 0, proven: true } : { code: 254, err: obstacle },

@@ -46,8 +46,8 @@ function start(place: Workplace, programs: NodeCommand) {
     place: inTemporary(place.folder),
     onStarted: () => {},
     onGone: () => {},
-  }).begin(1);
-  return { life, [Symbol.dispose]: () => life.end() };
+  }).launch(1);
+  return { life, [Symbol.dispose]: () => life.kill() };
 }
 
 /** A program that writes its pid to a file and keeps running. */
@@ -68,7 +68,7 @@ describe('a node with several programs', () => {
     expect(pids.map(stoppedThreads)).toEqual([1, 1]);
     await node.life.resume(60_000);
     await expect.poll(() => pids.map(stoppedThreads)).toEqual([0, 0]);
-    node.life.end();
+    node.life.kill();
     await expect.poll(() => pids.map(identify)).toEqual([null, null]);
   });
 
@@ -85,7 +85,7 @@ describe('a node with several programs', () => {
     const other = await pidOf(place, 'one');
     process.kill(await pidOf(place, 'two'), signal);
     const how = `was ended by ${signal}, which harness did not send`;
-    expect(await node.life.exited).toMatchObject({ how, isTrouble: true });
+    expect(await node.life.exited).toMatchObject({ how, isEnvironmentFailure: true });
     await expect.poll(() => identify(other)).toBeNull();
   });
 });

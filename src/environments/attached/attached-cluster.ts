@@ -12,8 +12,8 @@ import { Control } from '../real/control.ts';
 import { setUp, versionOf } from '../real/service-start.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { RealWorld } from '../real/real-world.ts';
-import { requestsTo } from '../real/service-channel.ts';
-import { observe } from '../real/waiting.ts';
+import { serviceChannels } from '../real/service-channel.ts';
+import { poll } from '../real/waiting.ts';
 import { AttachedFaults } from './attached-faults.ts';
 import { BegunFaults } from './begun-faults.ts';
 import type { FaultScript, ScriptedKind } from './fault-script.ts';
@@ -50,7 +50,7 @@ export class AttachedCluster implements Cluster {
     const place = { options, run: epoch.toString(36), ...log };
     this.world = new RealWorld(
       realClock(epoch),
-      requestsTo(
+      serviceChannels(
         system,
         (node) => ({ kind: 'tcp', ...this.#addressOf(node) }),
         () => place,
@@ -79,7 +79,7 @@ export class AttachedCluster implements Cluster {
     await Promise.all(
       this.nodes.map(async (node) => {
         let why = '';
-        const ready = await observe(within, async () => {
+        const ready = await poll(within, async () => {
           signal.throwIfAborted();
           return await this.#control.ready(node).then(
             () => true,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
-import type { Answer, Fault, Link } from '../faults.ts';
+import type { Result, Fault, Link } from '../faults.ts';
 import { AttachedFaults } from './attached-faults.ts';
 import type { NodeAddress } from './node-addresses.ts';
 
@@ -65,9 +65,9 @@ afterEach(() => {
 
 const addressOf = (name: string): NodeAddress => ({ text: name, host: '127.0.0.1', port: nodes.get(name)?.port ?? 0 });
 
-const begin = (id: number, fault: Fault): Promise<Answer<string>> =>
-  new Promise((resolve) => faults.begin(id, fault, resolve));
-const end = (id: number): Promise<Answer<string>> => new Promise((resolve) => faults.end(id, resolve));
+const begin = (id: number, fault: Fault): Promise<Result<string>> =>
+  new Promise((resolve) => faults.inject(id, fault, resolve));
+const end = (id: number): Promise<Result<string>> => new Promise((resolve) => faults.heal(id, resolve));
 
 /** The calls since the last time. Those to different nodes have no order. */
 const called = (): readonly string[] => calls.splice(0).toSorted();

@@ -2,11 +2,11 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { combineAnswers, failure, success } from '../answers.ts';
-import { type Answer, type Done, type Fault, type FaultId, type Faults, isOneWay, nodesOf } from '../faults.ts';
-import { answerInTime } from '../real/answer-in-time.ts';
+import { combineResults, failure, success } from '../answers.ts';
+import { type Result, type Done, type Fault, type FaultId, type Faults, isOneWay, affectedNodes } from '../faults.ts';
+import { reportWithTimeout } from '../real/answer-in-time.ts';
 import type { Control } from '../real/control.ts';
-import type { Wanted } from '../real/real-node.ts';
+import type { NodeState } from '../real/real-node.ts';
 import { AttachedNode } from './attached-node.ts';
 import type { BegunFaults } from './begun-faults.ts';
 import type { ScriptedKind } from './fault-script.ts';
@@ -49,28 +49,28 @@ export class AttachedFaults implements Faults {
     );
   }
 
-  begin(id: FaultId, fault: Fault, done: Done<string>): void {
+  inject(id: FaultId, fault: Fault, done: Done<string>): void {
     if (!(this.kinds as ReadonlySet<string>).has(fault.kind))
       return done(failure(`the fault script has no ${fault.kind}`));
     if (isOneWay(fault)) return done(failure('connections to a store can only be cut both ways'));
     if (this.#active.has(id)) return done(failure(`fault ${id} is active already`));
     this.#active.set(id, fault);
-    answerInTime(this.#settle(fault), timeoutMs, done);
+    reportWithTimeout(this.#settle(fault), timeoutMs, done);
   }
 
-  end(id: FaultId, done: Done<string>): void {
+  heal(id: FaultId, done: Done<string>): void {
     const fault = this.#active.get(id);
     if (fault === undefined) return done(failure(`fault ${id} is not active`));
     this.#active.delete(id);
-    answerInTime(this.#settle(fault), timeoutMs, done);
+    reportWithTimeout(this.#settle(fault), timeoutMs, done);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
-    answerInTime(this.#control.inspect(node).then(success), timeoutMs, done);
+    reportWithTimeout(this.#control.inspect(node).then(success), timeoutMs, done);
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
-    answerInTime(this.#control.peek(node, key).then(success), timeoutMs, done);
+    reportWithTimeout(this.#control.peek(node, key).then(success), timeoutMs, done);
   }
 
   /** Ends all faults. Rejects if that failed for one. */
@@ -78,17 +78,17 @@ export class AttachedFaults implements Faults {
     this.#active.clear();
     const nodes = [...this.#nodes.values()];
     await Promise.all(nodes.map((node) => node.settle()));
-    const ended = combineAnswers(nodes.flatMap(({ run, links }) => [run, links]));
+    const ended = combineResults(nodes.flatMap(({ run, links }) => [run, links]));
     if (!ended.ok) throw new Error(ended.error);
   }
 
   /** Brings the nodes into the desired state, and answers with what was observed at those of the fault. */
-  async #settle(fault: Fault): Promise<Answer<string>> {
-    const nodes = [...new Set(nodesOf(fault))].map((name) => this.#nodes.get(name) as AttachedNode);
+  async #settle(fault: Fault): Promise<Result<string>> {
+    const nodes = [...new Set(affectedNodes(fault))].map((name) => this.#nodes.get(name) as AttachedNode);
     await Promise.all(nodes.map((node) => node.settle()));
     // Nodes that have just started again may have to be cut off from others.
     if (fault.kind === 'kill') await Promise.all([...this.#nodes.values()].map((node) => node.settle()));
-    return combineAnswers(
+    return combineResults(
       nodes.map(({ name, run, links }) => {
         const seen = fault.kind === 'partition' ? links : run;
         return seen.ok ? success(`${name}: ${seen.value}`) : seen;
@@ -96,7 +96,7 @@ export class AttachedFaults implements Faults {
     );
   }
 
-  #wanted(node: NodeId): Wanted {
+  #wanted(node: NodeId): NodeState {
     const isUnder = (kind: 'kill' | 'pause'): boolean =>
       [...this.#active.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
     if (isUnder('kill')) return 'down';

@@ -6,9 +6,9 @@
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { failure, success } from '../answers.ts';
-import type { Answer } from '../faults.ts';
-import type { Wanted } from '../real/real-node.ts';
-import { inTime, observe } from '../real/waiting.ts';
+import type { Result } from '../faults.ts';
+import type { NodeState } from '../real/real-node.ts';
+import { withTimeout, poll } from '../real/waiting.ts';
 import type { BegunFaults } from './begun-faults.ts';
 import type { NodeAddress } from './node-addresses.ts';
 import { openConnection, takesConnections } from './open-connection.ts';
@@ -18,7 +18,7 @@ export interface AttachedNodeOptions {
   readonly address: NodeAddress;
   readonly script: Pick<BegunFaults, 'begin' | 'end'>;
   /** The desired state, according to the active faults. */
-  wanted(): Wanted;
+  wanted(): NodeState;
   /** The nodes from which it must not receive anything. */
   wantedCuts(): readonly AttachedNode[];
   /** Whether the node answers a read. */
@@ -34,13 +34,13 @@ export class AttachedNode {
   readonly name: NodeId;
   readonly address: NodeAddress;
   readonly #options: AttachedNodeOptions;
-  #state: Wanted = 'running';
+  #state: NodeState = 'running';
   /** Number of restarts. */
   #restarts = 0;
   /** The cuts that the script has made, with the restarts of both nodes at that time. */
   readonly #cuts = new Map<AttachedNode, string>();
-  #run: Answer<string> = success('runs');
-  #links: Answer<string> = success('is not cut off');
+  #run: Result<string> = success('runs');
+  #links: Result<string> = success('is not cut off');
   #changes: Promise<void> = Promise.resolve();
 
   constructor(options: AttachedNodeOptions) {
@@ -49,7 +49,7 @@ export class AttachedNode {
     this.address = options.address;
   }
 
-  get state(): Wanted {
+  get state(): NodeState {
     return this.#state;
   }
 
@@ -64,12 +64,12 @@ export class AttachedNode {
   }
 
   /** What was observed when it was last killed, paused, started or continued. */
-  get run(): Answer<string> {
+  get run(): Result<string> {
     return this.#run;
   }
 
   /** What was observed when its links were last cut or restored. */
-  get links(): Answer<string> {
+  get links(): Result<string> {
     return this.#state === 'down' ? success('is down') : this.#links;
   }
 
@@ -96,7 +96,7 @@ export class AttachedNode {
       this.#state = 'down';
       const output = await script.begin('kill', address.text, []);
       // A process manager may have started the node again already, but the connection cannot have survived.
-      const isGone = (await inTime(killTimeout, Promise.resolve(closed))) ?? !(await takesConnections(address));
+      const isGone = (await withTimeout(killTimeout, Promise.resolve(closed))) ?? !(await takesConnections(address));
       if (isGone) return output;
       throw new HarnessError(
         `${this.name} still has a connection from before it was killed. The script said: ${output}`,
@@ -111,7 +111,7 @@ export class AttachedNode {
     const output = await script.end('kill', address.text);
     this.#state = 'running';
     this.#restarts++;
-    const serves = await observe(restartTimeout, async () => (await takesConnections(address)) || null);
+    const serves = await poll(restartTimeout, async () => (await takesConnections(address)) || null);
     if (serves === null) throw new HarnessError(`nobody listens on ${address.text} after the node was started again`);
     return output === '' ? 'takes connections again' : output;
   }
@@ -167,7 +167,7 @@ export class AttachedNode {
   }
 }
 
-async function answerOf(change: () => Promise<string>): Promise<Answer<string>> {
+async function answerOf(change: () => Promise<string>): Promise<Result<string>> {
   try {
     return success(await change());
   } catch (error) {

@@ -20,7 +20,7 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
   return {
     name: 'attached',
     faults: kinds,
-    lacks: new Map(scriptedKinds.filter((kind) => !kinds.has(kind)).map((kind) => [kind, missing(kind, faults)])),
+    limitations: new Map(scriptedKinds.filter((kind) => !kinds.has(kind)).map((kind) => [kind, missing(kind, faults)])),
     async deploy(deployment, signal) {
       const { system } = deployment;
       invariant(system.kind === 'service', () => `${system.name} cannot be reached from outside`);
@@ -42,7 +42,7 @@ const missing = (kind: ScriptedKind, faults: string | null): string =>
     : `"${faults} list" does not name the fault ${kind}. Add it to the script, or leave it out of --nemesis.`;
 
 /** For people: which node is which. */
-export const namesOf = ({ nodes }: RunningCluster): string =>
+export const describeAddresses = ({ nodes }: RunningCluster): string =>
   parseNodes(nodes)
     .map(({ text }, index) => `n${index + 1} is ${text}`)
     .join(', ');

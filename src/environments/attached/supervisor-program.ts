@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { ignoreTerminationSignals } from '../real/outlive.ts';
 import { identify } from '../real/process-table.ts';
-import { observe } from '../real/waiting.ts';
+import { poll } from '../real/waiting.ts';
 
 export type SupervisorMessage =
   | {
@@ -40,6 +40,6 @@ await Promise.all([...left.values()].filter((begun) => !isCut(begun)).map(undo))
 await Promise.all([...left.values()].filter(isCut).map(undo));
 
 async function undo({ script, words, pid }: Begun): Promise<void> {
-  if (pid !== null) await observe(timeoutMs, () => (identify(pid) === null ? true : null));
+  if (pid !== null) await poll(timeoutMs, () => (identify(pid) === null ? true : null));
   await execa(script, words, { stdio: 'ignore', reject: false, timeout: timeoutMs });
 }

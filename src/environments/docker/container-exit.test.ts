@@ -69,7 +69,7 @@ describe.concurrent('the exit of a container', () => {
 
   it('with code 0 is trouble where a service ended so well that somebody must have asked for it', async () => {
     const how = 'exited with code 0, as a program does that is asked to stop';
-    expect(await exit(0, { isOurs: false })).toEqual({ code: 0, how, isTrouble: true });
+    expect(await exit(0, { isOurs: false })).toEqual({ code: 0, how, isEnvironmentFailure: true });
   });
 
   it('for want of memory names the limit that it broke, although the engine learns of it later', async () => {
@@ -85,6 +85,6 @@ describe.concurrent('the exit of a container', () => {
   it('for want of memory is trouble where it had no limit', async () => {
     const how = 'was killed because the memory of its machine was used up';
     const state = (): object => ({ OOMKilled: true });
-    expect(await exit(137, { state })).toEqual({ code: 137, how, isTrouble: true });
+    expect(await exit(137, { state })).toEqual({ code: 137, how, isEnvironmentFailure: true });
   });
 });

@@ -5,9 +5,9 @@
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
-import { endedBy, interruption } from '../real/exits.ts';
+import { exitBySignal, interruption } from '../real/exits.ts';
 import type { Exit } from '../real/exit.ts';
-import { inTime, observe } from '../real/waiting.ts';
+import { withTimeout, poll } from '../real/waiting.ts';
 
 export interface EndedContainer {
   readonly docker: Docker;
@@ -34,8 +34,8 @@ export async function exitOf(code: number, ended: EndedContainer): Promise<Exit>
   const state = await stateOf(ended.container);
   if (state !== null) {
     const [lackedMemory, sent] = await Promise.all([
-      observe(newsWithin, () => lacksMemory(ended.container)),
-      inTime(newsWithin + answerWithin, signalSentTo(ended, state)),
+      poll(newsWithin, () => lacksMemory(ended.container)),
+      withTimeout(newsWithin + answerWithin, signalSentTo(ended, state)),
     ]);
     if (lackedMemory === true) return killedForMemory(code, ended.memory);
     if (sent !== null && (signal === null || signal === sent))
@@ -45,13 +45,13 @@ export async function exitOf(code: number, ended: EndedContainer): Promise<Exit>
     return {
       code,
       how: `${exited.how} when its container, its network holder or the engine was gone`,
-      isTrouble: true,
+      isEnvironmentFailure: true,
     };
   // A server that exits normally was asked to stop, if not through the engine then by a signal to its process, or by
   // Podman, which does not report that it stops a container.
   if (code === 0 && !ended.isOurs)
-    return { code, how: `${exited.how}, as a program does that is asked to stop`, isTrouble: true };
-  return signal === null ? exited : endedBy(signal, code);
+    return { code, how: `${exited.how}, as a program does that is asked to stop`, isEnvironmentFailure: true };
+  return signal === null ? exited : exitBySignal(signal, code);
 }
 
 /** Whether a container and its network holder still exist. Never rejects. */
@@ -75,7 +75,8 @@ const lacksMemory = async (container: Docker.Container): Promise<true | null> =>
 
 /** Exceeding a configured limit is the system's fault. Running out of the machine's memory is not. */
 function killedForMemory(code: number, limit: number | null): Exit {
-  if (limit === null) return { code, how: 'was killed because the memory of its machine was used up', isTrouble: true };
+  if (limit === null)
+    return { code, how: 'was killed because the memory of its machine was used up', isEnvironmentFailure: true };
   const how = `was killed because it used more memory than --node-memory allows (${limit / 2 ** 20} MiB)`;
   return { code, how, isExplained: true };
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Life } from '../real/real-node.ts';
+import type { Incarnation } from '../real/real-node.ts';
 import { ContainerLauncher } from './container-launcher.ts';
 
 let folder: string;
@@ -25,7 +25,12 @@ interface Behaviour {
 }
 
 /** A container of an engine that does what the test says. */
-function begin({ state, isStanding = true, closed = new AbortController().signal, ...behaviour }: Behaviour): Life {
+function begin({
+  state,
+  isStanding = true,
+  closed = new AbortController().signal,
+  ...behaviour
+}: Behaviour): Incarnation {
   const container = {
     start: async () => undefined,
     wait: () => new Promise(() => {}),
@@ -45,7 +50,7 @@ function begin({ state, isStanding = true, closed = new AbortController().signal
     isOurs: true,
     memory: null,
     closed,
-  }).begin(1);
+  }).launch(1);
 }
 
 const fails = (error: Error) => (): Promise<never> => Promise.reject(error);
@@ -57,14 +62,18 @@ describe('the exit of a container', () => {
       {
         "code": null,
         "how": "could not be started: (HTTP code 500) cannot join the network",
-        "isTrouble": true,
+        "isEnvironmentFailure": true,
       }
     `);
   });
 
   it('is an interruption when it could not be started since its network holder or itself was taken away', async () => {
     const start = fails(refused(404, 'no such container'));
-    const gone = { code: null, how: 'could not be started: (HTTP code 404) no such container', isTrouble: true };
+    const gone = {
+      code: null,
+      how: 'could not be started: (HTTP code 404) no such container',
+      isEnvironmentFailure: true,
+    };
     expect(await begin({ start, isStanding: false }).exited).toEqual({ ...gone, isInterruption: true });
     const state = (): never => {
       throw refused(404, 'no such container');
@@ -84,7 +93,7 @@ describe('the exit of a container', () => {
       {
         "code": null,
         "how": "was lost sight of: socket hang up",
-        "isTrouble": true,
+        "isEnvironmentFailure": true,
       }
     `);
   });
@@ -94,7 +103,7 @@ describe('the exit of a container', () => {
       {
         "code": 137,
         "how": "exited with code 137 when its container, its network holder or the engine was gone",
-        "isTrouble": true,
+        "isEnvironmentFailure": true,
       }
     `);
     expect(await begin({ wait: exits(70), isStanding: false }).exited).toEqual({
@@ -109,7 +118,7 @@ describe('the exit of a container', () => {
       kill = () => resolve({ StatusCode: 137 });
     });
     const life = begin({ wait: () => killed, kill: async () => kill() });
-    life.end();
+    life.kill();
     expect(await life.exited).toEqual({ code: 137, how: 'exited with code 137' });
   });
 

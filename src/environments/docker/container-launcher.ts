@@ -5,9 +5,9 @@ import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { messageOf } from '../../core/errors.ts';
 import { addToLog } from '../real/node-log.ts';
-import type { Life, NodeLauncher, Wanted } from '../real/real-node.ts';
+import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import type { Exit } from '../real/exit.ts';
-import { inTime, observe } from '../real/waiting.ts';
+import { withTimeout, poll } from '../real/waiting.ts';
 import type { Attached } from './attached.ts';
 import { attach } from './attached.ts';
 import type { EndedContainer } from './container-exit.ts';
@@ -35,14 +35,14 @@ export class ContainerLauncher implements NodeLauncher {
     this.#options = options;
   }
 
-  begin(life: number): Life {
+  launch(life: number): Incarnation {
     return new ContainerLife(this.#options, life);
   }
 }
 
-class ContainerLife implements Life {
+class ContainerLife implements Incarnation {
   readonly exited: Promise<Exit>;
-  readonly begun: Promise<unknown>;
+  readonly started: Promise<unknown>;
   readonly #options: ContainerOptions;
   /** Whether harness has killed it, so that the reason for the exit is known. */
   #isEnded = false;
@@ -50,14 +50,14 @@ class ContainerLife implements Life {
   constructor(options: ContainerOptions, life: number) {
     this.#options = options;
     const running = this.#run(life);
-    this.begun = running.catch(() => null);
+    this.started = running.catch(() => null);
     this.exited = running.then(
       ({ streams }) => this.#watch(streams),
       // The program has not started yet, so the failure is the engine's or ours.
       async (error: unknown): Promise<Exit> => ({
         code: null,
         how: `could not be started: ${words(error)}`,
-        isTrouble: true,
+        isEnvironmentFailure: true,
         // Somebody has removed its container or its network holder.
         ...((await isLeft({ ...this.#options, container: this.#container })) ? {} : { isInterruption: true }),
       }),
@@ -68,9 +68,9 @@ class ContainerLife implements Life {
     return 'has no process any more: its container was killed';
   }
 
-  end(): void {
+  kill(): void {
     this.#isEnded = true;
-    void this.begun.then(() =>
+    void this.started.then(() =>
       this.#container
         .kill({ signal: 'SIGKILL' })
         // The container is gone. Its exit is reported elsewhere.
@@ -83,7 +83,7 @@ class ContainerLife implements Life {
   }
 
   async stop(within: number): Promise<string | null> {
-    await this.begun;
+    await this.started;
     const paused = await this.#change(within, 'stopped', () => this.#container.pause());
     return paused === null ? null : 'is frozen (its container is paused)';
   }
@@ -93,9 +93,9 @@ class ContainerLife implements Life {
   }
 
   /** Retries until the state is reached, because a busy kernel is sometimes "unable to freeze" a container. */
-  async #change(within: number, wanted: Wanted, ask: () => Promise<unknown>): Promise<true | null> {
+  async #change(within: number, wanted: NodeState, ask: () => Promise<unknown>): Promise<true | null> {
     let refusal: unknown = null;
-    const changed = await observe(within, async () => {
+    const changed = await poll(within, async () => {
       const seen = await this.observe();
       if (seen === wanted) return true;
       if (seen === 'down') return false;
@@ -107,7 +107,7 @@ class ContainerLife implements Life {
     return null;
   }
 
-  async observe(): Promise<Wanted> {
+  async observe(): Promise<NodeState> {
     const { State: state } = await this.#container.inspect();
     if (!state.Running) return 'down';
     return state.Paused ? 'stopped' : 'running';
@@ -147,11 +147,11 @@ class ContainerLife implements Life {
       const { closed: abortSignal } = this.#options;
       const { StatusCode: code } = (await this.#container.wait({ abortSignal })) as { readonly StatusCode: number };
       // The log is read immediately after the exit is reported, so wait for the last output.
-      await inTime(lastWords, streams.ended);
+      await withTimeout(lastWords, streams.ended);
       if (this.#isEnded) return { code, how: `exited with code ${code}` };
       return await exitOf(code, { ...this.#options, container: this.#container });
     } catch (error) {
-      return { code: null, how: `was lost sight of: ${words(error)}`, isTrouble: true };
+      return { code: null, how: `was lost sight of: ${words(error)}`, isEnvironmentFailure: true };
     }
   }
 }

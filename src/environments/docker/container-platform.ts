@@ -16,9 +16,9 @@ import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
-import type { FaultsOfKind } from '../real/real-faults.ts';
+import type { FaultHandler } from '../real/real-faults.ts';
 import { Supervisor } from '../real/supervisor.ts';
-import { inTime } from '../real/waiting.ts';
+import { withTimeout } from '../real/waiting.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { ContainerFactory } from './container-factory.ts';
@@ -50,7 +50,7 @@ export class ContainerPlatform implements NodePlatform {
   readonly epoch: number = Date.now();
   readonly folder: string = temporaryFolder('docker');
   readonly links: FirewalledLinks;
-  readonly closing: NodePlatform['closing'];
+  readonly cleanupSteps: NodePlatform['cleanupSteps'];
   readonly members: NodePlatform['members'];
   readonly run: string = randomBytes(4).toString('hex');
   readonly supervisor: Supervisor;
@@ -94,12 +94,12 @@ export class ContainerPlatform implements NodePlatform {
     const { peers, clients } = this.#launch.ports;
     this.links = new FirewalledLinks(this.#holders, {
       cut: this.#launch.linkPorts,
-      dialled: peers[0] ?? clients,
+      probe: peers[0] ?? clients,
     });
     this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
     this.supervisor.register(this.run, { kind: 'run', run: this.run, place: parts.engine.place });
     this.supervisor.register(this.folder, { kind: 'remove', path: this.folder });
-    this.closing = [
+    this.cleanupSteps = [
       // First, so that no more holders start while data is collected.
       () => (this.#closing = true),
       () => (deployment.directory === null ? null : keepData(this.#holders, deployment.directory, this.epoch)),
@@ -115,11 +115,11 @@ export class ContainerPlatform implements NodePlatform {
     return this.#addresses.get(node) ?? { kind: 'tcp', host: '127.0.0.1', port: 1 };
   }
 
-  troubles(): readonly string[] {
+  failures(): readonly string[] {
     return this.#troubles;
   }
 
-  launcherOf(node: NodeId, folder: string): ContainerLauncher {
+  createLauncher(node: NodeId, folder: string): ContainerLauncher {
     return new ContainerLauncher({
       docker: this.#parts.engine.docker,
       folder,
@@ -144,10 +144,10 @@ export class ContainerPlatform implements NodePlatform {
     this.#containers.set(node, await this.#factory.createNode(node, holder, life));
   }
 
-  more(parts: CommonParts): ReadonlyMap<FaultKind, FaultsOfKind> {
+  extraHandlers(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler> {
     const common = { ...parts, holders: this.#holders };
-    const all = new Map<FaultKind, FaultsOfKind>([
-      ['clock', new ClockFaults({ ...common, epoch: this.epoch })],
+    const all = new Map<FaultKind, FaultHandler>([
+      ['clock', new ClockFaults({ ...parts, clocks: this.#holders, epoch: this.epoch })],
       ['packets', new PacketFaults({ ...common, port: this.#launch.linkPorts?.[0] ?? null })],
     ]);
     return new Map([...all].filter(([kind]) => this.#parts.faults.has(kind)));
@@ -163,11 +163,11 @@ export class ContainerPlatform implements NodePlatform {
     await preparing;
   }
 
-  async standing(node: NodeId): Promise<void> {
+  async whenStartable(node: NodeId): Promise<void> {
     await this.#standing.get(node);
   }
 
-  settled(): void {
+  afterStart(): void {
     void this.#wake();
   }
 
@@ -254,7 +254,7 @@ export class ContainerPlatform implements NodePlatform {
 
   async #lookAt(node: NodeId): Promise<'there' | 'gone' | 'silent'> {
     const running = this.#holders.get(node)?.isRunning() ?? Promise.resolve(false);
-    const seen = await inTime(
+    const seen = await withTimeout(
       inspectTimeoutMs,
       running.catch(() => null),
     );

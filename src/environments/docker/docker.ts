@@ -1,13 +1,13 @@
 import { posix, relative, sep } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
-import type { Environment, Lacks } from '../environment.ts';
+import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { compiledPath } from '../real/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { startCluster } from '../real/start-cluster.ts';
-import { ordinaryFaultKinds } from '../real/real-faults.ts';
-import { abilitiesOf } from './abilities.ts';
-import { packetLacks } from './packet-faults.ts';
+import { basicFaultKinds } from '../real/real-faults.ts';
+import { detectCapabilities } from './detect-capabilities.ts';
+import { packetLimitations } from './packet-faults.ts';
 import { DockerCluster } from './docker-cluster.ts';
 import type { Engine } from './engine.ts';
 import { awaitEngine } from './engine-return.ts';
@@ -26,10 +26,10 @@ export interface DockerOptions extends Omit<ImageOptions, 'program'> {
 }
 
 /** All fault kinds that containers may support. Which ones they do is only known after the images are built. */
-export const dockerFaultKinds: ReadonlySet<FaultKind> = new Set<FaultKind>([...ordinaryFaultKinds, 'clock', 'packets']);
+export const dockerFaultKinds: ReadonlySet<FaultKind> = new Set<FaultKind>([...basicFaultKinds, 'clock', 'packets']);
 
 /** Faults that containers do not support with any kernel. */
-export const dockerLacks: Lacks = packetLacks(null);
+export const dockerLimitations: Limitations = packetLimitations(null);
 
 /**
  * Nodes in containers. `nodeProgram` is what a node runs: in the CLI `new URL('./node-bundle.js', import.meta.url)`; a
@@ -41,10 +41,10 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   const { pull = pullPolicyOf(undefined) } = options;
   const images = await ensureImages(engine, { ...options, program, pull });
   const { memory = null, cpus = null } = options.limits ?? {};
-  const abilities = options.tryPackets === true ? await abilitiesOf(engine, images) : null;
+  const abilities = options.tryPackets === true ? await detectCapabilities(engine, images) : null;
   const canShape = abilities !== null && (abilities.rate || abilities.delay);
   const faults = new Set<FaultKind>([
-    ...ordinaryFaultKinds,
+    ...basicFaultKinds,
     ...(images.faketime === null ? [] : ['clock' as const]),
     ...(canShape ? ['packets' as const] : []),
   ]);
@@ -62,7 +62,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   return {
     name: 'docker',
     faults,
-    lacks: packetLacks(abilities),
+    limitations: packetLimitations(abilities),
     deploy: async (deployment, signal) => {
       // Each client may connect to every node. The engine needs a few connections per container.
       requireOpenFiles(((deployment.clients ?? 0) + 6) * deployment.nodes.length + 30);

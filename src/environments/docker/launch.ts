@@ -5,7 +5,7 @@ import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Deployment } from '../environment.ts';
 import { Roster } from '../real/roster.ts';
 import type { ServiceMembers } from '../real/service-membership.ts';
-import { nodeConfigOf } from '../real/node-config-of.ts';
+import { buildNodeConfig } from '../real/node-config-of.ts';
 import { clockVariables } from '../real/clock-variables.ts';
 import type { Holder } from './holder/holder.ts';
 import { serviceImage } from './images/service-image.ts';
@@ -75,7 +75,7 @@ function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchPlace): L
       Env: variables(clock),
     }),
     async provide(self, life) {
-      const config = nodeConfigOf(deployment, {
+      const config = buildNodeConfig(deployment, {
         self,
         life,
         epoch,
@@ -96,7 +96,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchPlace, system: Se
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peers[0] ?? clients}`;
   const roster = new Roster(nodes);
   const of = (self: NodeId, life: number = 1) =>
-    system.launch({ ...roster.placeOf(self, volume), options, addressOf, clientOf, peerOf, life });
+    system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life });
   /** Null: the image of our own nodes. */
   const images = new Map<NodeId, string | null>();
   return {
@@ -127,7 +127,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchPlace, system: Se
     },
     async provide(node, life, holder) {
       if (!roster.isFresh(node)) return '';
-      const { directory } = roster.placeOf(node, volume);
+      const { directory } = roster.placement(node, volume);
       const { files = {} } = of(node, life);
       for (const folder of foldersOf(Object.keys(files))) await holder.share(posix.join(directory, folder));
       for (const [path, text] of Object.entries(files)) await holder.write(`${directory}/${path}`, text);

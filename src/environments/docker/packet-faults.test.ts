@@ -45,7 +45,7 @@ function packets(world: World = {}): PacketFaults {
   const names = [n1, n2, n3];
   return new PacketFaults({
     holders: new Map(names.map((name) => [name, holder(`of ${name}`)])),
-    nodes: new Map(names.map((name) => [name, { well: true }])),
+    nodes: new Map(names.map((name) => [name, { isHealthy: true }])),
     isCut,
     port,
     timeoutMs: 400,
@@ -68,14 +68,14 @@ const both = [
 describe('with correct holders', () => {
   test('every link is proved, and proved to be well again', async () => {
     const faults = packets();
-    expect(await faults.begin(1, narrow)).toEqual({
+    expect(await faults.inject(1, narrow)).toEqual({
       ok: true,
       value: ['n1>n2', 'n1>n3', 'n2>n3']
         .map((link) => `a volley of 8000 bytes over ${link} took 402 ms, while the link carried 8000 bytes in 402 ms`)
         .join('; '),
     });
-    expect(await faults.lasted(1, narrow)).toMatchObject({ ok: true });
-    expect(await faults.end(1, narrow)).toEqual({
+    expect(await faults.checkActive(1, narrow)).toMatchObject({ ok: true });
+    expect(await faults.heal(1, narrow)).toEqual({
       ok: true,
       value: ['n1>n2', 'n1>n3', 'n2>n3']
         .map((link) => `a volley of 8000 bytes over ${link} took 2 ms again`)
@@ -90,48 +90,48 @@ describe('with correct holders', () => {
   ])('a busy link is proved by what it carries: a volley is %s', async (_, own, connecting, words) => {
     const faults = packets({ own, connecting });
     const answer = { ok: true, value: expect.stringContaining(`a volley of 8000 bytes over n1>n2 ${words}`) };
-    expect(await faults.begin(1, narrow)).toEqual(answer);
-    expect(await faults.end(1, narrow)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, narrow)).toEqual(answer);
+    expect(await faults.heal(1, narrow)).toMatchObject({ ok: true });
   });
 
   test('a delay of a few milliseconds is proved as well', async () => {
     const faults = packets();
-    expect(await faults.begin(1, slow)).toMatchObject({ ok: true });
-    expect(await faults.end(1, slow)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, slow)).toMatchObject({ ok: true });
+    expect(await faults.heal(1, slow)).toMatchObject({ ok: true });
   });
 
   test.each(both)(
     'links of a service are proved %s by the holders, since it does not answer volleys',
     async (_, weather) => {
       const faults = packets({ port: null });
-      expect(await faults.begin(1, weather)).toMatchObject({ ok: true });
-      expect(await faults.lasted(1, weather)).toMatchObject({ ok: true });
-      expect(await faults.end(1, weather)).toMatchObject({ ok: true });
+      expect(await faults.inject(1, weather)).toMatchObject({ ok: true });
+      expect(await faults.checkActive(1, weather)).toMatchObject({ ok: true });
+      expect(await faults.heal(1, weather)).toMatchObject({ ok: true });
     },
   );
 
   test('a link that another fault cuts is not waited for, unless there is no other', async () => {
     const cut = packets({ isCut: ([, to]) => to === n3 });
-    expect(await cut.begin(1, narrow)).toMatchInlineSnapshot(`
+    expect(await cut.inject(1, narrow)).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "a volley of 8000 bytes over n1>n2 took 402 ms, while the link carried 8000 bytes in 402 ms",
       }
     `);
-    expect(await packets({ isCut: () => true }).begin(1, narrow)).toMatchObject({ ok: false });
+    expect(await packets({ isCut: () => true }).inject(1, narrow)).toMatchObject({ ok: false });
   });
 });
 
 describe('a bug in a holder is detected', () => {
   test.each(both)('when only one link is %s', async (_, weather) => {
-    const { ok, error } = { error: '', ...(await packets({ bug: (ways) => ways.slice(0, 1) }).begin(1, weather)) };
+    const { ok, error } = { error: '', ...(await packets({ bug: (ways) => ways.slice(0, 1) }).inject(1, weather)) };
     expect({ ok, names: error.includes('n1>n3') && !error.includes('n1>n2') }).toEqual({ ok: false, names: true });
   });
 
   test.each(both)('when links stay %s at the end', async (_, weather) => {
     const faults = packets({ bug: (ways) => (ways.length === 0 ? null : ways) });
-    expect(await faults.begin(1, weather)).toMatchObject({ ok: true });
-    expect(await faults.end(1, weather)).toMatchObject({ ok: false });
+    expect(await faults.inject(1, weather)).toMatchObject({ ok: true });
+    expect(await faults.heal(1, weather)).toMatchObject({ ok: false });
   });
 
   test('when a link becomes much narrower than asked, or slower', async () => {
@@ -141,27 +141,27 @@ describe('a bug in a holder is detected', () => {
       delay: way.delay === null ? null : { ...way.delay, mean: way.delay.mean * 20 },
     });
     for (const [, weather] of both)
-      expect(await packets({ bug: (ways) => ways.map(worse) }).begin(1, weather)).toMatchObject({ ok: false });
+      expect(await packets({ bug: (ways) => ways.map(worse) }).inject(1, weather)).toMatchObject({ ok: false });
   });
 
   test('when a busy link is wider than asked', async () => {
     const wider = (way: ShapedWay): ShapedWay => ({ ...way, rate: way.rate === null ? null : 5 * way.rate });
     const faults = packets({ bug: (ways) => ways.map(wider), own: 150_000 });
-    expect(await faults.begin(1, narrow)).toMatchObject({ ok: false });
+    expect(await faults.inject(1, narrow)).toMatchObject({ ok: false });
   });
 
   test('when a link that is narrow and busy is not slow as well', async () => {
     const faults = packets({ bug: (ways) => ways.map((way) => ({ ...way, delay: null })), own: 40_000 });
-    expect(await faults.begin(1, narrow)).toMatchObject({ ok: true });
-    expect(await faults.begin(2, slow)).toMatchObject({ ok: false });
+    expect(await faults.inject(1, narrow)).toMatchObject({ ok: true });
+    expect(await faults.inject(2, slow)).toMatchObject({ ok: false });
   });
 
   test('when a link is well again before the end', async () => {
     let well = false;
     const faults = packets({ bug: (ways) => (well ? [] : ways) });
-    expect(await faults.begin(1, narrow)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, narrow)).toMatchObject({ ok: true });
     well = true;
-    await faults.begin(2, fault({ type: 'rate', bytesPerSecond: 1_000_000 }));
-    expect(await faults.lasted(1, narrow)).toMatchObject({ ok: false });
+    await faults.inject(2, fault({ type: 'rate', bytesPerSecond: 1_000_000 }));
+    expect(await faults.checkActive(1, narrow)).toMatchObject({ ok: false });
   });
 });

@@ -6,18 +6,18 @@
  */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { Lacks } from '../environment.ts';
-import type { Answer, Fault, FaultId, FaultVariety, Link, PacketInterference } from '../faults.ts';
+import type { Limitations } from '../environment.ts';
+import type { Result, Fault, FaultId, FaultVariant, Link, PacketInterference } from '../faults.ts';
 import { linkName } from '../link-proof.ts';
-import { combineAnswers, failure, success } from '../answers.ts';
-import type { FaultsOfKind } from '../real/real-faults.ts';
-import { observe } from '../real/waiting.ts';
+import { combineResults, failure, success } from '../answers.ts';
+import type { FaultHandler } from '../real/real-faults.ts';
+import { poll } from '../real/waiting.ts';
 import type { Holder } from './holder/holder.ts';
-import type { Abilities, Carried, ShapedWay } from './holder/requests.ts';
+import type { SidecarCapabilities, Carried, ShapedWay } from './holder/requests.ts';
 
 export interface PacketParts {
   readonly holders: ReadonlyMap<NodeId, Pick<Holder, 'address' | 'shape' | 'push' | 'answering'>>;
-  readonly nodes: ReadonlyMap<NodeId, { readonly well: boolean }>;
+  readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly isCut: (link: Link) => boolean;
   /**
    * The port of our own nodes for their peers, which answers volleys. Null for services: their nodes may talk over any
@@ -56,8 +56,8 @@ const hidden = 'TCP hides what happens to single packets, so containers cannot s
 const elsewhere = 'Use --env sim for it.';
 
 /** The packet faults that this engine's kernel does not support. `null`: the kernel was not checked. */
-export function packetLacks(abilities: Pick<Abilities, 'rate' | 'delay'> | null): Lacks {
-  const lacks = new Map<FaultVariety, string>();
+export function packetLimitations(abilities: Pick<SidecarCapabilities, 'rate' | 'delay'> | null): Limitations {
+  const lacks = new Map<FaultVariant, string>();
   for (const type of ['loss', 'duplicate', 'reorder'] as const)
     lacks.set(`packets:${type}`, `${hidden} packets:${type}. ${elsewhere}`);
   lacks.set('packets:hold', `No packets can be held and let go in containers, as packets:hold does. ${elsewhere}`);
@@ -73,7 +73,7 @@ export function packetLacks(abilities: Pick<Abilities, 'rate' | 'delay'> | null)
   return lacks;
 }
 
-export class PacketFaults implements FaultsOfKind {
+export class PacketFaults implements FaultHandler {
   readonly #parts: PacketParts;
   readonly #timeoutsMs: { readonly first: number; readonly later: number };
   readonly #active = new Map<FaultId, { readonly links: readonly Link[]; readonly weather: DelayOrRate }>();
@@ -83,7 +83,7 @@ export class PacketFaults implements FaultsOfKind {
     this.#timeoutsMs = { first: parts.timeoutMs ?? beginTimeoutMs, later: parts.timeoutMs ?? endTimeoutMs };
   }
 
-  async begin(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async inject(id: FaultId, fault: Fault): Promise<Result<string>> {
     const weather = weatherOf(fault);
     if (weather === null || fault.kind !== 'packets')
       return failure('containers know slow and narrow links only, for messages of every kind');
@@ -92,12 +92,12 @@ export class PacketFaults implements FaultsOfKind {
     return await this.#prove(fault.links, null, this.#timeoutsMs.first);
   }
 
-  async lasted(_id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async checkActive(_id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'packets' || this.#observable(fault.links).length === 0) return success('');
     return await this.#prove(fault.links, null);
   }
 
-  async end(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async heal(id: FaultId, fault: Fault): Promise<Result<string>> {
     const weather = weatherOf(fault);
     if (!this.#active.delete(id) || weather === null || fault.kind !== 'packets') return success('nothing was changed');
     await this.#shape();
@@ -118,7 +118,7 @@ export class PacketFaults implements FaultsOfKind {
   /** The links between healthy nodes that are not cut. */
   #observable(links: readonly Link[]): readonly Link[] {
     const { nodes, isCut } = this.#parts;
-    return links.filter((link) => !isCut(link) && link.every((node) => nodes.get(node)?.well === true));
+    return links.filter((link) => !isCut(link) && link.every((node) => nodes.get(node)?.isHealthy === true));
   }
 
   async #shape(): Promise<void> {
@@ -142,16 +142,16 @@ export class PacketFaults implements FaultsOfKind {
     links: readonly Link[],
     ended: DelayOrRate | null,
     timeoutMs = this.#timeoutsMs.later,
-  ): Promise<Answer<string>> {
+  ): Promise<Result<string>> {
     const deadline = performance.now() + timeoutMs;
-    const there = await observe(timeoutMs, async () => (this.#observable(links).length === 0 ? await pause() : true));
+    const there = await poll(timeoutMs, async () => (this.#observable(links).length === 0 ? await pause() : true));
     if (there === null) return failure('other faults cut or stopped its links: there was nothing to see');
     const senders = new Map<NodeId, Link[]>();
     for (const link of links) senders.set(link[0], [...(senders.get(link[0]) ?? []), link]);
     // One after the other, because simultaneous volleys would slow each other down.
     const results = await Promise.all(
       [...senders.values()].map(async (own) => {
-        const answers: (Answer<string> | null)[] = [];
+        const answers: (Result<string> | null)[] = [];
         for (const link of own) {
           const answer = await this.#proveLink(link, ended, deadline);
           answers.push(answer);
@@ -163,11 +163,11 @@ export class PacketFaults implements FaultsOfKind {
     );
     const seen = results.flat().filter((each) => each !== null);
     if (seen.length === 0) return failure('other faults cut or stopped its links: there was nothing to see');
-    return combineAnswers(seen);
+    return combineResults(seen);
   }
 
   /** Null if the link could not be measured. */
-  async #proveLink(link: Link, ended: DelayOrRate | null, deadline: number): Promise<Answer<string> | null> {
+  async #proveLink(link: Link, ended: DelayOrRate | null, deadline: number): Promise<Result<string> | null> {
     let error: string | null = null;
     for (;;) {
       if (this.#observable([link]).length === 0) return error === null ? null : failure(error);

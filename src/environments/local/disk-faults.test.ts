@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import { milliseconds } from '../../core/time.ts';
-import type { DiskTrouble } from '../faults.ts';
+import type { DiskProblem } from '../faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 
 const [node] = nodeNames(1) as [NodeId];
@@ -60,7 +60,7 @@ function stage(habit: Habit, syncMs = 1) {
       },
     },
   });
-  const ask = async (step: 'begin' | 'lasted' | 'end', trouble: DiskTrouble) =>
+  const ask = async (step: 'inject' | 'checkActive' | 'heal', trouble: DiskProblem) =>
     await faults[step](1, { kind: 'disk', nodes: [node], trouble });
   return { ask, faults, log, state };
 }
@@ -72,19 +72,19 @@ it.each([
 ] as const)('a store that %s is up again when its disk has room', async (habit, done, how) => {
   const { ask, faults, log } = stage(habit);
   const full = { type: 'full' } as const;
-  expect(await ask('begin', full)).toEqual({ ok: true, value: 'the disk of n1 is full: No space left on device' });
+  expect(await ask('inject', full)).toEqual({ ok: true, value: 'the disk of n1 is full: No space left on device' });
   expect(faults.mayExit(node)).toBe(true);
-  expect((await ask('lasted', full)).ok).toBe(true);
-  expect(await ask('end', full)).toEqual({ ok: true, value: `the disk of n1 has room again, and the node ${how}` });
+  expect((await ask('checkActive', full)).ok).toBe(true);
+  expect(await ask('heal', full)).toEqual({ ok: true, value: `the disk of n1 has room again, and the node ${how}` });
   expect(log).toEqual(done);
   expect(faults.mayExit(node)).toBe(false);
 });
 
 it('does not take a disk for full if somebody else has made room', async () => {
   const { ask, state } = stage('goes on');
-  await ask('begin', { type: 'full' });
+  await ask('inject', { type: 'full' });
   state.isFull = false;
-  expect(await ask('lasted', { type: 'full' })).toMatchInlineSnapshot(`
+  expect(await ask('checkActive', { type: 'full' })).toMatchInlineSnapshot(`
     {
       "error": "n1: somebody else has made room",
       "ok": false,
@@ -95,24 +95,24 @@ it('does not take a disk for full if somebody else has made room', async () => {
 it('a slow disk is proven by the time that syncs take', async () => {
   const slow = { type: 'slow', sync: milliseconds(100) } as const;
   const { ask, state } = stage('goes on');
-  expect(await ask('begin', slow)).toMatchInlineSnapshot(`
+  expect(await ask('inject', slow)).toMatchInlineSnapshot(`
     {
       "ok": true,
       "value": "5 syncs on the disk of n1 took 500 ms",
     }
   `);
   state.pause = 0;
-  expect(await ask('lasted', slow)).toMatchInlineSnapshot(`
+  expect(await ask('checkActive', slow)).toMatchInlineSnapshot(`
     {
       "error": "n1: 5 syncs on the disk of n1 took 5 ms, and should take at least 500 ms",
       "ok": false,
     }
   `);
-  expect((await ask('end', slow)).ok).toBe(true);
+  expect((await ask('heal', slow)).ok).toBe(true);
 });
 
 it('refuses what only the simulation has', async () => {
-  expect(await stage('goes on').ask('begin', { type: 'torn' })).toMatchInlineSnapshot(`
+  expect(await stage('goes on').ask('inject', { type: 'torn' })).toMatchInlineSnapshot(`
     {
       "error": "n1: torn is possible in the simulation only",
       "ok": false,

@@ -6,12 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
-import { combineAnswers, failure, success } from '../answers.ts';
-import type { Answer, DiskTrouble, Fault, FaultId } from '../faults.ts';
+import { combineResults, failure, success } from '../answers.ts';
+import type { Result, DiskProblem, Fault, FaultId } from '../faults.ts';
 import type { Control } from '../real/control.ts';
-import type { FaultsOfKind } from '../real/real-faults.ts';
+import type { FaultHandler } from '../real/real-faults.ts';
 import type { RealNode } from '../real/real-node.ts';
-import { observe } from '../real/waiting.ts';
+import { poll } from '../real/waiting.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 export interface DiskParts {
@@ -29,7 +29,7 @@ const defaultRecoveryMs = 7_000;
 /** Milliseconds between two attempts. */
 const retryEvery = 200;
 
-export class DiskFaults implements FaultsOfKind {
+export class DiskFaults implements FaultHandler {
   readonly #parts: DiskParts;
   /** Nodes that had a full disk and have not served since. `down`: one that is being restarted. */
   readonly #suffering = new Map<NodeId, 'up' | 'down'>();
@@ -46,7 +46,7 @@ export class DiskFaults implements FaultsOfKind {
     return this.#suffering.has(node);
   }
 
-  async begin(_id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async inject(_id: FaultId, fault: Fault): Promise<Result<string>> {
     return await this.#each(fault, async (node, trouble) => {
       const disk = this.#disk(node);
       if (trouble.type === 'slow') return await this.#slowDown(node, inMilliseconds(trouble.sync));
@@ -57,7 +57,7 @@ export class DiskFaults implements FaultsOfKind {
     });
   }
 
-  async lasted(_id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async checkActive(_id: FaultId, fault: Fault): Promise<Result<string>> {
     return await this.#each(fault, async (node, trouble) => {
       if (trouble.type === 'slow') return await this.#timed(node, inMilliseconds(trouble.sync));
       if (trouble.type === 'full' && !this.#disk(node).isFilled()) throw new Error('somebody else has made room');
@@ -65,7 +65,7 @@ export class DiskFaults implements FaultsOfKind {
     });
   }
 
-  async end(_id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async heal(_id: FaultId, fault: Fault): Promise<Result<string>> {
     return await this.#each(fault, async (node, trouble) => {
       const disk = this.#disk(node);
       if (trouble.type === 'slow') {
@@ -104,7 +104,7 @@ export class DiskFaults implements FaultsOfKind {
 
   async #serves(node: NodeId): Promise<boolean> {
     const { nodes, control, recoveryMs = defaultRecoveryMs } = this.#parts;
-    const seen = await observe(recoveryMs, async () => {
+    const seen = await poll(recoveryMs, async () => {
       try {
         if (nodes.get(node)?.isAlive !== true) await this.#restart(node);
         await control.inspect(node);
@@ -132,10 +132,10 @@ export class DiskFaults implements FaultsOfKind {
     return disk;
   }
 
-  async #each(fault: Fault, act: (node: NodeId, trouble: DiskTrouble) => Promise<string>): Promise<Answer<string>> {
+  async #each(fault: Fault, act: (node: NodeId, trouble: DiskProblem) => Promise<string>): Promise<Result<string>> {
     if (fault.kind !== 'disk') return failure(`${fault.kind} is no fault of disks`);
     const { nodes, trouble } = fault;
-    return combineAnswers(
+    return combineResults(
       await Promise.all(
         nodes.map((node) =>
           act(node, trouble).then(success, (error: unknown) => failure(`${node}: ${messageOf(error)}`)),

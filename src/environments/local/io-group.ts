@@ -15,7 +15,7 @@ const limits = 'blkio.throttle.write_iops_device';
 let known: string | null | undefined;
 
 /** Why no disk can be slowed down here, in whole sentences. Null if it can. */
-export function ioObstacle(): string | null {
+export function whyNoIoLimits(): string | null {
   if (known !== undefined) return known;
   const needs = 'Disks are slowed down by the blkio controller of cgroup v1';
   try {

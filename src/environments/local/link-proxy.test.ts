@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Body } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import type { Fate } from '../real/link-prover.ts';
+import type { ProbeFate } from '../real/link-prover.ts';
 import { LinkProxy } from './link-proxy.ts';
 
 let folder = '';
@@ -43,7 +43,7 @@ const receiver = async (name: string): Promise<{ readonly heard: () => string; c
   return { heard: () => heard, close };
 };
 
-const proxy = async (name: string, target: string, fates: [number, Fate][] = []): Promise<LinkProxy> => {
+const proxy = async (name: string, target: string, fates: [number, ProbeFate][] = []): Promise<LinkProxy> => {
   const made = new LinkProxy({ name, listen: path(name), target: path(target) }, (nonce, fate) =>
     fates.push([nonce, fate]),
   );
@@ -98,7 +98,7 @@ describe('a link proxy', () => {
 
   test('reports the fate of probes: forwarded, cut, or lost because there is no receiver', async () => {
     const n2 = await receiver('n2');
-    const fates: [number, Fate][] = [];
+    const fates: [number, ProbeFate][] = [];
     const link = await proxy('n1>n2', 'n2', fates);
     const n1 = sender('n1>n2');
     n1.socket.write(`{"a":1}\n${probe(1)}\n`);

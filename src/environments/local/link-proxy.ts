@@ -6,7 +6,7 @@
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { Lines, textsOf } from '../../runtimes/real/lines.ts';
-import type { Fate } from '../real/link-prover.ts';
+import type { ProbeFate } from '../real/link-prover.ts';
 
 export interface LinkAddress {
   /** `n1>n2` */
@@ -27,7 +27,7 @@ const openingBrace = 0x7b;
 
 export class LinkProxy {
   readonly #address: LinkAddress;
-  readonly #onProbe: (nonce: number, fate: Fate) => void;
+  readonly #onProbe: (nonce: number, fate: ProbeFate) => void;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #newest: Socket | null = null;
@@ -36,7 +36,7 @@ export class LinkProxy {
   cut = false;
 
   /** `onProbe` is called for every probe that reaches this proxy. */
-  constructor(address: LinkAddress, onProbe: (nonce: number, fate: Fate) => void) {
+  constructor(address: LinkAddress, onProbe: (nonce: number, fate: ProbeFate) => void) {
     this.#address = address;
     this.#onProbe = onProbe;
     this.#server = createServer((inbound) => this.#accept(inbound));

@@ -6,8 +6,8 @@ import type { Body } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import { linkName } from '../link-proof.ts';
 import { compiledPath } from '../real/compiled-path.ts';
-import type { Fate, LinkWitness } from '../real/link-prover.ts';
-import { observe } from '../real/waiting.ts';
+import type { ProbeFate, LinkObserver } from '../real/link-prover.ts';
+import { poll } from '../real/waiting.ts';
 import type { LinkAddress } from './link-proxy.ts';
 
 export type LinkCommand = { readonly id: number } & LinkRequest;
@@ -20,15 +20,15 @@ export type LinkRequest =
 
 export type LinkReport =
   | { readonly kind: 'done'; readonly id: number; readonly error: string | null }
-  | { readonly kind: 'probe'; readonly nonce: number; readonly fate: Fate };
+  | { readonly kind: 'probe'; readonly nonce: number; readonly fate: ProbeFate };
 
 /** Number of probes whose fates are remembered. */
 const fateLimit = 10_000;
 
-export class Links implements LinkWitness {
+export class Links implements LinkObserver {
   readonly #worker = new Worker(compiledPath(new URL('./link-worker.js', import.meta.url)));
   readonly #waiting = new Map<number, { resolve: () => void; reject: (error: Error) => void }>();
-  readonly #fates = new Map<number, Fate>();
+  readonly #fates = new Map<number, ProbeFate>();
   #commands = 0;
   #failed: HarnessError | null = null;
 
@@ -51,13 +51,18 @@ export class Links implements LinkWitness {
     await this.#ask({ kind: 'cut', links: links.map(linkName) });
   }
 
-  async watch(link: Link, nonce: number, send: (() => Promise<unknown>) | null, within: number): Promise<Fate | null> {
+  async watch(
+    link: Link,
+    nonce: number,
+    send: (() => Promise<unknown>) | null,
+    within: number,
+  ): Promise<ProbeFate | null> {
     const [from, to] = link;
     // If one of the nodes is not available, the proxy itself injects the frame.
     if (send === null)
       await this.#ask({ kind: 'inject', link: linkName(link), frame: encodeFrame(from, to, probeOf(nonce)) });
     else await send();
-    return await observe(within, () => this.#fates.get(nonce) ?? null);
+    return await poll(within, () => this.#fates.get(nonce) ?? null);
   }
 
   async close(): Promise<void> {

@@ -20,7 +20,7 @@ export abstract class LocalPlatform implements NodePlatform {
   readonly folder: string;
   readonly supervisor: Supervisor;
   readonly launchers: Map<NodeId, ProcessLauncher> = new Map();
-  readonly closing: NodePlatform['closing'];
+  readonly cleanupSteps: NodePlatform['cleanupSteps'];
   abstract readonly links: NodePlatform['links'];
   protected readonly deployment: Deployment;
   readonly #owner: OwnerFile;
@@ -35,7 +35,7 @@ export abstract class LocalPlatform implements NodePlatform {
     this.#owner = ownerOf(this.folder);
     this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
     for (const path of [this.folder, this.#owner.path]) this.supervisor.register(path, { kind: 'remove', path });
-    this.closing = [
+    this.cleanupSteps = [
       () => (this.#isClosing = true),
       () => this.closeLinks(),
       () => this.supervisor.close(),
@@ -46,11 +46,11 @@ export abstract class LocalPlatform implements NodePlatform {
 
   abstract addressOf(node: NodeId): Address;
   abstract prepare(signal: AbortSignal): Promise<void>;
-  abstract launcherOf(node: NodeId, folder: string): ProcessLauncher;
+  abstract createLauncher(node: NodeId, folder: string): ProcessLauncher;
   protected abstract closeLinks(): unknown;
 
   /** Checks that the folder of the sockets still exists. Without it, nodes cannot reconnect and would seem to fail. */
-  troubles(): readonly string[] {
+  failures(): readonly string[] {
     if (!this.#isClosing && !existsSync(this.folder)) this.#isDeleted = true;
     return this.#isDeleted ? [deletedFolder(this.folder).message] : [];
   }

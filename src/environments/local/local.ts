@@ -1,23 +1,23 @@
 import type { Environment } from '../environment.ts';
-import type { FaultKind, FaultVariety } from '../faults.ts';
+import type { FaultKind, FaultVariant } from '../faults.ts';
 import { compiledPath } from '../real/compiled-path.ts';
 import { startCluster } from '../real/start-cluster.ts';
-import { ordinaryFaultKinds } from '../real/real-faults.ts';
-import { ioObstacle } from './io-group.ts';
+import { basicFaultKinds } from '../real/real-faults.ts';
+import { whyNoIoLimits } from './io-group.ts';
 import { KeptProgram } from './kept-program.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { namespaceObstacle } from './namespace-network.ts';
-import { clockObstacle } from './node-clock.ts';
-import { diskObstacle } from './node-disk.ts';
+import { whyNoNamespaces } from './namespace-network.ts';
+import { whyNoClockFaults } from './node-clock.ts';
+import { whyNoDiskFaults } from './node-disk.ts';
 import { reapDeadOwners } from './owners.ts';
 
 const onlySimulated = 'Disks of real nodes can be full or slow. Choose disk:full or disk:slow, or use --env sim.';
 
 /** What local processes support on a machine that lacks nothing. */
-export const localAbilities: Pick<Environment, 'faults' | 'serviceFaults' | 'lacks'> = {
-  faults: new Set(ordinaryFaultKinds),
+export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | 'limitations'> = {
+  faults: new Set(basicFaultKinds),
   serviceFaults: new Set(['disk', 'clock']),
-  lacks: new Map([
+  limitations: new Map([
     ['disk:torn', onlySimulated],
     ['disk:sync-error', onlySimulated],
   ]),
@@ -31,14 +31,14 @@ export function local(nodeProgram: URL): Environment {
   const program = new KeptProgram(compiledPath(nodeProgram));
   return {
     name: 'local',
-    ...localAbilities,
-    lacksForServices() {
-      const obstacles = new Map<FaultKind | FaultVariety, string | null>([
-        ['partition', namespaceObstacle()],
-        ['kill:power', namespaceObstacle() ?? diskObstacle()],
-        ['disk', namespaceObstacle() ?? diskObstacle()],
-        ['disk:slow', ioObstacle()],
-        ['clock', namespaceObstacle() ?? clockObstacle()],
+    ...localFaultSupport,
+    serviceLimitations() {
+      const obstacles = new Map<FaultKind | FaultVariant, string | null>([
+        ['partition', whyNoNamespaces()],
+        ['kill:power', whyNoNamespaces() ?? whyNoDiskFaults()],
+        ['disk', whyNoNamespaces() ?? whyNoDiskFaults()],
+        ['disk:slow', whyNoIoLimits()],
+        ['clock', whyNoNamespaces() ?? whyNoClockFaults()],
       ]);
       return new Map([...obstacles].flatMap(([part, why]) => (why === null ? [] : [[part, why] as const])));
     },

@@ -18,7 +18,7 @@ const trial =
 let known: string | null | undefined;
 
 /** Why there can be no namespaces here, and what to do, in whole sentences. Null if there can. */
-export const namespaceObstacle = (): string | null => (known === undefined ? (known = findObstacle()) : known);
+export const whyNoNamespaces = (): string | null => (known === undefined ? (known = findObstacle()) : known);
 
 function findObstacle(): string | null {
   const needs = 'Processes of a store are cut off from each other in network namespaces.';

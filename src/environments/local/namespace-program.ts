@@ -6,7 +6,7 @@
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';
 import { ignoreTerminationSignals } from '../real/outlive.ts';
-import { Rules } from '../real/packet-rules.ts';
+import { FirewallRules } from '../real/packet-rules.ts';
 import { dial } from '../real/trying.ts';
 
 export type NamespaceRequest =
@@ -21,11 +21,11 @@ export type NamespaceAnswer = { readonly id: number } & (
 );
 
 ignoreTerminationSignals();
-let rules: Promise<Rules> | null = null;
+let rules: Promise<FirewallRules> | null = null;
 
 async function perform(request: NamespaceRequest): Promise<unknown> {
   if (request.kind === 'dial') return await dial(request.host, request.port, request.within);
-  const opened = await (rules ??= Rules.open());
+  const opened = await (rules ??= FirewallRules.open());
   if (request.kind === 'cut') await opened.cut(request.sources, request.ports);
   return request.kind === 'dropped' ? await opened.dropped() : null;
 }

@@ -5,8 +5,8 @@ import { HarnessError } from '../../core/errors.ts';
 import { compiledPath } from '../real/compiled-path.ts';
 import type { LinkEnd } from '../real/firewalled-links.ts';
 import { runTool } from '../real/run-tool.ts';
-import type { Dialled } from '../real/trying.ts';
-import { inTime } from '../real/waiting.ts';
+import type { DialResult } from '../real/trying.ts';
+import { withTimeout } from '../real/waiting.ts';
 import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
 /** Milliseconds. A busy machine starts programs slowly. */
@@ -53,8 +53,8 @@ export class Namespace implements LinkEnd {
     return (await this.#ask({ kind: 'dropped' })) as { readonly [source: string]: number };
   }
 
-  async dial(host: string, port: number, within: number): Promise<Dialled> {
-    return (await this.#ask({ kind: 'dial', host, port, within })) as Dialled;
+  async dial(host: string, port: number, within: number): Promise<DialResult> {
+    return (await this.#ask({ kind: 'dial', host, port, within })) as DialResult;
   }
 
   /** Runs commands of ip(8) in the namespace, one per line. */
@@ -72,7 +72,7 @@ export class Namespace implements LinkEnd {
   /** The namespace vanishes when its node has ended, too. */
   async close(): Promise<void> {
     this.#process.stdin.end();
-    if ((await inTime(timeoutMs, this.#process)) === null) this.#process.kill('SIGKILL');
+    if ((await withTimeout(timeoutMs, this.#process)) === null) this.#process.kill('SIGKILL');
   }
 
   async #ask(request: NamespaceRequest): Promise<unknown> {
@@ -80,7 +80,7 @@ export class Namespace implements LinkEnd {
     const answered = new Promise<NamespaceAnswer>((resolve) => this.#waiting.set(id, resolve));
     this.#process.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
     const ended = this.#process.then(({ stderr }) => ({ ok: false, error: `it has ended: ${stderr}` }) as const);
-    const answer = await inTime(timeoutMs, Promise.race([answered, ended]));
+    const answer = await withTimeout(timeoutMs, Promise.race([answered, ended]));
     this.#waiting.delete(id);
     if (answer?.ok === true) return answer.value;
     const why = answer?.error ?? `no answer within ${timeoutMs / 1000} s`;

@@ -1,13 +1,13 @@
 /** The wall clock of a node that runs on this machine. libfaketime reads its offset from a file, and changes nobody else's. */
 import type { ClockSkew, FaultId } from '../faults.ts';
-import { clockAhead } from '../real/clock-ahead.ts';
+import { measureClockOffset } from '../real/clock-ahead.ts';
 import { ClockFile } from '../real/clock-file.ts';
 import type { SkewedClock } from '../real/clock-faults.ts';
 import { clockVariables } from '../real/clock-variables.ts';
 import { faketimeLibrary } from '../real/faketime-library.ts';
 
 /** Why no clock can be changed here, and what to do, in whole sentences. Null if it can. */
-export function clockObstacle(): string | null {
+export function whyNoClockFaults(): string | null {
   if (process.platform === 'linux' && faketimeLibrary() !== null) return null;
   return 'The clock of a store is changed by libfaketime, which is not installed here. On Debian, run: apt-get install libfaketime.';
 }
@@ -39,7 +39,7 @@ export class NodeClock implements SkewedClock {
   }
 
   async ahead(): Promise<number> {
-    return await clockAhead(this.#library, this.#path);
+    return await measureClockOffset(this.#library, this.#path);
   }
 
   close(): void {

@@ -2,12 +2,12 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { IoGroup, ioObstacle } from './io-group.ts';
+import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { Namespace } from './namespace.ts';
-import { namespaceObstacle } from './namespace-network.ts';
-import { NodeDisk, diskObstacle } from './node-disk.ts';
+import { whyNoNamespaces } from './namespace-network.ts';
+import { NodeDisk, whyNoDiskFaults } from './node-disk.ts';
 
-it.skipIf((namespaceObstacle() ?? diskObstacle()) !== null)(
+it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
   'a disk that loses power keeps what was flushed, and nothing else, and one that is full takes nothing',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
@@ -42,7 +42,7 @@ it.skipIf((namespaceObstacle() ?? diskObstacle()) !== null)(
   },
 );
 
-it.skipIf((namespaceObstacle() ?? diskObstacle() ?? ioObstacle()) !== null)(
+it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults() ?? whyNoIoLimits()) !== null)(
   'a slow disk makes each sync wait, and none when it is as fast as before',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import { runTool } from '../real/run-tool.ts';
-import { inTime } from '../real/waiting.ts';
+import { withTimeout } from '../real/waiting.ts';
 import type { IoGroup } from './io-group.ts';
 import type { Namespace } from './namespace.ts';
 
@@ -44,7 +44,7 @@ const trial = `truncate -s 16M "$1" && mkfs.ext4 -q -F "$1" && ${mount} && ${cut
 let known: string | null | undefined;
 
 /** Why no node can have a disk of its own here, and what to do, in whole sentences. Null if it can. */
-export const diskObstacle = (): string | null => (known === undefined ? (known = findObstacle()) : known);
+export const whyNoDiskFaults = (): string | null => (known === undefined ? (known = findObstacle()) : known);
 
 function findObstacle(): string | null {
   const needs = 'To lose power, or to have a full or slow disk, a node needs a disk of its own.';
@@ -157,7 +157,7 @@ export class NodeDisk {
     const command = ['dd', 'if=/dev/zero', `of=${this.#directory}/.probe`, 'bs=512', `count=${count}`, 'oflag=dsync'];
     const [program = '', ...words] = this.#namespace.inside(this.#group?.inside(command) ?? command);
     const begun = performance.now();
-    await inTime(patienceMs, runTool(program, words));
+    await withTimeout(patienceMs, runTool(program, words));
     return performance.now() - begun;
   }
 

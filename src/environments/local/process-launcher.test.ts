@@ -16,11 +16,11 @@ it('kills a program that a script has started, too', async () => {
     onStarted: () => {},
     onGone: () => {},
   });
-  const life = launcher.begin(1);
+  const life = launcher.launch(1);
   const log = (): string => readFileSync(join(folder, 'node.log'), 'utf8');
   await expect.poll(log).toMatch(/^\d+\n$/);
   const started = Number(log());
-  life.end();
+  life.kill();
   await life.exited;
   const state = (): string => {
     try {

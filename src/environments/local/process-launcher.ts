@@ -5,12 +5,12 @@ import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
 import { type Place, deletedFolder, machineError } from '../../core/machine-error.ts';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
-import { endedBy } from '../real/exits.ts';
+import { exitBySignal } from '../real/exits.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 import { descendantsOf, identify, isAlive, isDead, killProcess, stoppedThreads } from '../real/process-table.ts';
-import type { Life, NodeLauncher, Wanted } from '../real/real-node.ts';
+import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import type { Exit } from '../real/exit.ts';
-import { observe } from '../real/waiting.ts';
+import { poll } from '../real/waiting.ts';
 
 /** How one life of a node is started. */
 export interface ProcessLaunch {
@@ -47,7 +47,7 @@ export class ProcessLauncher implements NodeLauncher {
     return this.#pid;
   }
 
-  begin(life: number): Life {
+  launch(life: number): Incarnation {
     const { place } = this.#options;
     const launch = this.#options.launch(life);
     const file = this.#openLog(life, launch);
@@ -75,13 +75,13 @@ export class ProcessLauncher implements NodeLauncher {
       // The program may have been a script that started the node and waited for it.
       if (pid !== null) send(pid, 'SIGKILL');
       if (identity !== null) this.#options.onGone(identity);
-      if (signal !== undefined) return endedBy(signal);
+      if (signal !== undefined) return exitBySignal(signal);
       const problem = exitCode === exitCodes.diskFailed ? diskProblem(launch.directory, place) : null;
       if (problem !== null)
         return {
           code: exitCode ?? null,
           how: `could not write to its disk: ${clauseOf(problem)}`,
-          isTrouble: true,
+          isEnvironmentFailure: true,
         };
       if (exitCode !== undefined) return { code: exitCode, how: `exited with code ${exitCode}` };
       // The process could not be created, for example for lack of memory.
@@ -110,7 +110,7 @@ export class ProcessLauncher implements NodeLauncher {
 const notStarted = (why: unknown): Exit => ({
   code: null,
   how: `could not be started: ${clauseOf(why)}`,
-  isTrouble: true,
+  isEnvironmentFailure: true,
 });
 
 /** Finds out why a node could not write, by writing a larger file. Null if that works. */
@@ -127,7 +127,7 @@ function diskProblem(directory: string, place: Place): Error | null {
   }
 }
 
-class ProcessLife implements Life {
+class ProcessLife implements Incarnation {
   readonly killed: string = 'left the process table after SIGKILL';
   readonly exited: Promise<Exit>;
   readonly #pid: number;
@@ -141,7 +141,7 @@ class ProcessLife implements Life {
     this.exited = exited;
   }
 
-  end(): void {
+  kill(): void {
     this.#orphans = this.#identity === null ? [] : descendantsOf(this.#identity);
     send(this.#pid, 'SIGKILL');
     for (const one of this.#orphans) killProcess(one);
@@ -154,7 +154,7 @@ class ProcessLife implements Life {
   async stop(within: number): Promise<string | null> {
     this.#signal('SIGSTOP');
     const children = this.#identity === null ? [] : descendantsOf(this.#identity);
-    const stopped = await observe(within, () => {
+    const stopped = await poll(within, () => {
       const running = children.filter((child) => isAlive(child) && stoppedThreads(child.pid) === 0);
       return running.length === 0 && stoppedThreads(this.#pid) > 0 ? true : null;
     });
@@ -163,7 +163,7 @@ class ProcessLife implements Life {
 
   async resume(within: number): Promise<true | null> {
     this.#signal('SIGCONT');
-    return await observe(within, () => (stoppedThreads(this.#pid) === 0 ? true : null));
+    return await poll(within, () => (stoppedThreads(this.#pid) === 0 ? true : null));
   }
 
   /** Some programs, such as PostgreSQL, give each process a group of its own. */
@@ -172,7 +172,7 @@ class ProcessLife implements Life {
     if (this.#identity !== null) for (const { pid } of descendantsOf(this.#identity)) send(pid, signal);
   }
 
-  observe(): Wanted {
+  observe(): NodeState {
     if (this.isGone()) return 'down';
     return stoppedThreads(this.#pid) > 0 ? 'stopped' : 'running';
   }

@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import { linkName, openLinks } from '../link-proof.ts';
-import { nodeConfigOf } from '../real/node-config-of.ts';
+import { buildNodeConfig } from '../real/node-config-of.ts';
 import { temporaryError } from '../real/temporary-folder.ts';
 import type { KeptProgram } from './kept-program.ts';
 import { Links } from './links.ts';
@@ -25,11 +25,11 @@ export class ProtocolPlatform extends LocalPlatform {
     return { kind: 'unix', path: this.#socket(node, 'clients') };
   }
 
-  launcherOf(name: NodeId, folder: string): ProcessLauncher {
+  createLauncher(name: NodeId, folder: string): ProcessLauncher {
     const program = this.#program.pathIn(this.folder);
     return this.launcher(name, folder, (life) => {
       const directory = join(folder, 'data');
-      const config = nodeConfigOf(this.deployment, {
+      const config = buildNodeConfig(this.deployment, {
         self: name,
         life,
         epoch: this.epoch,

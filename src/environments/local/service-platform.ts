@@ -13,11 +13,11 @@ import type { FaultKind } from '../faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
-import type { FaultsOfKind } from '../real/real-faults.ts';
+import type { FaultHandler } from '../real/real-faults.ts';
 import { Roster } from '../real/roster.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { freePorts } from './free-ports.ts';
-import { IoGroup, ioObstacle } from './io-group.ts';
+import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { LocalPlatform } from './local-platform.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import { NodeClock } from './node-clock.ts';
@@ -68,14 +68,14 @@ export class ServicePlatform extends LocalPlatform {
     this.links =
       this.#network === null
         ? unconnected
-        : new FirewalledLinks(this.#network.nodes, { cut: null, dialled: peers[0] ?? clients });
+        : new FirewalledLinks(this.#network.nodes, { cut: null, probe: peers[0] ?? clients });
   }
 
   addressOf(node: NodeId): Address {
     return { kind: 'tcp', host: this.#hostOf(node), port: this.#ports.get(node)?.client ?? 1 };
   }
 
-  launcherOf(self: NodeId, folder: string): ProcessLauncher {
+  createLauncher(self: NodeId, folder: string): ProcessLauncher {
     const { options } = this.deployment;
     // Absolute, because some programs resolve paths from a folder of their own.
     const root = resolve(folder, 'data');
@@ -85,7 +85,7 @@ export class ServicePlatform extends LocalPlatform {
       this.#disks.set(self, new NodeDisk(namespace, join(this.folder, `${self}.disk`), root, group));
     return this.launcher(self, folder, (life) => {
       const clock = this.#clockOf(self, folder);
-      const place = this.#roster.placeOf(self, root);
+      const place = this.#roster.placement(self, root);
       const { command, environment, files } = this.#system.launch({
         ...place,
         options,
@@ -121,15 +121,15 @@ export class ServicePlatform extends LocalPlatform {
 
   /** Null where disks cannot be slowed down. */
   #groupOf(node: NodeId): IoGroup | null {
-    if (ioObstacle() !== null) return null;
+    if (whyNoIoLimits() !== null) return null;
     const group = new IoGroup(`${basename(this.folder)}-${node}`);
     this.supervisor.register(group.path, { kind: 'remove', path: group.path });
     return group;
   }
 
-  more({ nodes, control }: CommonParts): ReadonlyMap<FaultKind, FaultsOfKind> {
-    const clocks = { holders: this.#clocks, nodes, control, epoch: 0, mustAnswer: true };
-    return new Map<FaultKind, FaultsOfKind>([
+  extraHandlers({ nodes, control }: CommonParts): ReadonlyMap<FaultKind, FaultHandler> {
+    const clocks = { clocks: this.#clocks, nodes, control, epoch: 0, mustAnswer: true };
+    return new Map<FaultKind, FaultHandler>([
       ...(this.#hasDisks ? [['disk', new DiskFaults({ nodes, control, disks: this.#disks })] as const] : []),
       ...(this.deployment.hasClockFaults === true ? [['clock', new ClockFaults(clocks)] as const] : []),
     ]);
@@ -155,11 +155,11 @@ export class ServicePlatform extends LocalPlatform {
     await this.#network?.close();
   }
 
-  override troubles(): readonly string[] {
-    return [...super.troubles(), ...this.#failures];
+  override failures(): readonly string[] {
+    return [...super.failures(), ...this.#failures];
   }
 
-  settled(): void {
+  afterStart(): void {
     void this.#onDisks(this.deployment.nodes, (disk) => disk.flush()).catch((error: unknown) =>
       this.#failures.push(messageOf(error)),
     );

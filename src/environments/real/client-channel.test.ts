@@ -9,7 +9,7 @@ import type { RequestBody } from '../../protocol/wire.ts';
 import { clientId } from '../../protocol/wire.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
 import type { ClientConnection } from '../environment.ts';
-import { framesTo, RealWorld } from './real-world.ts';
+import { frameChannels, RealWorld } from './real-world.ts';
 
 const n1 = nodeId('n1');
 let folder = '';
@@ -41,7 +41,7 @@ const node = async (take: (text: string, socket: Socket) => void): Promise<void>
 const connect = (): { readonly connection: ClientConnection; readonly heard: string[] } => {
   const world = new RealWorld(
     realClock(Date.now()),
-    framesTo(() => ({ kind: 'unix', path: join(folder, 'n1') })),
+    frameChannels(() => ({ kind: 'unix', path: join(folder, 'n1') })),
   );
   const heard: string[] = [];
   const connection = world.connect(clientId(3), {

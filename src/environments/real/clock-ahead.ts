@@ -5,7 +5,7 @@ import { clockVariables } from './clock-variables.ts';
  * Starts another program with the clock file of a node, and returns how many milliseconds it is ahead of this one. It shows
  * the time that the node will see, even if the node is paused or dead.
  */
-export function clockAhead(library: string, path: string): Promise<number> {
+export function measureClockOffset(library: string, path: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...clockVariables(library, path) };
     // Both programs share the machine's monotonic clock, so it shows when the child read its wall clock.

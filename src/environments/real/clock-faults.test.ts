@@ -36,8 +36,8 @@ class Stage implements Disposable {
       ahead: async (): Promise<number> => ahead(),
     };
     this.faults = new ClockFaults({
-      holders: new Map([[n1, holder]]),
-      nodes: new Map([[n1, { well: true }]]),
+      clocks: new Map([[n1, holder]]),
+      nodes: new Map([[n1, { isHealthy: true }]]),
       control: { wallClock: async () => milliseconds(performance.now() + ahead()) as never },
       epoch,
       timeoutMs,
@@ -53,14 +53,14 @@ class Stage implements Disposable {
 test('what another program sees proves nothing about a store that does not say what time it is', async () => {
   const holder = { skew: async () => undefined, clock: async () => Date.now(), ahead: async () => 700 };
   const faults = new ClockFaults({
-    holders: new Map([[n1, holder]]),
-    nodes: new Map([[n1, { well: true }]]),
+    clocks: new Map([[n1, holder]]),
+    nodes: new Map([[n1, { isHealthy: true }]]),
     control: { wallClock: () => Promise.reject(new Error('it is silent')) },
     epoch: 0,
     mustAnswer: true,
     timeoutMs: 50,
   });
-  expect(await faults.begin(1, bump)).toEqual({ ok: false, error: 'n1: it is silent' });
+  expect(await faults.inject(1, bump)).toEqual({ ok: false, error: 'n1: it is silent' });
 });
 
 const skewed = (skew: ClockSkew): Fault => ({ kind: 'clock', nodes: [n1], skew });
@@ -76,20 +76,20 @@ describe.concurrent('with a correct holder', () => {
   test.each(all)('a %s is proved, lasts, and is proved to be undone', async (_, fault) => {
     using stage = new Stage();
     const { faults } = stage;
-    expect(await faults.begin(1, fault)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     await sleep(300);
-    expect(await faults.lasted(1, fault)).toMatchObject({ ok: true });
-    expect(await faults.end(1, fault)).toMatchObject({ ok: true });
+    expect(await faults.checkActive(1, fault)).toMatchObject({ ok: true });
+    expect(await faults.heal(1, fault)).toMatchObject({ ok: true });
   });
 
   test('faults on one node are distinguished, and each is proved to be undone while others last', async () => {
     using stage = new Stage();
     const { faults } = stage;
     for (const [index, [, fault]] of all.entries())
-      expect(await faults.begin(index, fault)).toMatchObject({ ok: true });
+      expect(await faults.inject(index, fault)).toMatchObject({ ok: true });
     for (const [index, [, fault]] of all.entries()) {
-      expect(await faults.lasted(index, fault)).toMatchObject({ ok: true });
-      expect(await faults.end(index, fault)).toMatchObject({ ok: true });
+      expect(await faults.checkActive(index, fault)).toMatchObject({ ok: true });
+      expect(await faults.heal(index, fault)).toMatchObject({ ok: true });
     }
   });
 
@@ -99,12 +99,12 @@ describe.concurrent('with a correct holder', () => {
     { type: 'drift', rate: 0 },
   ])('%j is refused, because nobody would see it', async (skew) => {
     using stage = new Stage();
-    expect(await stage.faults.begin(1, skewed(skew))).toMatchObject({ ok: false });
+    expect(await stage.faults.inject(1, skewed(skew))).toMatchObject({ ok: false });
   });
 
   test('a drift too slow to be seen is not proved', async () => {
     using stage = new Stage();
-    expect(await stage.faults.begin(1, skewed({ type: 'drift', rate: 0.002 }))).toMatchObject({
+    expect(await stage.faults.inject(1, skewed({ type: 'drift', rate: 0.002 }))).toMatchObject({
       ok: false,
       error: expect.stringMatching(/which it would be anyway$/) as string,
     });
@@ -123,36 +123,36 @@ function feeble(fault: FaultId, skew: ClockSkew | null): readonly [FaultId, Cloc
 describe.concurrent('a bug in the holder is detected', () => {
   test.each(all)('when it sets no %s', async (_, fault) => {
     using stage = new Stage(forgetful);
-    expect(await stage.faults.begin(1, fault)).toMatchObject({ ok: false });
+    expect(await stage.faults.inject(1, fault)).toMatchObject({ ok: false });
   });
 
   test.each(all)('when it makes a hundredth of a %s', async (_, fault) => {
     using stage = new Stage(feeble);
-    expect(await stage.faults.begin(1, fault)).toMatchObject({ ok: false });
+    expect(await stage.faults.inject(1, fault)).toMatchObject({ ok: false });
   });
 
   test.each(all)('when it does not end a %s', async (_, fault) => {
     using stage = new Stage(stubborn);
     const { faults } = stage;
-    expect(await faults.begin(1, fault)).toMatchObject({ ok: true });
-    expect(await faults.end(1, fault)).toMatchObject({ ok: false });
+    expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
+    expect(await faults.heal(1, fault)).toMatchObject({ ok: false });
   });
 
   test.each(all.filter(([type]) => type !== 'bump'))('when its %s stops half-way', async (_, fault) => {
     using stage = new Stage();
     const { faults } = stage;
-    expect(await faults.begin(1, fault)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     stage.file.close();
     await sleep(300);
-    expect(await faults.lasted(1, fault)).toMatchObject({ ok: false });
+    expect(await faults.checkActive(1, fault)).toMatchObject({ ok: false });
   });
 
   test('when a bump is lost half-way', async () => {
     using stage = new Stage();
     const { faults } = stage;
-    expect(await faults.begin(1, bump)).toMatchObject({ ok: true });
+    expect(await faults.inject(1, bump)).toMatchObject({ ok: true });
     stage.file.set(1, null);
-    expect(await faults.lasted(1, bump)).toEqual({
+    expect(await faults.checkActive(1, bump)).toEqual({
       ok: false,
       error: "n1's wall clock is right, and should be 700 ms ahead",
     });

@@ -7,10 +7,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
-import type { Answer, ClockSkew, Fault, FaultId } from '../faults.ts';
-import { combineAnswers, failure, success } from '../answers.ts';
-import type { FaultsOfKind, RealParts } from './real-faults.ts';
-import { observe } from './waiting.ts';
+import type { Result, ClockSkew, Fault, FaultId } from '../faults.ts';
+import { combineResults, failure, success } from '../answers.ts';
+import type { FaultHandler, RealParts } from './real-faults.ts';
+import { poll } from './waiting.ts';
 import type { Range, Span } from './clock-account.ts';
 import { precisionMs, ClockAccount } from './clock-account.ts';
 
@@ -25,8 +25,8 @@ export interface SkewedClock {
 }
 
 export interface ClockParts {
-  readonly holders: ReadonlyMap<NodeId, SkewedClock>;
-  readonly nodes: ReadonlyMap<NodeId, { readonly well: boolean }>;
+  readonly clocks: ReadonlyMap<NodeId, SkewedClock>;
+  readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly control: Pick<RealParts['control'], 'wallClock'>;
   /** From when the nodes count, in milliseconds since 1970. */
   readonly epoch: number;
@@ -56,7 +56,7 @@ const leastSpan = 250;
 const stillLooks = 10;
 const stillShare = 0.37;
 
-export class ClockFaults implements FaultsOfKind {
+export class ClockFaults implements FaultHandler {
   readonly #parts: ClockParts;
   readonly #timeoutMs: number;
   readonly #accounts = new Map<NodeId, ClockAccount>();
@@ -66,7 +66,7 @@ export class ClockFaults implements FaultsOfKind {
     this.#timeoutMs = parts.timeoutMs ?? defaultTimeoutMs;
   }
 
-  async begin(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async inject(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'clock') return failure(`${fault.kind} is no fault of clocks`);
     const { nodes, skew } = fault;
     const why = refusal(skew);
@@ -79,12 +79,12 @@ export class ClockFaults implements FaultsOfKind {
     });
   }
 
-  async lasted(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async checkActive(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'clock' || refusal(fault.skew) !== null) return success('');
     return await each(fault.nodes, (node) => this.#seeIt(node, id, fault.skew, null));
   }
 
-  async end(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async heal(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind !== 'clock' || refusal(fault.skew) !== null) return success('nothing was changed');
     const { nodes, skew } = fault;
     return await each(nodes, async (node) => {
@@ -106,7 +106,7 @@ export class ClockFaults implements FaultsOfKind {
   }
 
   /** Proves that the fault is in effect now. */
-  async #seeIt(node: NodeId, id: FaultId, skew: ClockSkew, before: Sight | null): Promise<Answer<string>> {
+  async #seeIt(node: NodeId, id: FaultId, skew: ClockSkew, before: Sight | null): Promise<Result<string>> {
     const without: Expectation = (present) => present.without(id);
     if (skew.type === 'strobe') return await this.#seeStrobe(node, id, skew.by);
     if (skew.type !== 'bump') return await this.#seeRate(node, without);
@@ -122,7 +122,7 @@ export class ClockFaults implements FaultsOfKind {
    */
   async #see(node: NodeId, otherwise: Expectation): Promise<Sight | string> {
     let error = '';
-    const seen = await observe(this.#timeoutMs, async () => {
+    const seen = await poll(this.#timeoutMs, async () => {
       const sight = await this.#look(node);
       const present = this.#account(node);
       const { ahead } = sight;
@@ -136,12 +136,12 @@ export class ClockFaults implements FaultsOfKind {
   }
 
   /** The clock must be observed at both offsets. */
-  async #seeStrobe(node: NodeId, id: FaultId, by: number): Promise<Answer<string>> {
+  async #seeStrobe(node: NodeId, id: FaultId, by: number): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
     const seen: number[] = [];
     let home: number | null = null;
     let away: number | null = null;
-    const both = await observe(this.#timeoutMs, async () => {
+    const both = await poll(this.#timeoutMs, async () => {
       const sight = await this.#look(node);
       seen.push(sight.ahead);
       const side = this.#sideOf(sight, this.#account(node).without(id), by);
@@ -155,11 +155,11 @@ export class ClockFaults implements FaultsOfKind {
   }
 
   /** The clock must be observed at one offset only, often enough to exclude coincidence. */
-  async #seeStill(node: NodeId, by: number, period: number, before: Sight): Promise<Answer<string>> {
+  async #seeStill(node: NodeId, by: number, period: number, before: Sight): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
     let [home, away] = [0, 0];
     let last = before;
-    await observe(this.#timeoutMs, async () => {
+    await poll(this.#timeoutMs, async () => {
       last = await this.#look(node);
       const side = this.#sideOf(last, this.#account(node), by);
       if (side === 'home') home++;
@@ -183,7 +183,7 @@ export class ClockFaults implements FaultsOfKind {
   }
 
   /** The clock must have the offset that results from its rate. */
-  async #seeRate(node: NodeId, otherwise: Expectation): Promise<Answer<string>> {
+  async #seeRate(node: NodeId, otherwise: Expectation): Promise<Result<string>> {
     const first = await this.#look(node);
     await sleep(leastSpan);
     const last = await this.#see(node, otherwise);
@@ -212,11 +212,11 @@ export class ClockFaults implements FaultsOfKind {
   /** Null if the node is down or paused, or does not answer although it need not. */
   async #lookAtNode(node: NodeId): Promise<OwnSight | null> {
     const { nodes, mustAnswer = false } = this.#parts;
-    const isWell = (): boolean => nodes.get(node)?.well === true;
+    const isWell = (): boolean => nodes.get(node)?.isHealthy === true;
     if (!isWell()) return null;
     let failed: unknown = null;
     // A store that was just started may need a while.
-    const seen = await observe(mustAnswer ? this.#timeoutMs : 0, async () => {
+    const seen = await poll(mustAnswer ? this.#timeoutMs : 0, async () => {
       const own = await this.#fastestOf(node).catch((error: unknown) => ((failed = error), null));
       return own ?? (isWell() ? null : 'down');
     });
@@ -248,12 +248,12 @@ export class ClockFaults implements FaultsOfKind {
   }
 
   #holder(node: NodeId): SkewedClock {
-    return this.#parts.holders.get(node) as SkewedClock;
+    return this.#parts.clocks.get(node) as SkewedClock;
   }
 }
 
-async function each(nodes: readonly NodeId[], act: (node: NodeId) => Promise<Answer<string>>): Promise<Answer<string>> {
-  return combineAnswers(
+async function each(nodes: readonly NodeId[], act: (node: NodeId) => Promise<Result<string>>): Promise<Result<string>> {
+  return combineResults(
     await Promise.all(
       nodes.map((node) => act(node).catch((error: unknown) => failure(`${node}: ${messageOf(error)}`))),
     ),

@@ -7,7 +7,7 @@ export interface Exit {
   /** `how` says why, so that the log of the node has no better reason. */
   readonly isExplained?: true;
   /** The environment failed, or it is unknown how the node ended. This says nothing about the system. */
-  readonly isTrouble?: boolean;
-  /** Somebody else ended the node, by a signal or through its engine. `isTrouble` is set, too. */
+  readonly isEnvironmentFailure?: boolean;
+  /** Somebody else ended the node, by a signal or through its engine. `isEnvironmentFailure` is set, too. */
   readonly isInterruption?: boolean;
 }

@@ -19,10 +19,13 @@ const crashes: ReadonlySet<string> = new Set([
   'SIGTRAP',
 ]);
 
-export const interruption: Pick<Exit, 'isTrouble' | 'isInterruption'> = { isTrouble: true, isInterruption: true };
+export const interruption: Pick<Exit, 'isEnvironmentFailure' | 'isInterruption'> = {
+  isEnvironmentFailure: true,
+  isInterruption: true,
+};
 
 /** The end of a program by a signal that harness did not send. */
-export const endedBy = (signal: string, code: number | null = null): Exit =>
+export const exitBySignal = (signal: string, code: number | null = null): Exit =>
   crashes.has(signal)
     ? { code, how: `crashed with ${signal}` }
     : { code, how: `was ended by ${signal}, which harness did not send`, ...interruption };
@@ -40,7 +43,7 @@ const excuses: ReadonlyMap<number, (name: NodeId) => string> = new Map<number, (
  * seconds since the start of the run.
  */
 export function excuseOf(name: NodeId, exit: Exit, isOurs: boolean, text: string, at: number): string | null {
-  if (exit.isTrouble === true) return `${name} ${exit.how} (${at.toFixed(1)} s after the start).`;
+  if (exit.isEnvironmentFailure === true) return `${name} ${exit.how} (${at.toFixed(1)} s after the start).`;
   if (!isOurs || exit.code === null) return null;
   const excuse = excuses.get(exit.code);
   return excuse === undefined ? null : `${excuse(name)}: ${text}`;

@@ -5,8 +5,8 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
-import type { Fate, LinkWitness } from './link-prover.ts';
-import type { Dialled } from './trying.ts';
+import type { ProbeFate, LinkObserver } from './link-prover.ts';
+import type { DialResult } from './trying.ts';
 
 /** The holder of a node's network. */
 export interface LinkEnd {
@@ -16,7 +16,7 @@ export interface LinkEnd {
   /** The number of dropped packets by address. */
   dropped(): Promise<{ readonly [source: string]: number }>;
   /** Tries a connection from this network. */
-  dial(host: string, port: number, within: number): Promise<Dialled>;
+  dial(host: string, port: number, within: number): Promise<DialResult>;
 }
 
 export interface CutPorts {
@@ -26,10 +26,10 @@ export interface CutPorts {
    */
   readonly cut: readonly number[] | null;
   /** A port that accepts connections. */
-  readonly dialled: number;
+  readonly probe: number;
 }
 
-export class FirewalledLinks implements LinkWitness {
+export class FirewalledLinks implements LinkObserver {
   readonly #holders: ReadonlyMap<NodeId, LinkEnd>;
   readonly #ports: CutPorts;
 
@@ -52,11 +52,11 @@ export class FirewalledLinks implements LinkWitness {
     _nonce: number,
     send: (() => Promise<unknown>) | null,
     within: number,
-  ): Promise<Fate | null> {
+  ): Promise<ProbeFate | null> {
     const [sender, receiver] = [this.#holder(from), this.#holder(to)];
     const before = (await receiver.dropped())[sender.address] ?? 0;
     const [dialled] = await Promise.all([
-      sender.dial(receiver.address, this.#ports.dialled, Math.min(within, 500)),
+      sender.dial(receiver.address, this.#ports.probe, Math.min(within, 500)),
       send?.(),
     ]);
     if (dialled === 'connected') return 'forwarded';

@@ -3,7 +3,7 @@ import { nodeNames } from '../../core/ids.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
 import { linkName } from '../link-proof.ts';
-import type { Fate, ProbedLinks } from './link-prover.ts';
+import type { ProbeFate, ProbedLinks } from './link-prover.ts';
 import { LinkProver } from './link-prover.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -23,7 +23,7 @@ interface Truth {
 
 /** A cluster in which the test decides what happens to probes. */
 const prover = ({ cut = [], dropping = cut, broken = [], leaking = [], unwell = [] }: Truth): LinkProver => {
-  const fates = new Map<number, Fate>();
+  const fates = new Map<number, ProbeFate>();
   const seen = new Map<NodeId, Set<number>>([n1, n2, n3].map((node) => [node, new Set()]));
   const among = (links: readonly Link[], link: Link): boolean =>
     links.some((other) => linkName(other) === linkName(link));

@@ -4,16 +4,16 @@
  * Open links show that the probes work. If one of the nodes is down or stopped, a substitute is sent instead.
  */
 import type { NodeId } from '../../core/ids.ts';
-import type { Answer, Link } from '../faults.ts';
+import type { Result, Link } from '../faults.ts';
 import { healedLinkProof, linkProof } from '../link-proof.ts';
 import type { Control } from './control.ts';
-import { observe } from './waiting.ts';
+import { poll } from './waiting.ts';
 
 /** `cut`: dropped by the fault. `lost`: dropped because the receiver did not accept it. */
-export type Fate = 'cut' | 'lost' | 'forwarded';
+export type ProbeFate = 'cut' | 'lost' | 'forwarded';
 
 export interface ProbedLinks {
-  readonly links: LinkWitness;
+  readonly links: LinkObserver;
   readonly control: Pick<Control, 'probe' | 'probesSeen'>;
   /** Whether nodes send and receive probes themselves. Otherwise everything is observed on the links. */
   readonly takesProbes: boolean;
@@ -23,12 +23,12 @@ export interface ProbedLinks {
 }
 
 /** Observes probes on the links. */
-export interface LinkWitness {
+export interface LinkObserver {
   /**
    * Sends a probe over the link, and returns what was observed within `within` milliseconds, or null. `send` makes the
    * node send the probe. If it is null, one of the nodes is not available, and the witness has to send a substitute.
    */
-  watch(link: Link, nonce: number, send: (() => Promise<unknown>) | null, within: number): Promise<Fate | null>;
+  watch(link: Link, nonce: number, send: (() => Promise<unknown>) | null, within: number): Promise<ProbeFate | null>;
 }
 
 /** Milliseconds. */
@@ -57,7 +57,7 @@ export class LinkProver {
     this.#timing = timing;
   }
 
-  async proveCut(cut: readonly Link[], open: readonly Link[]): Promise<Answer<string>> {
+  async proveCut(cut: readonly Link[], open: readonly Link[]): Promise<Result<string>> {
     const nonces = new Set<number>();
     const [cuts, { delivered, asked }] = await Promise.all([
       Promise.all(cut.map((link) => this.#dropped(link, nonces))),
@@ -73,7 +73,7 @@ export class LinkProver {
   /**
    * Links between healthy nodes must deliver. On the others, the witness must confirm that nothing is dropped any more.
    */
-  async proveOpen(links: readonly Link[]): Promise<Answer<string>> {
+  async proveOpen(links: readonly Link[]): Promise<Result<string>> {
     const seen = await Promise.all(
       links.map(async (link) => {
         const found = await this.#delivered(link);
@@ -91,7 +91,7 @@ export class LinkProver {
 
   /** Sends probes over a cut link until one is observed to be dropped. */
   async #dropped(link: Link, nonces: Set<number>): Promise<Cut> {
-    const seen = await observe(this.#timing.timeoutMs, async (): Promise<Cut | null> => {
+    const seen = await poll(this.#timing.timeoutMs, async (): Promise<Cut | null> => {
       const nonce = ++this.#nonce;
       nonces.add(nonce);
       const fate = await this.#watch(link, nonce, this.#timing.probeMs);
@@ -120,7 +120,7 @@ export class LinkProver {
     const nonces: number[] = [];
     const hindrance = (): 'cut' | 'unwell' | null =>
       this.#cluster.isCut(link) ? 'cut' : this.#bothWell(link) ? null : 'unwell';
-    const found = await observe(this.#timing.timeoutMs, async (): Promise<Delivery | null> => {
+    const found = await poll(this.#timing.timeoutMs, async (): Promise<Delivery | null> => {
       const hindered = hindrance();
       if (hindered !== null) return hindered;
       const nonce = ++this.#nonce;
@@ -128,7 +128,7 @@ export class LinkProver {
       if (!this.#cluster.takesProbes)
         return (await this.#watch(link, nonce, this.#timing.probeMs)) === 'forwarded' ? 'delivered' : null;
       await control.probe(from, to, nonce).catch(() => null);
-      return await observe(this.#timing.probeMs, async () => {
+      return await poll(this.#timing.probeMs, async () => {
         const seen = await control.probesSeen(to).catch(() => null);
         return nonces.some((sent) => seen?.has(sent)) ? 'delivered' : null;
       });
@@ -143,7 +143,7 @@ export class LinkProver {
     return fate === 'lost' || fate === 'forwarded' ? 'unwell' : 'silent';
   }
 
-  async #watch(link: Link, nonce: number, within: number): Promise<Fate | null> {
+  async #watch(link: Link, nonce: number, within: number): Promise<ProbeFate | null> {
     const [from, to] = link;
     const send = (): Promise<unknown> => this.#cluster.control.probe(from, to, nonce).catch(() => null);
     return await this.#cluster.links.watch(

@@ -8,7 +8,7 @@ export type Placement = Pick<NodeConfig, 'self' | 'life' | 'epoch' | 'listen' | 
   readonly peer: (other: NodeId) => string;
 };
 
-export function nodeConfigOf(deployment: Deployment, { peer, ...placement }: Placement): NodeConfig {
+export function buildNodeConfig(deployment: Deployment, { peer, ...placement }: Placement): NodeConfig {
   const { system, options, bug, nodes, seed } = deployment;
   return {
     system: system.name,

@@ -26,7 +26,7 @@ interface Rule extends Cut {
   readonly packets: number;
 }
 
-export class Rules {
+export class FirewallRules {
   readonly #flavour: string;
   #changes: Promise<unknown> = Promise.resolve();
 
@@ -39,13 +39,13 @@ export class Rules {
   }
 
   /** Creates the chain. If no kind of iptables works, rejects with the errors of all of them. */
-  static async open(): Promise<Rules> {
+  static async open(): Promise<FirewallRules> {
     const complaints: string[] = [];
     const table = `*filter\n:${chain} - [0:0]\n-I INPUT -j ${chain}\nCOMMIT\n`;
     for (const flavour of flavours)
       try {
         await runTool(`${flavour}-restore`, restore, table);
-        return new Rules(flavour);
+        return new FirewallRules(flavour);
       } catch (error) {
         complaints.push((error as Error).message);
       }

@@ -5,19 +5,19 @@ import { ledger } from '../../../tests/fixtures/ledger.ts';
 import { HarnessError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
-import type { Answer, Fault } from '../faults.ts';
+import type { Result, Fault } from '../faults.ts';
 import type { NodePlatform } from './real-cluster.ts';
 import { RealCluster } from './real-cluster.ts';
 import { startCluster } from './start-cluster.ts';
 import type { Exit } from './exit.ts';
-import type { Life } from './real-node.ts';
+import type { Incarnation } from './real-node.ts';
 
 const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
 
 /** A node that exits before it has started. */
-const stillborn: Life = {
-  exited: Promise.resolve({ code: null, how: 'could not be started', isTrouble: true }),
-  end: () => {},
+const stillborn: Incarnation = {
+  exited: Promise.resolve({ code: null, how: 'could not be started', isEnvironmentFailure: true }),
+  kill: () => {},
   isGone: () => true,
   killed: 'is gone',
   stop: async () => null,
@@ -35,9 +35,9 @@ const clusterOn = (platform: Partial<NodePlatform>, system: System = ledger): Re
       folder,
       links: { set: async () => {} } as unknown as NodePlatform['links'],
       addressOf: () => ({ kind: 'unix', path: join(folder, 'nobody') }),
-      launcherOf: () => ({ absence: 'is not there', begin: () => stillborn }),
+      createLauncher: () => ({ absence: 'is not there', launch: () => stillborn }),
       prepare: async () => {},
-      closing: [],
+      cleanupSteps: [],
       ...platform,
     },
   );
@@ -49,7 +49,7 @@ it('says why a cluster did not start before what could not be cleaned up', async
   const refuse = (text: string) => async (): Promise<never> => {
     throw new HarnessError(text);
   };
-  await expect(start({ prepare: refuse('No network.'), closing: [refuse('the data was lost')] })).rejects.toThrow(
+  await expect(start({ prepare: refuse('No network.'), cleanupSteps: [refuse('the data was lost')] })).rejects.toThrow(
     /^No network\. The paper cluster could not be cleaned up: the data was lost$/,
   );
 });
@@ -57,20 +57,20 @@ it('says why a cluster did not start before what could not be cleaned up', async
 it('lets the run report that a node lost its platform while the cluster was set up', async () => {
   await expect(start({})).rejects.toThrow(/^n1 did not start: it could not be started/);
   const lost = 'Somebody stopped the network holder of n1.';
-  await using cluster = await start({ troubles: () => [lost] });
-  expect(cluster.troubles()).toEqual([
+  await using cluster = await start({ failures: () => [lost] });
+  expect(cluster.failures()).toEqual([
     expect.stringMatching(/^n1 could not be started \(\d+\.\d s after the start\)\.$/),
     lost,
   ]);
 });
 
 /** A process that lives until it is killed. */
-function patient(): Life {
+function patient(): Incarnation {
   let end = (): void => {};
   const exited = new Promise<Exit>((resolve) => (end = () => resolve({ code: null, how: 'was killed' })));
   return {
     exited,
-    end: () => end(),
+    kill: () => end(),
     isGone: () => true,
     killed: 'is gone',
     stop: async () => null,
@@ -91,13 +91,15 @@ it('leaves a restarted service alone that cannot serve, since others may be miss
   } as unknown as ServiceSystem;
   const platform: Partial<NodePlatform> = {
     addressOf: () => ({ kind: 'tcp', host: 'here', port: 1 }),
-    launcherOf: () => ({ absence: 'is not there', begin: patient }),
+    createLauncher: () => ({ absence: 'is not there', launch: patient }),
   };
   await using cluster = await startCluster(() => clusterOn(platform, store), new AbortController().signal);
   const fault: Fault = { kind: 'kill', nodes: cluster.nodes };
-  expect(await new Promise<Answer<string>>((done) => cluster.faults.begin(1, fault, done))).toMatchObject({ ok: true });
+  expect(await new Promise<Result<string>>((done) => cluster.faults.inject(1, fault, done))).toMatchObject({
+    ok: true,
+  });
   hasQuorum = false;
-  const healed = await new Promise<Answer<string>>((done) => cluster.faults.end(1, done));
+  const healed = await new Promise<Result<string>>((done) => cluster.faults.heal(1, done));
   expect(healed).toEqual({ ok: true, value: 'n1: runs (life 2)' });
   expect(cluster.findings()).toEqual([]);
 });

@@ -16,15 +16,15 @@ import { type ServiceMembers, ServiceMembership } from './service-membership.ts'
 import { addressMapOf, misdescribed, setUp, versionOf } from './service-start.ts';
 import { Control } from './control.ts';
 import { excuseOf } from './exits.ts';
-import type { FaultsOfKind, RealParts } from './real-faults.ts';
+import type { FaultHandler, RealParts } from './real-faults.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { RealFaults } from './real-faults.ts';
 import { crashOf } from './node-log.ts';
 import type { NodeLauncher } from './real-node.ts';
 import { RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
-import { framesTo, RealWorld } from './real-world.ts';
-import { requestsTo } from './service-channel.ts';
-import { observe } from './waiting.ts';
+import { frameChannels, RealWorld } from './real-world.ts';
+import { serviceChannels } from './service-channel.ts';
+import { poll } from './waiting.ts';
 
 /** What the nodes of a cluster run on: processes and proxies, or containers and their networks. */
 export interface NodePlatform {
@@ -37,11 +37,11 @@ export interface NodePlatform {
   readonly links: RealParts['links'];
   addressOf(node: NodeId): Address;
   /** Failures of the platform itself, in whole sentences. */
-  troubles?(): readonly string[];
+  failures?(): readonly string[];
   /** `folder`: the folder of the node's log. */
-  launcherOf(node: NodeId, folder: string): NodeLauncher;
+  createLauncher(node: NodeId, folder: string): NodeLauncher;
   /** Faults that not every environment supports. */
-  more?(parts: CommonParts): ReadonlyMap<FaultKind, FaultsOfKind>;
+  extraHandlers?(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler>;
   /** Only for services: who belongs to the cluster. */
   readonly members?: ServiceMembers | undefined;
   /** Only where nodes have disks that can lose power. */
@@ -49,11 +49,11 @@ export interface NodePlatform {
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
   /** Resolves when this node can be started. Default: when `prepare` has resolved. */
-  standing?(node: NodeId): Promise<void>;
+  whenStartable?(node: NodeId): Promise<void>;
   /** Called when all nodes have answered, for work that was postponed. Never throws. */
-  settled?(): void;
+  afterStart?(): void;
   /** Steps to release the platform. All of them are run, even if some fail. */
-  readonly closing: readonly (() => unknown)[];
+  readonly cleanupSteps: readonly (() => unknown)[];
 }
 
 /** What faults of every kind may use. */
@@ -96,7 +96,7 @@ export class RealCluster implements Cluster {
     const addressOf = (node: NodeId): Address => platform.addressOf(node);
     const open =
       system.kind === 'service'
-        ? requestsTo(
+        ? serviceChannels(
             system,
             addressOf,
             () => ({
@@ -108,7 +108,7 @@ export class RealCluster implements Cluster {
             (error) => (this.#misuse ??= error),
             deployment.nodes,
           )
-        : framesTo(addressOf);
+        : frameChannels(addressOf);
     this.world = new RealWorld(realClock(platform.epoch), open);
     this.#control = new Control(this.world, (node, inspection) => this.#nodes.get(node)?.logRole(inspection));
     this.#nodes = new Map(
@@ -122,13 +122,14 @@ export class RealCluster implements Cluster {
     this.#members = members === undefined ? null : new ServiceMembership({ ...parts, members });
     const { nodes, world } = this;
     const more =
-      platform.more?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ?? new Map<FaultKind, FaultsOfKind>();
+      platform.extraHandlers?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ??
+      new Map<FaultKind, FaultHandler>();
     this.faults = new RealFaults({
       ...parts,
       takesProbes: system.kind === 'protocol',
       ...(platform.power === undefined ? {} : { power: platform.power }),
       silent: (node) => void this.#noticeStop(node),
-      more,
+      extraHandlers: more,
       membership: (faults) => this.#members ?? new Membership({ system, nodes, world, faults }),
     });
   }
@@ -147,14 +148,14 @@ export class RealCluster implements Cluster {
     const others = [...this.#nodes.values()].filter(({ name }) => !first.includes(name));
     await Promise.all(others.map((node) => this.#startNode(node, signal)));
     const [one] = this.nodes;
-    if (system?.setUp !== undefined && one !== undefined && this.troubles().length === 0)
+    if (system?.setUp !== undefined && one !== undefined && this.failures().length === 0)
       await setUp(this.#control, one);
-    this.#platform.settled?.();
+    this.#platform.afterStart?.();
   }
 
   /** A client of any node may be redirected to any other one, so all addresses must be known before the first connects. */
   async #locateNodes(signal: AbortSignal): Promise<void> {
-    await Promise.all(this.nodes.map(async (node) => await this.#platform.standing?.(node)));
+    await Promise.all(this.nodes.map(async (node) => await this.#platform.whenStartable?.(node)));
     signal.throwIfAborted();
     this.#addresses = addressMapOf(this.#platform.members?.all() ?? [], (node) => this.#platform.addressOf(node));
     const hosts = Object.values(this.#addresses).map(({ host }) => host);
@@ -172,7 +173,7 @@ export class RealCluster implements Cluster {
   }
 
   async #startNode(node: RealNode, signal: AbortSignal): Promise<void> {
-    await this.#platform.standing?.(node.name);
+    await this.#platform.whenStartable?.(node.name);
     signal.throwIfAborted();
     await node.settle().catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
@@ -189,12 +190,12 @@ export class RealCluster implements Cluster {
     return this.#findings;
   }
 
-  troubles(): readonly string[] {
-    return [...this.#troubles, ...(this.#platform.troubles?.() ?? [])];
+  failures(): readonly string[] {
+    return [...this.#troubles, ...(this.#platform.failures?.() ?? [])];
   }
 
   #hasPlatformFailed(): boolean {
-    return (this.#platform.troubles?.() ?? []).length > 0;
+    return (this.#platform.failures?.() ?? []).length > 0;
   }
 
   trace(): null {
@@ -215,7 +216,7 @@ export class RealCluster implements Cluster {
       () => this.#control.close(),
       () => this.world.close(),
       this.#restoreProxy,
-      ...this.#platform.closing,
+      ...this.#platform.cleanupSteps,
     ];
     for (const step of steps)
       try {
@@ -230,12 +231,12 @@ export class RealCluster implements Cluster {
   /** Waits for nodes that have already exited without being noticed, so that no finding is missed. */
   async #noticeExits(): Promise<void> {
     const noticed = [...this.#nodes.values()].map(async (node) => {
-      if (!node.well) return;
+      if (!node.isHealthy) return;
       const answers = await this.#control.inspect(node.name).then(
         () => true,
         () => false,
       );
-      if (!answers) await observe(exitTimeoutMs, () => (node.isAlive ? null : true));
+      if (!answers) await poll(exitTimeoutMs, () => (node.isAlive ? null : true));
     });
     await Promise.all(noticed);
   }
@@ -243,9 +244,9 @@ export class RealCluster implements Cluster {
   /** Checks whether somebody else has paused the node. Its silence is then not a finding. */
   async #noticeStop(name: NodeId): Promise<void> {
     const node = this.#nodes.get(name);
-    if (node?.well !== true || this.#reported.has(name)) return;
+    if (node?.isHealthy !== true || this.#reported.has(name)) return;
     const seen = await node.observe().catch(() => null);
-    if (seen !== 'stopped' || !node.well || this.#reported.has(name)) return;
+    if (seen !== 'stopped' || !node.isHealthy || this.#reported.has(name)) return;
     this.#reported.add(name);
     const at = inSeconds(this.world.now()).toFixed(1);
     this.#troubles.push(`${name} was paused by somebody else, and not by harness (${at} s after the start).`);
@@ -258,7 +259,7 @@ export class RealCluster implements Cluster {
       folder,
       ...(isOurs ? {} : { service: system.name }),
       now: () => this.world.now(),
-      launcher: this.#platform.launcherOf(name, folder),
+      launcher: this.#platform.createLauncher(name, folder),
       wanted: () => this.faults.wanted(name),
       answers: async (life) => {
         if (isOurs) await this.#control.inspect(name);

@@ -1,25 +1,25 @@
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
-import type { Answer, Fault } from '../faults.ts';
+import type { Result, Fault } from '../faults.ts';
 import { success } from '../answers.ts';
-import type { FaultsOfKind, RealParts } from './real-faults.ts';
+import type { FaultHandler, RealParts } from './real-faults.ts';
 import { RealFaults } from './real-faults.ts';
 
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 
 function stage(takesProbes = true) {
-  const clocks: FaultsOfKind = {
-    begin: async () => success('begun'),
-    lasted: async () => success('lasted'),
-    end: async () => success('ended'),
+  const clocks: FaultHandler = {
+    inject: async () => success('begun'),
+    checkActive: async () => success('lasted'),
+    heal: async () => success('ended'),
   };
   // Only what clocks and refusals need is there.
-  const parts = { nodes: new Map([[n1, {}], [n2, {}]]), takesProbes, membership: () => ({}), more: new Map([['clock', clocks]]) }; // prettier-ignore
+  const parts = { nodes: new Map([[n1, {}], [n2, {}]]), takesProbes, membership: () => ({}), extraHandlers: new Map([['clock', clocks]]) }; // prettier-ignore
   const faults = new RealFaults(parts as unknown as RealParts);
   return {
-    begin: (id: number, fault: Fault) => new Promise<Answer<string>>((resolve) => faults.begin(id, fault, resolve)),
-    end: (id: number) => new Promise<Answer<string>>((resolve) => faults.end(id, resolve)),
+    begin: (id: number, fault: Fault) => new Promise<Result<string>>((resolve) => faults.inject(id, fault, resolve)),
+    end: (id: number) => new Promise<Result<string>>((resolve) => faults.heal(id, resolve)),
   };
 }
 

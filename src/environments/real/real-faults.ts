@@ -6,18 +6,18 @@ import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import type { Answer, Done, Fault, FaultId, FaultKind, Faults, Link } from '../faults.ts';
-import { isOneWay, nodesOf } from '../faults.ts';
+import type { Result, Done, Fault, FaultId, FaultKind, Faults, Link } from '../faults.ts';
+import { isOneWay, affectedNodes } from '../faults.ts';
 import { linkName, openLinks } from '../link-proof.ts';
 import type { Control } from './control.ts';
 import { failure, success } from '../answers.ts';
-import { answerInTime } from './answer-in-time.ts';
-import type { LinkWitness } from './link-prover.ts';
+import { reportWithTimeout } from './answer-in-time.ts';
+import type { LinkObserver } from './link-prover.ts';
 import { LinkProver } from './link-prover.ts';
-import type { RealNode, Wanted } from './real-node.ts';
+import type { RealNode, NodeState } from './real-node.ts';
 
 /** The fault kinds that every environment with real nodes supports. */
-export const ordinaryFaultKinds: readonly FaultKind[] = ['partition', 'kill', 'pause', 'membership'];
+export const basicFaultKinds: readonly FaultKind[] = ['partition', 'kill', 'pause', 'membership'];
 
 /** Timeout for the answer of a fault. Starting a node on a busy machine takes longest. */
 const timeoutMs = 20_000;
@@ -31,24 +31,24 @@ interface Downtime {
 }
 
 /** Faults of a kind that not every environment supports. */
-export interface FaultsOfKind extends Downtime {
-  begin(id: FaultId, fault: Fault): Promise<Answer<string>>;
+export interface FaultHandler extends Downtime {
+  inject(id: FaultId, fault: Fault): Promise<Result<string>>;
   /** Checks that the fault is still in effect. Called before it is ended. */
-  lasted(id: FaultId, fault: Fault): Promise<Answer<string>>;
-  end(id: FaultId, fault: Fault): Promise<Answer<string>>;
+  checkActive(id: FaultId, fault: Fault): Promise<Result<string>>;
+  heal(id: FaultId, fault: Fault): Promise<Result<string>>;
 }
 
 /** Changes of the members. They have deadlines of their own, because other faults may prevent them for a while. */
 export interface MembershipFaults extends Downtime {
-  begin(fault: MembershipFault, done: Done<string>): void;
-  end(fault: MembershipFault, done: Done<string>): void;
+  inject(fault: MembershipFault, done: Done<string>): void;
+  heal(fault: MembershipFault, done: Done<string>): void;
 }
 
 export type MembershipFault = Extract<Fault, { kind: 'membership' }>;
 
 export interface RealParts {
   readonly nodes: ReadonlyMap<NodeId, RealNode>;
-  readonly links: LinkWitness & {
+  readonly links: LinkObserver & {
     /** Cuts exactly these links and opens all others. */
     cut(links: readonly Link[]): Promise<void>;
   };
@@ -64,7 +64,7 @@ export interface RealParts {
     /** Resolves to what is wrong if a disk has kept what was not flushed. */
     regain(nodes: readonly NodeId[]): Promise<string | null>;
   };
-  readonly more?: ReadonlyMap<FaultKind, FaultsOfKind>;
+  readonly extraHandlers?: ReadonlyMap<FaultKind, FaultHandler>;
 }
 
 export class RealFaults implements Faults {
@@ -77,19 +77,19 @@ export class RealFaults implements Faults {
 
   constructor(parts: RealParts) {
     this.#parts = parts;
-    this.kinds = new Set([...ordinaryFaultKinds, ...(parts.more?.keys() ?? [])]);
+    this.kinds = new Set([...basicFaultKinds, ...(parts.extraHandlers?.keys() ?? [])]);
     this.#members = parts.membership(this);
     this.#prover = new LinkProver({
       links: parts.links,
       control: parts.control,
       takesProbes: parts.takesProbes,
-      isWell: (node) => parts.nodes.get(node)?.well ?? false,
+      isWell: (node) => parts.nodes.get(node)?.isHealthy ?? false,
       isCut: (link) => this.isCut(link),
     });
   }
 
   /** The desired state of a node, according to the active faults. */
-  wanted(node: NodeId): Wanted {
+  wanted(node: NodeId): NodeState {
     const under = (kind: 'kill' | 'pause'): boolean =>
       [...this.#active.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
     if (under('kill') || this.#downtimes.some((faults) => faults.isDown?.(node))) return 'down';
@@ -105,18 +105,18 @@ export class RealFaults implements Faults {
     return this.#cutLinks().has(linkName(link));
   }
 
-  begin(id: FaultId, fault: Fault, done: Done<string>): void {
-    const stranger = nodesOf(fault).find((node) => !this.#parts.nodes.has(node));
+  inject(id: FaultId, fault: Fault, done: Done<string>): void {
+    const stranger = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
     if (stranger !== undefined) return done(failure(`no node ${stranger} in this cluster`));
     if (this.#active.has(id)) return done(failure(`fault ${id} is active already`));
     if (!this.#parts.takesProbes && isOneWay(fault)) return done(failure(noOneWay));
     this.#active.set(id, fault);
     // It has its own deadline, because other faults may prevent it for a while.
-    if (fault.kind === 'membership') return this.#members.begin(fault, done);
-    answerInTime(this.#begin(id, fault), timeoutMs, done);
+    if (fault.kind === 'membership') return this.#members.inject(fault, done);
+    reportWithTimeout(this.#begin(id, fault), timeoutMs, done);
   }
 
-  end(id: FaultId, done: Done<string>): void {
+  heal(id: FaultId, done: Done<string>): void {
     const fault = this.#active.get(id);
     if (fault === undefined || this.#ending.has(id)) return done(failure(`fault ${id} is not active`));
     this.#ending.add(id);
@@ -124,22 +124,22 @@ export class RealFaults implements Faults {
       this.#ending.delete(id);
       done(healed);
     };
-    if (fault.kind !== 'membership') return answerInTime(this.#end(id, fault), timeoutMs, ended);
+    if (fault.kind !== 'membership') return reportWithTimeout(this.#end(id, fault), timeoutMs, ended);
     this.#active.delete(id);
-    this.#members.end(fault, ended);
+    this.#members.heal(fault, ended);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
     const asked = this.#parts.control.inspect(node).then(success);
     asked.catch(() => this.#parts.silent?.(node));
-    answerInTime(asked, timeoutMs, done);
+    reportWithTimeout(asked, timeoutMs, done);
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
-    answerInTime(this.#parts.control.peek(node, key).then(success), timeoutMs, done);
+    reportWithTimeout(this.#parts.control.peek(node, key).then(success), timeoutMs, done);
   }
 
-  async #begin(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async #begin(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'partition') {
       await this.#applyCuts();
       const cut = this.#cutLinks();
@@ -147,7 +147,7 @@ export class RealFaults implements Faults {
       return await this.#prover.proveCut(fault.cut, open);
     }
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
-      return (await this.#more(fault)?.begin(id, fault)) ?? unknown(fault);
+      return (await this.#more(fault)?.inject(id, fault)) ?? unknown(fault);
     const settled = await this.#settle(fault.nodes);
     const down = fault.nodes.filter((node) => this.wanted(node) === 'down');
     if (fault.kind === 'kill' && fault.power === true && settled.ok) return await this.#losePower(fault.nodes, settled);
@@ -156,17 +156,17 @@ export class RealFaults implements Faults {
   }
 
   /** Checks that the fault is still in effect before it undoes it. Otherwise the run has tested less than it seems. */
-  async #end(id: FaultId, fault: Fault): Promise<Answer<string>> {
-    const lasted = await this.#lasted(id, fault).catch((error: unknown): Answer<string> => failure(messageOf(error)));
+  async #end(id: FaultId, fault: Fault): Promise<Result<string>> {
+    const lasted = await this.#lasted(id, fault).catch((error: unknown): Result<string> => failure(messageOf(error)));
     this.#active.delete(id);
     const healed = await this.#heal(id, fault);
     return lasted.ok ? healed : failure(`it did not last: ${lasted.error}`);
   }
 
-  async #lasted(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async #lasted(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'partition') return await this.#prover.proveCut(fault.cut, []);
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
-      return (await this.#more(fault)?.lasted(id, fault)) ?? unknown(fault);
+      return (await this.#more(fault)?.checkActive(id, fault)) ?? unknown(fault);
     const seen = await Promise.all(
       fault.nodes.map(async (name) => (await this.#parts.nodes.get(name)?.observe()) ?? 'down'),
     );
@@ -174,26 +174,26 @@ export class RealFaults implements Faults {
     return changed.length === 0 ? success('') : failure(`${changed.join(', ')} came back on its own`);
   }
 
-  async #heal(id: FaultId, fault: Fault): Promise<Answer<string>> {
+  async #heal(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'kill' && fault.power === true) {
       const kept = (await this.#parts.power?.regain(fault.nodes)) ?? null;
       const settled = await this.#settle(fault.nodes);
       return kept === null ? settled : failure(kept);
     }
     if (fault.kind === 'kill' || fault.kind === 'pause') return await this.#settle(fault.nodes);
-    if (fault.kind !== 'partition') return (await this.#more(fault)?.end(id, fault)) ?? unknown(fault);
+    if (fault.kind !== 'partition') return (await this.#more(fault)?.heal(id, fault)) ?? unknown(fault);
     await this.#applyCuts();
     return await this.#prover.proveOpen(fault.cut);
   }
 
-  async #losePower(nodes: readonly NodeId[], killed: Answer<string> & { readonly ok: true }): Promise<Answer<string>> {
+  async #losePower(nodes: readonly NodeId[], killed: Result<string> & { readonly ok: true }): Promise<Result<string>> {
     if (this.#parts.power === undefined) return failure('the disks of these nodes cannot lose power');
     await this.#parts.power.lose(nodes);
     return success(`${killed.value}; what was not flushed is lost`);
   }
 
   /** Brings the nodes into the desired state. Describes what was observed, grouping nodes with the same result. */
-  async #settle(names: readonly NodeId[]): Promise<Answer<string>> {
+  async #settle(names: readonly NodeId[]): Promise<Result<string>> {
     const nodes = names.map((name) => this.#parts.nodes.get(name) as RealNode);
     const results = await Promise.allSettled(nodes.map((node) => node.settle()));
     const failed = results.filter((result) => result.status === 'rejected');
@@ -207,11 +207,11 @@ export class RealFaults implements Faults {
   }
 
   get #downtimes(): readonly Downtime[] {
-    return [this.#members, ...(this.#parts.more?.values() ?? [])];
+    return [this.#members, ...(this.#parts.extraHandlers?.values() ?? [])];
   }
 
-  #more({ kind }: Fault): FaultsOfKind | undefined {
-    return this.#parts.more?.get(kind);
+  #more({ kind }: Fault): FaultHandler | undefined {
+    return this.#parts.extraHandlers?.get(kind);
   }
 
   #cuts(): readonly Link[] {
@@ -232,4 +232,4 @@ export class RealFaults implements Faults {
 const noOneWay =
   'a service is cut off both ways or not at all: its connections are its own, and carry data in both directions';
 
-const unknown = ({ kind }: Fault): Answer<string> => failure(`nothing here can do the fault ${kind}`);
+const unknown = ({ kind }: Fault): Result<string> => failure(`nothing here can do the fault ${kind}`);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
-import type { Life, Wanted } from './real-node.ts';
+import type { Incarnation, NodeState } from './real-node.ts';
 import type { Exit } from './exit.ts';
 import { RealNode } from './real-node.ts';
 
@@ -16,9 +16,9 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const died: Exit = { code: 137, how: 'died of SIGKILL' };
 
 /** A life that ends only when the test ends it. */
-class StubbornLife implements Life {
+class StubbornLife implements Incarnation {
   readonly killed: string = 'is gone';
-  readonly begun: Promise<unknown>;
+  readonly started: Promise<unknown>;
   readonly exited: Promise<Exit>;
   exit: (exit: Exit) => void = () => {};
   asked = 0;
@@ -26,7 +26,7 @@ class StubbornLife implements Life {
   isPaused = false;
 
   constructor(begun: Promise<unknown>) {
-    this.begun = begun;
+    this.started = begun;
     this.exited = new Promise((resolve) => {
       this.exit = (exit) => {
         this.isOver = true;
@@ -35,7 +35,7 @@ class StubbornLife implements Life {
     });
   }
 
-  end(): void {
+  kill(): void {
     this.asked++;
   }
 
@@ -43,7 +43,7 @@ class StubbornLife implements Life {
     return this.isOver;
   }
 
-  observe(): Wanted {
+  observe(): NodeState {
     if (this.isOver) return 'down';
     return this.isPaused ? 'stopped' : 'running';
   }
@@ -61,7 +61,7 @@ function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
   const lives: StubbornLife[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];
-  const state: { wanted: Wanted; answers: boolean; error: Error; questions: number } = {
+  const state: { wanted: NodeState; answers: boolean; error: Error; questions: number } = {
     wanted: 'running',
     answers: true,
     error: new Error('silent'),
@@ -74,7 +74,7 @@ function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
   };
   const node = new RealNode({
     name: nodeNames(1)[0] as ReturnType<typeof nodeNames>[number],
-    launcher: { absence: 'is not there', begin },
+    launcher: { absence: 'is not there', launch: begin },
     folder,
     now: () => instant(1_500_000_000),
     wanted: () => state.wanted,
@@ -90,7 +90,7 @@ function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
     timeoutsMs: { start: 300, change: 60 },
     ...more,
   });
-  const become = (wanted: Wanted): Promise<string> => {
+  const become = (wanted: NodeState): Promise<string> => {
     state.wanted = wanted;
     return node.settle();
   };
@@ -162,7 +162,7 @@ describe('a node that somebody pauses before it has answered', () => {
     life.exit(died);
     await expect(started).rejects.toThrow(/^n1 did not start: it did not answer within/);
     const how = 'was paused by somebody else, and not by harness';
-    expect(exits).toEqual([{ code: null, how, isTrouble: true, isInterruption: true }]);
+    expect(exits).toEqual([{ code: null, how, isEnvironmentFailure: true, isInterruption: true }]);
   });
 });
 
@@ -193,7 +193,7 @@ describe('a node that exits unexpectedly', () => {
   it('is reported with everything that is known about its exit', async () => {
     const { lives, exits, become } = stage();
     await become('running');
-    const trouble: Exit = { code: null, how: 'was lost sight of', isTrouble: true };
+    const trouble: Exit = { code: null, how: 'was lost sight of', isEnvironmentFailure: true };
     lives[0]?.exit(trouble);
     await expect.poll(() => exits).toEqual([trouble]);
   });

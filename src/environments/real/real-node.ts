@@ -11,29 +11,29 @@ import { downText, foreignLifeText, roleText, upText } from '../../core/log-line
 import type { Instant } from '../../core/time.ts';
 import { interruption } from './exits.ts';
 import { noteInLog, withLog } from './node-log.ts';
-import { inTime, observe } from './waiting.ts';
+import { withTimeout, poll } from './waiting.ts';
 import type { Exit } from './exit.ts';
 
-export type Wanted = 'running' | 'stopped' | 'down';
+export type NodeState = 'running' | 'stopped' | 'down';
 
 /** Starts a node as a process of this machine or as a container. */
 export interface NodeLauncher {
   /** Completes the sentence "n2 ..." if the node is not running. */
   readonly absence: string;
   /** Starts the life with this number. If the start fails, the life ends. */
-  begin(life: number): Life;
+  launch(life: number): Incarnation;
 }
 
-export interface Life {
+export interface Incarnation {
   /**
    * Resolves when the program is running or could not be started. The launcher has its own deadline for this. Default:
    * the program runs immediately.
    */
-  readonly begun?: Promise<unknown>;
+  readonly started?: Promise<unknown>;
   /** Resolves when the life has ended, for any reason. Never rejects. */
   readonly exited: Promise<Exit>;
   /** Kills the node without waiting for its exit. */
-  end(): void;
+  kill(): void;
   /** Whether nothing is left of the node after it has exited. */
   isGone(): boolean | Promise<boolean>;
   /** Completes the sentence "n2 ..." after the node was killed. */
@@ -42,7 +42,7 @@ export interface Life {
   stop(within: number): Promise<string | null>;
   resume(within: number): Promise<true | null>;
   /** The observed state, which may differ from the desired one. */
-  observe(): Wanted | Promise<Wanted>;
+  observe(): NodeState | Promise<NodeState>;
 }
 
 export interface RealNodeOptions {
@@ -55,7 +55,7 @@ export interface RealNodeOptions {
   /** The time since the run began. */
   now(): Instant;
   /** The desired state, according to the active faults. */
-  wanted(): Wanted;
+  wanted(): NodeState;
   /**
    * Resolves with true when the node answers, rejects when it does not yet. False: it was not asked, as it may be well and
    * not serve because others are missing.
@@ -79,9 +79,9 @@ export class RealNode {
   readonly name: NodeId;
   readonly #options: RealNodeOptions;
   readonly #timeoutsMs: NodeTimeouts;
-  #life: Life | null = null;
+  #life: Incarnation | null = null;
   /** A life that was killed but may still exist. No new life may be started until it is gone. */
-  #dying: Life | null = null;
+  #dying: Incarnation | null = null;
   #lives = 0;
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
   /** Why the node exited although it was not killed. */
@@ -98,7 +98,7 @@ export class RealNode {
   }
 
   /** Whether the node is running, answered the last request, and is not about to change. */
-  get well(): boolean {
+  get isHealthy(): boolean {
     return this.#state === 'running' && this.#options.wanted() === 'running';
   }
 
@@ -107,7 +107,7 @@ export class RealNode {
   }
 
   /** The observed state, which may differ from the desired one. */
-  async observe(): Promise<Wanted> {
+  async observe(): Promise<NodeState> {
     const life = this.#life ?? this.#dying;
     return life === null ? 'down' : await life.observe();
   }
@@ -118,7 +118,7 @@ export class RealNode {
    */
   logRole(inspection: Inspection | null): void {
     if (this.#options.service === undefined || this.#life === null || this.#closed) return;
-    if (inspection === null && !this.well) return;
+    if (inspection === null && !this.isHealthy) return;
     const role = inspection === null || inspection.role === 'node' ? upText : roleText(inspection);
     if (role !== this.#role) this.#note((this.#role = role));
   }
@@ -135,8 +135,8 @@ export class RealNode {
     this.#closed = true;
     const life = this.#life ?? this.#dying;
     if (life === null) return;
-    life.end();
-    await inTime(this.#timeoutsMs.change, life.exited);
+    life.kill();
+    await withTimeout(this.#timeoutsMs.change, life.exited);
   }
 
   async #change(): Promise<string> {
@@ -153,7 +153,7 @@ export class RealNode {
   async #start(): Promise<string> {
     await this.#bury(this.#timeoutsMs.start);
     this.#state = 'changing';
-    const life = this.#options.launcher.begin(++this.#lives);
+    const life = this.#options.launcher.launch(++this.#lives);
     const { service } = this.#options;
     // Comes before all that the program writes, which is not running yet.
     if (service !== undefined) this.#note(foreignLifeText(this.#lives, service, new Date().toISOString()), upText);
@@ -176,8 +176,8 @@ export class RealNode {
       );
     };
     const answered = async () => {
-      await life.begun;
-      return await observe(this.#timeoutsMs.start, look);
+      await life.started;
+      return await poll(this.#timeoutsMs.start, look);
     };
     const outcome = await Promise.race([gone, answered()]);
     if ((outcome === 'answered' || outcome === 'running') && this.#life === life) {
@@ -198,8 +198,8 @@ export class RealNode {
    * Reports a node that was paused by somebody else. It cannot have been harness, which only stops nodes that have
    * answered.
    */
-  async #reportPause(life: Life): Promise<void> {
-    const seen = await inTime(
+  async #reportPause(life: Incarnation): Promise<void> {
+    const seen = await withTimeout(
       this.#timeoutsMs.change,
       (async () => await life.observe())().catch(() => null),
     );
@@ -208,7 +208,7 @@ export class RealNode {
     this.#options.onExit({ code: null, how, ...interruption }, `${this.name} ${how}`);
   }
 
-  #exited(life: Life, exit: Exit): void {
+  #exited(life: Incarnation, exit: Exit): void {
     const { how, isExplained = false } = exit;
     if (this.#life !== life) return;
     this.#life = null;
@@ -228,7 +228,7 @@ export class RealNode {
     this.#failed = null;
     if (life !== null) {
       this.#dying = life;
-      life.end();
+      life.kill();
     }
     return (
       (await this.#bury(this.#timeoutsMs.change)) ??
@@ -241,13 +241,13 @@ export class RealNode {
     const life = this.#dying;
     if (life === null) return null;
     const deadline = performance.now() + within;
-    const exit = await inTime(within, life.exited);
-    const gone = await observe(Math.max(0, deadline - performance.now()), async () =>
+    const exit = await withTimeout(within, life.exited);
+    const gone = await poll(Math.max(0, deadline - performance.now()), async () =>
       exit !== null && (await life.isGone()) ? true : null,
     );
     if (gone === null) {
       // Kill it again for the next attempt: the first signal may have been lost.
-      life.end();
+      life.kill();
       throw new HarnessError(`${this.name} is still there ${within} ms after SIGKILL`);
     }
     this.#dying = null;
@@ -269,7 +269,7 @@ export class RealNode {
     const running = (await life?.resume(this.#timeoutsMs.change)) ?? null;
     if (running !== null) this.#note('runs again');
     let why = '';
-    const answered = await observe(this.#timeoutsMs.change, () =>
+    const answered = await poll(this.#timeoutsMs.change, () =>
       this.#options.answers(this.#lives).then(
         (answers) => ({ answers }),
         (error: unknown) => ((why = messageOf(error)), null),

@@ -28,7 +28,7 @@ export interface ChannelEnds {
 type OpenChannel = (ends: ChannelEnds) => Channel;
 
 /** Channels that use our own frame format. */
-export const framesTo =
+export const frameChannels =
   (addressOf: (node: NodeId) => Address): OpenChannel =>
   ({ client, node, receiver, onClose }) =>
     new ClientChannel(client, node, addressOf(node), receiver, onClose);

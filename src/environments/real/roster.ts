@@ -16,7 +16,7 @@ export class Roster {
   }
 
   /** `folder`: what the node was given for its data. What it had before it was taken out stays there for people. */
-  placeOf(self: NodeId, folder: string): Pick<ServicePlace, 'self' | 'nodes' | 'joins' | 'directory'> {
+  placement(self: NodeId, folder: string): Pick<ServicePlace, 'self' | 'nodes' | 'joins' | 'directory'> {
     const joined = this.#joined.get(self);
     if (joined === undefined) return { self, nodes: this.#nodes, joins: false, directory: folder };
     return { self, nodes: joined.members, joins: true, directory: posix.join(folder, `again-${joined.times}`) };

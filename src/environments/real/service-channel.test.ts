@@ -6,7 +6,7 @@ import { nodeNames } from '../../core/ids.ts';
 import type { ConnectionPlace, ServiceConnection } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
-import { requestsTo } from './service-channel.ts';
+import { serviceChannels } from './service-channel.ts';
 
 const [node] = nodeNames(1) as [ConnectionPlace['node']];
 const place = { options: { bug: null, values: { serializable: true } }, run: 'r1' };
@@ -22,7 +22,7 @@ function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
       return { close: () => void closed.push(number), ...connections[number] };
     },
   } as unknown as ServiceSystem;
-  const channel = requestsTo(
+  const channel = serviceChannels(
     system,
     () => ({ kind: 'tcp', host: 'here', port: 1 }),
     () => place,
@@ -98,7 +98,7 @@ it('knows that a request was not sent when there is no connection', async () => 
   server.close();
   const seen: unknown[] = [];
   const system = { connect: async () => await fetch(`http://127.0.0.1:${port}`) } as unknown as ServiceSystem;
-  const open = requestsTo(
+  const open = serviceChannels(
     system,
     () => ({ kind: 'tcp', host: '127.0.0.1', port }),
     () => place,
@@ -114,7 +114,7 @@ it('names the node that has answered, if the client was led there', async () => 
     answeredBy: () => ({ host: 'n2', port: 1 }),
   } as unknown as ServiceSystem;
   const seen: unknown[] = [];
-  const open = requestsTo(
+  const open = serviceChannels(
     system,
     (host) => ({ kind: 'tcp', host, port: 1 }),
     () => place,

@@ -21,14 +21,14 @@ import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { errorBody } from '../../protocol/wire.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
-import { inTime } from './waiting.ts';
+import { withTimeout } from './waiting.ts';
 
 /** Timeout for connecting, in milliseconds. */
 const connectTimeout = 1_000;
 /** Milliseconds after which a connection that owes harness itself an answer is not used for another question. */
 const answerTimeout = 1_000;
 
-export const requestsTo =
+export const serviceChannels =
   (
     system: ServiceSystem,
     addressOf: (node: NodeId) => Address,
@@ -130,7 +130,7 @@ class ServiceChannel implements Channel {
   async #connect(): Promise<ServiceConnection> {
     const { host, port } = requireTcp(this.#address(this.#ends.node));
     const dialled = this.#system.connect(host, port, this.#place());
-    const connection = await inTime(connectTimeout, dialled);
+    const connection = await withTimeout(connectTimeout, dialled);
     if (connection !== null) return connection;
     // Close a connection that opens too late.
     dialled.then(

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
-import type { Answer } from '../faults.ts';
+import type { Result } from '../faults.ts';
 import type { MembershipFault } from './real-faults.ts';
 import { Roster } from './roster.ts';
 import { ServiceMembership } from './service-membership.ts';
@@ -48,8 +48,8 @@ function stage({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
     },
     members: { roster, all: () => names.map((name) => ({ name, client: `${name}:1`, peer: `${name}:2` })) },
   });
-  const ask = (step: 'begin' | 'end', fault: MembershipFault) =>
-    new Promise<Answer<string>>((resolve) => membership[step](fault, resolve));
+  const ask = (step: 'inject' | 'heal', fault: MembershipFault) =>
+    new Promise<Result<string>>((resolve) => membership[step](fault, resolve));
   return { ask, log, membership, roster };
 }
 
@@ -58,20 +58,20 @@ const without = (node: NodeId): MembershipFault => ({ kind: 'membership', node }
 it('stops a node that the others have removed, and starts it without data when they have added it', async () => {
   const { ask, log, roster } = stage();
   const fault = without(n3);
-  expect(await ask('begin', fault)).toMatchInlineSnapshot(`
+  expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
       "ok": true,
       "value": "n1 shows the members n1 n2; n3: is gone",
     }
   `);
-  expect(roster.placeOf(n3, '/data').joins).toBe(false);
-  expect(await ask('end', fault)).toMatchInlineSnapshot(`
+  expect(roster.placement(n3, '/data').joins).toBe(false);
+  expect(await ask('heal', fault)).toMatchInlineSnapshot(`
     {
       "ok": true,
       "value": "n1 shows the members n1 n2 n3; n3 began again without data, and shows itself among them",
     }
   `);
-  expect(roster.placeOf(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
+  expect(roster.placement(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
   expect(log).toMatchInlineSnapshot(`
     [
       "n1 is asked for n1 n2",
@@ -85,9 +85,9 @@ it('stops a node that the others have removed, and starts it without data when t
 it('starts a node again that gives up while it joins, which is not held against the store', async () => {
   const { ask, log, membership } = stage({ exits: 1 });
   const fault = without(n3);
-  await ask('begin', fault);
+  await ask('inject', fault);
   expect(membership.mayExit(n3)).toBe(true);
-  expect((await ask('end', fault)).ok).toBe(true);
+  expect((await ask('heal', fault)).ok).toBe(true);
   expect(log.filter((line) => line === 'n3 starts')).toHaveLength(2);
   expect(membership.mayExit(n3)).toBe(false);
 });
@@ -95,14 +95,14 @@ it('starts a node again that gives up while it joins, which is not held against 
 it('removes a node before it takes its data, if nobody had removed it in time', async () => {
   const { ask, log, membership } = stage({ refuses: 2, timeoutMs: 100 });
   const fault = without(n3);
-  expect(await ask('begin', fault)).toMatchInlineSnapshot(`
+  expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
       "error": "no proof within 0.1 s: there is no majority",
       "ok": false,
     }
   `);
   expect(membership.isDown(n3)).toBe(false);
-  await ask('end', fault);
+  await ask('heal', fault);
   await expect.poll(() => membership.mayExit(n3)).toBe(false);
   expect(log.map((line) => line.replace(/^n[12] is/, 'one is'))).toMatchInlineSnapshot(`
     [
@@ -116,13 +116,13 @@ it('removes a node before it takes its data, if nobody had removed it in time', 
 
 it('removes nobody else before a node is back', async () => {
   const { ask } = stage();
-  await ask('begin', without(n3));
+  await ask('inject', without(n3));
   const second = without(n2);
-  expect(await ask('begin', second)).toMatchInlineSnapshot(`
+  expect(await ask('inject', second)).toMatchInlineSnapshot(`
     {
       "error": "n3 has not joined the cluster again yet",
       "ok": false,
     }
   `);
-  expect(await ask('end', second)).toEqual({ ok: true, value: 'nothing was changed' });
+  expect(await ask('heal', second)).toEqual({ ok: true, value: 'nothing was changed' });
 });

@@ -8,8 +8,8 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { ServiceNode } from '../../protocol/service.ts';
 import { failure, success } from '../answers.ts';
-import type { Answer, Done } from '../faults.ts';
-import { answerInTime } from './answer-in-time.ts';
+import type { Result, Done } from '../faults.ts';
+import { reportWithTimeout } from './answer-in-time.ts';
 import type { Control } from './control.ts';
 import type { MembershipFault, MembershipFaults } from './real-faults.ts';
 import type { RealNode } from './real-node.ts';
@@ -65,7 +65,7 @@ export class ServiceMembership implements MembershipFaults {
     return this.#change?.fault.node === node;
   }
 
-  begin(fault: MembershipFault, done: Done<string>): void {
+  inject(fault: MembershipFault, done: Done<string>): void {
     if (this.#change !== null) return done(failure(`${this.#change.fault.node} has not joined the cluster again yet`));
     const change: Change = { fault, stage: 'leaving' };
     this.#change = change;
@@ -77,7 +77,7 @@ export class ServiceMembership implements MembershipFaults {
   }
 
   /** If the node cannot join in time, it goes on trying after the answer, because the cluster may need it. */
-  end(fault: MembershipFault, done: Done<string>): void {
+  heal(fault: MembershipFault, done: Done<string>): void {
     const change = this.#change;
     if (change?.fault !== fault) return done(success('nothing was changed'));
     this.#answer(this.#add(change), done);
@@ -87,15 +87,15 @@ export class ServiceMembership implements MembershipFaults {
     this.#isClosed = true;
   }
 
-  #answer(change: Promise<Answer<string>>, done: Done<string>): void {
+  #answer(change: Promise<Result<string>>, done: Done<string>): void {
     this.#why = null;
-    answerInTime(change, this.#timeoutMs, (answer) => {
+    reportWithTimeout(change, this.#timeoutMs, (answer) => {
       const why = answer.ok || answer.error === this.#why ? null : this.#why;
       done(answer.ok || why === null ? answer : failure(`${answer.error}: ${why}`));
     });
   }
 
-  async #remove(change: Change, isOver: () => boolean): Promise<Answer<string>> {
+  async #remove(change: Change, isOver: () => boolean): Promise<Result<string>> {
     const { node } = change.fault;
     const removed = await this.#agree(change, false, isOver);
     if (!removed.ok) return removed;
@@ -103,7 +103,7 @@ export class ServiceMembership implements MembershipFaults {
     return success(`${removed.value}; ${node}: ${await this.#settle(node)}`);
   }
 
-  async #add(change: Change): Promise<Answer<string>> {
+  async #add(change: Change): Promise<Result<string>> {
     const { node } = change.fault;
     const { members } = this.#parts;
     // Only a node that was surely removed may begin without its data.
@@ -125,7 +125,7 @@ export class ServiceMembership implements MembershipFaults {
   }
 
   /** Asks the other nodes, one after the other, until one of them shows the change. */
-  async #agree({ fault: { node } }: Change, isMember: boolean, isOver: () => boolean): Promise<Answer<string>> {
+  async #agree({ fault: { node } }: Change, isMember: boolean, isOver: () => boolean): Promise<Result<string>> {
     const { control, members } = this.#parts;
     const all = members.all();
     const others = all.filter(({ name }) => name !== node);
@@ -151,7 +151,7 @@ export class ServiceMembership implements MembershipFaults {
     return (await this.#parts.nodes.get(node)?.settle()) ?? '';
   }
 
-  async #until(isOver: () => boolean, attempt: () => Promise<string>): Promise<Answer<string>> {
+  async #until(isOver: () => boolean, attempt: () => Promise<string>): Promise<Result<string>> {
     while (!this.#isClosed && !isOver()) {
       try {
         return success(await attempt());

@@ -3,13 +3,13 @@ import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:net';
 
 /** `refused`: the connection was refused, so both directions are open. `silent`: there was no answer. */
-export type Dialled = 'connected' | 'refused' | 'silent';
+export type DialResult = 'connected' | 'refused' | 'silent';
 
 /** Milliseconds. */
-export function dial(host: string, port: number, within: number): Promise<Dialled> {
+export function dial(host: string, port: number, within: number): Promise<DialResult> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
-    const finish = (dialled: Dialled): void => {
+    const finish = (dialled: DialResult): void => {
       clearTimeout(timer);
       socket.destroy();
       resolve(dialled);

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const lookEvery = 10;
 
 /** Calls `look` repeatedly until its result is not null. Returns null after `within` milliseconds. */
-export async function observe<T>(within: number, look: () => T | null | Promise<T | null>): Promise<T | null> {
+export async function poll<T>(within: number, look: () => T | null | Promise<T | null>): Promise<T | null> {
   const deadline = performance.now() + within;
   for (;;) {
     const seen = await look();
@@ -14,7 +14,7 @@ export async function observe<T>(within: number, look: () => T | null | Promise<
 }
 
 /** Returns the value of the promise, or null if it takes longer than `within` milliseconds. */
-export async function inTime<T>(within: number, promise: Promise<T>): Promise<T | null> {
+export async function withTimeout<T>(within: number, promise: Promise<T>): Promise<T | null> {
   const timer = new AbortController();
   try {
     return await Promise.race([promise, sleep(within, null, { signal: timer.signal }).catch(() => null)]);

@@ -6,8 +6,8 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { SimulatedClocks } from '../../runtimes/simulated/clocks.ts';
-import type { Answer, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
-import { type FaultsOf, gather, nodeOf, type SimulatedParts } from './parts.ts';
+import type { Result, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
+import { type FaultHandler, gather, nodeOf, type SimulatedParts } from './parts.ts';
 
 type ClockFault = Extract<Fault, { kind: 'clock' }>;
 /** Both step the clock repeatedly: back and forth, or always back. */
@@ -39,7 +39,7 @@ interface Reading {
   readonly rate: number;
 }
 
-export class ClockFaults implements FaultsOf<ClockFault> {
+export class ClockFaults implements FaultHandler<ClockFault> {
   readonly #parts: SimulatedParts;
   /** By node: the rates of its active drifts, which multiply. */
   readonly #drifts = new Map<NodeId, Map<FaultId, number>>();
@@ -51,7 +51,7 @@ export class ClockFaults implements FaultsOf<ClockFault> {
     this.#parts = parts;
   }
 
-  begin(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
+  inject(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
     const why = refusal(skew);
     if (why !== null) return done({ ok: false, error: why });
     const one = gather(nodes.length, done);
@@ -62,7 +62,7 @@ export class ClockFaults implements FaultsOf<ClockFault> {
     }
   }
 
-  end(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
+  heal(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
     if (refusal(skew) !== null) return done({ ok: true, value: 'nothing was changed' });
     const one = gather(nodes.length, done);
     for (const node of nodes) {
@@ -206,7 +206,7 @@ const back = (by: Duration): Duration => nanoseconds(0 - by);
 const isAbout = (found: number, wanted: number, scale: number = wanted): boolean =>
   Math.abs(found - wanted) <= Math.abs(scale) / 10;
 
-const stepped = (found: number, by: Duration, text: string): Answer<string> =>
+const stepped = (found: number, by: Duration, text: string): Result<string> =>
   isAbout(found, by) ? { ok: true, value: text } : { ok: false, error: `${text}; that is no step of ${amount(by)}` };
 
 const position = (ahead: number): string => `${amount(Math.abs(ahead))} ${ahead < 0 ? 'behind' : 'ahead'}`;

@@ -9,13 +9,13 @@ import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
 import { ordinaryWeather, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Cluster, Deployment, Finding, Weather, World } from '../environment.ts';
+import type { Cluster, Deployment, Finding, NetworkProfile, World } from '../environment.ts';
 import { Membership } from '../membership.ts';
-import { Cues } from './cues.ts';
+import { TriggerDetector } from './triggers.ts';
 import { Echoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
-import { Moments } from './moments.ts';
+import { InputWaiter } from './moments.ts';
 import { NodeLogs } from './node-logs.ts';
 import { watched } from './node-step.ts';
 import { StormWatch } from './storm.ts';
@@ -56,7 +56,7 @@ export class SimulatedCluster implements Cluster {
     const network = new SimulatedNetwork(timeline, random.fork('network'), weather, (to, frame) =>
       echoes.deliver(to, frame),
     );
-    const [moments, cues] = [new Moments(), new Cues(random.fork('cues'))];
+    const [moments, cues] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
     const watchers = [this.#inputs, moments, cues, ...(weather.echoShare > 0 ? [echoes] : [])];
     const clients = new SimulatedClients(timeline, random.fork('clients'), find, weather);
     const onCrash = (self: NodeId, crash: Crash): void => {
@@ -102,9 +102,9 @@ export class SimulatedCluster implements Cluster {
         network,
         clients,
         nodes: this.#nodes,
-        moments,
-        cues,
-        quickProofs: deployment.quickProofs === true,
+        inputWaiter: moments,
+        triggers: cues,
+        quickChecks: deployment.quickChecks === true,
       },
       (faults) => new Membership({ system: deployment.system, nodes, world: operators, faults }),
     );
@@ -147,8 +147,8 @@ export class SimulatedCluster implements Cluster {
 }
 
 /** Makes sure that slow frames are never faster than normal ones. */
-function weatherOf(deployment: Deployment): Weather {
+function weatherOf(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const weather = { ...ordinaryWeather, ...punctual, ...deployment.weather };
+  const weather = { ...ordinaryWeather, ...punctual, ...deployment.networkProfile };
   return { ...weather, slowest: Math.max(weather.slowest, weather.delay[1]) as Duration };
 }

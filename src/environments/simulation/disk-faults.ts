@@ -8,10 +8,10 @@ import type { Cancel, Duration } from '../../core/time.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { readRecords } from '../../protocol/record-log.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Answer, Done, Fault, FaultId } from '../faults.ts';
+import type { Result, Done, Fault, FaultId } from '../faults.ts';
 import { FullDisks } from './full-disks.ts';
 import type { NodeFaults } from './node-faults.ts';
-import { type FaultsOf, gather, nodeOf, type SimulatedParts } from './parts.ts';
+import { type FaultHandler, gather, nodeOf, type SimulatedParts } from './parts.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
@@ -23,7 +23,7 @@ const lookAgain = milliseconds(100);
 
 const syncError = 'EIO: the disk could not sync';
 
-export class DiskFaults implements FaultsOf<DiskFault> {
+export class DiskFaults implements FaultHandler<DiskFault> {
   readonly #parts: SimulatedParts;
   readonly #nodes: NodeFaults;
   readonly #full: FullDisks;
@@ -36,7 +36,7 @@ export class DiskFaults implements FaultsOf<DiskFault> {
     this.#full = new FullDisks(parts, nodes);
   }
 
-  begin(id: FaultId, { nodes, trouble }: DiskFault, done: Done<string>): void {
+  inject(id: FaultId, { nodes, trouble }: DiskFault, done: Done<string>): void {
     const cancels: Cancel[] = [];
     this.#cancels.set(id, cancels);
     const one = gather(nodes.length, done);
@@ -49,7 +49,7 @@ export class DiskFaults implements FaultsOf<DiskFault> {
     }
   }
 
-  end(id: FaultId, fault: DiskFault, done: Done<string>): void {
+  heal(id: FaultId, fault: DiskFault, done: Done<string>): void {
     const { nodes, trouble } = fault;
     if (trouble.type !== 'full') return this.#undo(id, fault, done);
     this.#full.proveFull(nodes, (lasted) =>
@@ -73,11 +73,11 @@ export class DiskFaults implements FaultsOf<DiskFault> {
    */
   #awaitWrite(
     name: NodeId,
-    set: (node: SimulatedNode) => (sprung: (answer: Answer<string>) => void) => Cancel,
+    set: (node: SimulatedNode) => (sprung: (answer: Result<string>) => void) => Cancel,
     done: Done<string>,
   ): Cancel {
     let open = true;
-    const settle = (answer: Answer<string>): void => {
+    const settle = (answer: Result<string>): void => {
       if (!open) return;
       open = false;
       done(answer);
@@ -90,7 +90,7 @@ export class DiskFaults implements FaultsOf<DiskFault> {
     return cancel;
   }
 
-  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Answer<string>) => void) => Cancel {
+  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Result<string>) => void) => Cancel {
     return (sprung) =>
       node.disk.interruptNext(() => {
         this.#nodes.keepDown(id, name);
@@ -103,7 +103,7 @@ export class DiskFaults implements FaultsOf<DiskFault> {
       });
   }
 
-  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Answer<string>) => void) => Cancel {
+  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Result<string>) => void) => Cancel {
     return (sprung) =>
       node.disk.failNext(new Error(syncError), () => {
         this.#nodes.keepDown(id, name);

@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, nanoseconds } from '../../core/time.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Weather } from '../environment.ts';
+import type { NetworkProfile } from '../environment.ts';
 import { type NodeStep, type StepWatcher, formOf, nodesIn } from './node-step.ts';
 
 interface Kept {
@@ -36,7 +36,7 @@ const stray = 0.1;
 export class Echoes implements StepWatcher {
   readonly #timeline: Timeline;
   readonly #random: Random;
-  readonly #weather: Pick<Weather, 'delay' | 'echoShare' | 'echoWithin'>;
+  readonly #weather: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>;
   readonly #receive: (to: NodeId, frame: string) => void;
   readonly #memories = new Map<NodeId, Memory>();
   /** The frame that a node is taking. Null for an echo, which causes no other, so that they die out. */
@@ -45,7 +45,7 @@ export class Echoes implements StepWatcher {
   constructor(
     timeline: Timeline,
     random: Random,
-    weather: Pick<Weather, 'delay' | 'echoShare' | 'echoWithin'>,
+    weather: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>,
     receive: (to: NodeId, frame: string) => void,
   ) {
     this.#timeline = timeline;

@@ -8,17 +8,17 @@ import type { Random } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
 import type { Json } from '../../core/json.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Countdown, Cue, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
-import { nodesOf } from '../faults.ts';
+import type { Countdown, Trigger, Done, Fault, FaultId, FaultKind, Faults } from '../faults.ts';
+import { affectedNodes } from '../faults.ts';
 import type { Membership } from '../membership.ts';
 import { ClockFaults } from './clock-faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
 import { NodeFaults } from './node-faults.ts';
 import { PacketFaults } from './packet-faults.ts';
-import type { FaultsOf, SimulatedParts } from './parts.ts';
+import type { FaultHandler, SimulatedParts } from './parts.ts';
 
-type Handlers = { readonly [K in FaultKind]: FaultsOf<Extract<Fault, { kind: K }>> };
+type Handlers = { readonly [K in FaultKind]: FaultHandler<Extract<Fault, { kind: K }>> };
 
 export const simulatedFaultKinds: ReadonlySet<FaultKind> = new Set([
   'partition',
@@ -49,41 +49,41 @@ export class SimulatedFaults implements Faults {
       packets: new PacketFaults(parts),
       disk: new DiskFaults(parts, this.#nodes),
       membership: {
-        begin: (_id, fault, done) => members.begin(fault, done),
-        end: (_id, fault, done) => members.end(fault, done),
+        inject: (_id, fault, done) => members.inject(fault, done),
+        heal: (_id, fault, done) => members.heal(fault, done),
       },
     };
   }
 
-  begin(id: FaultId, fault: Fault, done: Done<string>): void {
-    const stranger = nodesOf(fault).find((node) => !this.#parts.nodes.has(node));
+  inject(id: FaultId, fault: Fault, done: Done<string>): void {
+    const stranger = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
     if (stranger !== undefined) return done({ ok: false, error: `no node ${stranger} in this cluster` });
     if (this.#active.has(id)) return done({ ok: false, error: `fault ${id} is active already` });
     this.#active.set(id, fault);
-    this.#of(fault).begin(id, fault, done);
+    this.#of(fault).inject(id, fault, done);
   }
 
-  end(id: FaultId, done: Done<string>): void {
+  heal(id: FaultId, done: Done<string>): void {
     const fault = this.#active.get(id);
     this.#active.delete(id);
     if (fault === undefined) return done({ ok: false, error: `fault ${id} is not active` });
-    this.#of(fault).end(id, fault, done);
+    this.#of(fault).heal(id, fault, done);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
     this.#nodes.ask(node, (it) => it.inspect(), done);
   }
 
-  awaitMoment(random: Random, done: (nodes: readonly NodeId[]) => void): void {
-    this.#parts.moments.await(random, this.#afterStep(done));
+  awaitInput(random: Random, done: (nodes: readonly NodeId[]) => void): void {
+    this.#parts.inputWaiter.await(random, this.#afterStep(done));
   }
 
-  watchCues(favoured: number, done: (cue: Cue) => void): void {
-    this.#parts.cues.watch(favoured, this.#afterStep(done));
+  watchTriggers(favoured: number, done: (cue: Trigger) => void): void {
+    this.#parts.triggers.watch(favoured, this.#afterStep(done));
   }
 
   countSteps(countdown: Countdown): void {
-    this.#parts.cues.count(countdown);
+    this.#parts.triggers.count(countdown);
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
@@ -99,7 +99,7 @@ export class SimulatedFaults implements Faults {
   }
 
   /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */
-  #of(fault: Fault): FaultsOf<Fault> {
+  #of(fault: Fault): FaultHandler<Fault> {
     return this.#handlers[fault.kind];
   }
 }

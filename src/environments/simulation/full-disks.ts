@@ -6,7 +6,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, seconds } from '../../core/time.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import type { Answer, Done, FaultId } from '../faults.ts';
+import type { Result, Done, FaultId } from '../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
 import { didNotLast, nodeOf, type SimulatedParts } from './parts.ts';
 
@@ -27,7 +27,7 @@ export class FullDisks {
   }
 
   /** `struck` is called after every failed write, with the reaction of the node. */
-  fill(id: FaultId, name: NodeId, node: SimulatedNode, struck: (answer: Answer<string>) => void): Cancel {
+  fill(id: FaultId, name: NodeId, node: SimulatedNode, struck: (answer: Result<string>) => void): Cancel {
     let full = true;
     const cancel = node.disk.fillUp(new Error(error), () => {
       if (node.running) return struck({ ok: false, error: `a write of ${name} failed (${error}), and it went on` });
@@ -56,7 +56,7 @@ export class FullDisks {
   }
 
   /** Must be called after the fault was undone. `lasted` is the answer of `proveFull`. */
-  proveRoom(names: readonly NodeId[], lasted: Answer<string>, started: Answer<string>, done: Done<string>): void {
+  proveRoom(names: readonly NodeId[], lasted: Result<string>, started: Result<string>, done: Done<string>): void {
     if (!lasted.ok || !started.ok) return done(didNotLast(lasted) ?? started);
     this.#probe(names, (rooms) => {
       const full = names.filter((name) => rooms.get(name) === 'none' && !nodeOf(this.#parts, name).disk.isFull);

@@ -8,11 +8,11 @@ import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
 import { SimulatedNetwork, ordinaryWeather } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { Timeline } from '../../runtimes/simulated/timeline.ts';
-import type { Answer, Fault } from '../faults.ts';
+import type { Result, Fault } from '../faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
-import { Cues } from './cues.ts';
-import { Moments } from './moments.ts';
+import { TriggerDetector } from './triggers.ts';
+import { InputWaiter } from './moments.ts';
 import { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
 import { nodeOf } from './parts.ts';
@@ -53,12 +53,19 @@ beforeEach(() => {
     nodes.set(self, node);
     node.start();
   }
-  parts = { timeline, network, clients, nodes, moments: new Moments(), cues: new Cues(seeded(1)) };
+  parts = {
+    timeline,
+    network,
+    clients,
+    nodes,
+    inputWaiter: new InputWaiter(),
+    triggers: new TriggerDetector(seeded(1)),
+  };
 });
 
 /** Advances virtual time until the action has answered. */
-function settle(action: (done: (answer: Answer<string>) => void) => void): Answer<string> {
-  const answers: Answer<string>[] = [];
+function settle(action: (done: (answer: Result<string>) => void) => void): Result<string> {
+  const answers: Result<string>[] = [];
   action((answer) => answers.push(answer));
   while (answers.length === 0 && parts.timeline.advance());
   return answers[0] ?? { ok: false, error: 'no answer' };
@@ -67,9 +74,9 @@ function settle(action: (done: (answer: Answer<string>) => void) => void): Answe
 describe('a simulated partition', () => {
   test('whose links deliver before it is ended did not last', () => {
     const links = new LinkFaults(parts);
-    expect(settle((done) => links.begin(1, cut, done))).toMatchObject({ ok: true });
+    expect(settle((done) => links.inject(1, cut, done))).toMatchObject({ ok: true });
     parts.network.restore(n1, n2);
-    expect(settle((done) => links.end(1, cut, done))).toMatchInlineSnapshot(`
+    expect(settle((done) => links.heal(1, cut, done))).toMatchInlineSnapshot(`
       {
         "error": "it did not last: 1 of 2 cut links still delivered a probe",
         "ok": false,
@@ -79,9 +86,9 @@ describe('a simulated partition', () => {
 
   test('whose links stay cut when it has ended is not healed', () => {
     const links = new LinkFaults(parts);
-    expect(settle((done) => links.begin(1, cut, done))).toMatchObject({ ok: true });
+    expect(settle((done) => links.inject(1, cut, done))).toMatchObject({ ok: true });
     parts.network.restore = () => {};
-    expect(settle((done) => links.end(1, cut, done))).toEqual({
+    expect(settle((done) => links.heal(1, cut, done))).toEqual({
       ok: false,
       error: 'only 0 of 2 restored links deliver',
     });
@@ -90,15 +97,15 @@ describe('a simulated partition', () => {
   test('is healed except for links that another partition cuts, which the answer says', () => {
     const links = new LinkFaults(parts);
     const other: typeof cut = { kind: 'partition', cut: [[n1, n2]] };
-    settle((done) => links.begin(1, cut, done));
-    settle((done) => links.begin(2, other, done));
-    expect(settle((done) => links.end(1, cut, done))).toMatchInlineSnapshot(`
+    settle((done) => links.inject(1, cut, done));
+    settle((done) => links.inject(2, other, done));
+    expect(settle((done) => links.heal(1, cut, done))).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "1 of 1 links deliver again; 1 are under another fault",
       }
     `);
-    expect(settle((done) => links.end(2, other, done))).toEqual({ ok: true, value: '1 of 1 links deliver again' });
+    expect(settle((done) => links.heal(2, other, done))).toEqual({ ok: true, value: '1 of 1 links deliver again' });
   });
 });
 
@@ -107,17 +114,17 @@ describe('a simulated kill or pause', () => {
     const faults = new NodeFaults(parts);
     const kill = { kind: 'kill', nodes: [n1, n2] } as const;
     const pause = { kind: 'pause', nodes: [n3] } as const;
-    expect(settle((done) => faults.begin(1, kill, done))).toMatchObject({ ok: true });
+    expect(settle((done) => faults.inject(1, kill, done))).toMatchObject({ ok: true });
     nodeOf(parts, n2).start();
-    expect(settle((done) => faults.end(1, kill, done))).toMatchInlineSnapshot(`
+    expect(settle((done) => faults.heal(1, kill, done))).toMatchInlineSnapshot(`
       {
         "error": "it did not last: n2 still answered",
         "ok": false,
       }
     `);
-    expect(settle((done) => faults.begin(2, pause, done))).toMatchObject({ ok: true });
+    expect(settle((done) => faults.inject(2, pause, done))).toMatchObject({ ok: true });
     nodeOf(parts, n3).resume();
-    expect(settle((done) => faults.end(2, pause, done))).toMatchObject({ ok: false });
+    expect(settle((done) => faults.heal(2, pause, done))).toMatchObject({ ok: false });
   });
 
   test('of a node that is silent to questions but takes the frames of its peers is no pause', () => {
@@ -125,7 +132,7 @@ describe('a simulated kill or pause', () => {
     node.whenRunning = () => {};
     node.pause = () => {};
     const faults = new NodeFaults(parts);
-    expect(settle((done) => faults.begin(1, { kind: 'pause', nodes: [n1] }, done))).toEqual({
+    expect(settle((done) => faults.inject(1, { kind: 'pause', nodes: [n1] }, done))).toEqual({
       ok: false,
       error: 'n1 still answered',
     });
@@ -139,11 +146,11 @@ describe('a simulated full disk', () => {
     const full = { kind: 'disk', nodes: [n1], trouble: { type: 'full' } } as const;
     const pause = { kind: 'pause', nodes: [n1] } as const;
     const node = nodeOf(parts, n1);
-    disks.begin(1, full, () => {});
+    disks.inject(1, full, () => {});
     node.receiveClient(encodeFrame('c1', n1, { type: 'enter', key: 'k', value: 1, msg_id: 1 }));
-    nodes.begin(2, pause, () => {});
-    expect(settle((done) => disks.end(1, full, done))).toMatchObject({ ok: true });
-    expect(settle((done) => nodes.end(2, pause, done))).toMatchObject({ ok: true });
+    nodes.inject(2, pause, () => {});
+    expect(settle((done) => disks.heal(1, full, done))).toMatchObject({ ok: true });
+    expect(settle((done) => nodes.heal(2, pause, done))).toMatchObject({ ok: true });
     settle((done) => void parts.timeline.after(seconds(1), () => done({ ok: true, value: '' })));
     expect(node.life).toBe(2);
     expect(node.running).toBe(true);

@@ -8,7 +8,7 @@ import { type Duration, microseconds, nanoseconds } from '../../core/time.ts';
 import type { Done, Fault, FaultId, Link } from '../faults.ts';
 import { healedLinkProof, linkProof, openLinks } from '../link-proof.ts';
 import { arrival, LinkProbes, type ProbePlan } from './link-probes.ts';
-import { didNotLast, type FaultsOf, type SimulatedParts } from './parts.ts';
+import { didNotLast, type FaultHandler, type SimulatedParts } from './parts.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
@@ -22,7 +22,7 @@ const fewest = 4;
 const mostProbes = 50;
 const moment = microseconds(500);
 
-export class LinkFaults implements FaultsOf<Partition> {
+export class LinkFaults implements FaultHandler<Partition> {
   readonly #parts: SimulatedParts;
   readonly #active = new Map<FaultId, readonly Link[]>();
 
@@ -30,14 +30,14 @@ export class LinkFaults implements FaultsOf<Partition> {
     this.#parts = parts;
   }
 
-  begin(id: FaultId, { cut, severs }: Partition, done: Done<string>): void {
+  inject(id: FaultId, { cut, severs }: Partition, done: Done<string>): void {
     if (severs === true) for (const [from, to] of cut) this.#parts.network.sever(from, to);
     this.#active.set(id, cut);
     for (const [from, to] of cut) this.#parts.network.cut(from, to);
     this.#proveCut(cut, done);
   }
 
-  end(id: FaultId, { cut }: Partition, done: Done<string>): void {
+  heal(id: FaultId, { cut }: Partition, done: Done<string>): void {
     this.#proveCut(cut, (lasted) => {
       this.#active.delete(id);
       for (const [from, to] of cut) this.#parts.network.restore(from, to);
@@ -64,7 +64,7 @@ export class LinkFaults implements FaultsOf<Partition> {
   }
 
   #proveCut(cut: readonly Link[], done: Done<string>): void {
-    const { network, nodes, quickProofs = false } = this.#parts;
+    const { network, nodes, quickChecks: quickProofs = false } = this.#parts;
     // In a moment, only the links that are cut can be judged. That probes arrive is proved when these are open again.
     const isClosed = (from: NodeId, to: NodeId): boolean => quickProofs || !this.#shouldDeliver([from, to]);
     const mayDeliver = openLinks([...nodes.keys()], isClosed);

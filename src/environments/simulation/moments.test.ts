@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
-import { Moments } from './moments.ts';
+import { InputWaiter } from './moments.ts';
 import { stepOf } from './testing/steps.ts';
 
 test('a rare kind of input is awaited as often as a frequent one, and the latest call gets it', () => {
   const counts = { vote: 0, append: 0 };
   for (let seed = 0; seed < 400; seed++) {
-    const moments = new Moments();
+    const moments = new InputWaiter();
     for (let count = 0; count < 50; count++) moments.passed(stepOf({ type: 'append' }));
     moments.passed(stepOf({ type: 'vote' }, { node: 'n2', from: 'n1' }));
     const seen: string[] = [];
@@ -25,7 +25,7 @@ test('a rare kind of input is awaited as often as a frequent one, and the latest
 });
 
 test('nothing is awaited before anything was seen', () => {
-  const moments = new Moments();
+  const moments = new InputWaiter();
   moments.await(seeded(1), () => expect.unreachable());
   moments.passed(stepOf({ type: 'vote' }));
 });

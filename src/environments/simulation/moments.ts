@@ -13,7 +13,7 @@ interface Awaited {
   readonly done: (nodes: readonly NodeId[]) => void;
 }
 
-export class Moments implements StepWatcher {
+export class InputWaiter implements StepWatcher {
   readonly #seen = new Set<string>();
   #awaited: Awaited | null = null;
 

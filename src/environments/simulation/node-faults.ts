@@ -8,7 +8,7 @@ import { inMilliseconds, microseconds, milliseconds } from '../../core/time.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Done, Fault, FaultId } from '../faults.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import { didNotLast, type FaultsOf, nodeOf, type SimulatedParts } from './parts.ts';
+import { didNotLast, type FaultHandler, nodeOf, type SimulatedParts } from './parts.ts';
 
 type NodeFault = Extract<Fault, { kind: 'kill' | 'pause' }>;
 
@@ -35,7 +35,7 @@ class Holds {
   }
 }
 
-export class NodeFaults implements FaultsOf<NodeFault> {
+export class NodeFaults implements FaultHandler<NodeFault> {
   readonly #parts: SimulatedParts;
   readonly #pace: typeof patient;
   readonly #down = new Holds();
@@ -45,10 +45,10 @@ export class NodeFaults implements FaultsOf<NodeFault> {
 
   constructor(parts: SimulatedParts) {
     this.#parts = parts;
-    this.#pace = parts.quickProofs === true ? quick : patient;
+    this.#pace = parts.quickChecks === true ? quick : patient;
   }
 
-  begin(id: FaultId, { kind, nodes }: NodeFault, done: Done<string>): void {
+  inject(id: FaultId, { kind, nodes }: NodeFault, done: Done<string>): void {
     if (kind === 'kill') {
       for (const node of nodes) {
         this.keepDown(id, node);
@@ -64,7 +64,7 @@ export class NodeFaults implements FaultsOf<NodeFault> {
     this.#proveSilence(nodes, 'are paused', done);
   }
 
-  end(id: FaultId, fault: NodeFault, done: Done<string>): void {
+  heal(id: FaultId, fault: NodeFault, done: Done<string>): void {
     this.#proveSilence(fault.nodes, '', (lasted) => {
       this.#undo(id, fault, (healed) => done(didNotLast(lasted) ?? healed));
     });

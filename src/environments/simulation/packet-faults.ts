@@ -8,9 +8,9 @@ import type { Duration } from '../../core/time.ts';
 import { microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
 import { type LinkTrouble, noTrouble } from '../../runtimes/simulated/link-trouble.ts';
 import type { NetworkWeather } from '../../runtimes/simulated/network.ts';
-import type { Answer, Done, Fault, FaultId, Link, PacketInterference, SomeKinds } from '../faults.ts';
+import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
 import { arrival, lasts, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';
-import type { FaultsOf, SimulatedParts } from './parts.ts';
+import type { FaultHandler, SimulatedParts } from './parts.ts';
 
 type PacketFault = Extract<Fault, { kind: 'packets' }>;
 /** Frames have no length in the simulation, so bandwidth cannot be limited. */
@@ -34,7 +34,7 @@ interface Active {
 const mostTries = 35;
 const tryAgain = milliseconds(500);
 
-export class PacketFaults implements FaultsOf<PacketFault> {
+export class PacketFaults implements FaultHandler<PacketFault> {
   readonly #parts: SimulatedParts;
   readonly #active = new Map<FaultId, Active>();
 
@@ -42,9 +42,9 @@ export class PacketFaults implements FaultsOf<PacketFault> {
     this.#parts = parts;
   }
 
-  begin(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
+  inject(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
     if (weather.type === 'rate') return done({ ok: false, error: 'frames have no length in the simulation' });
-    const { network, timeline, quickProofs = false } = this.#parts;
+    const { network, timeline, quickChecks: quickProofs = false } = this.#parts;
     if (quickProofs && (weather.type === 'delay' || weather.type === 'hold'))
       return this.#holdUp(id, links, weather, done);
     const open = this.#open(links);
@@ -57,7 +57,7 @@ export class PacketFaults implements FaultsOf<PacketFault> {
     });
   }
 
-  end(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
+  heal(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
     const active = this.#active.get(id);
     this.#active.delete(id);
     active?.cancel();
@@ -139,7 +139,7 @@ export class PacketFaults implements FaultsOf<PacketFault> {
 }
 
 /** Held probes must have arrived on the links that no other fault holds. A few may have been lost. */
-function released(held: LinkProbes | null, free: readonly Link[], text: string): Answer<string> {
+function released(held: LinkProbes | null, free: readonly Link[], text: string): Result<string> {
   if (held === null) return { ok: true, value: text };
   const { sent, lost } = held.counts(free);
   const words = `${sent - lost} of ${sent} held probes came out`;
@@ -157,7 +157,7 @@ function troubleOf(weather: SimulatedWeather, link: Link): LinkTrouble {
   return { ...noTrouble, hold: true, concerns: choiceOf(weather.only, link) };
 }
 
-function choiceOf(only: SomeKinds | undefined, link: Link): LinkTrouble['concerns'] {
+function choiceOf(only: MessageFilter | undefined, link: Link): LinkTrouble['concerns'] {
   if (only === undefined) return undefined;
   const chosen = new Map<string, boolean>();
   const { draw, share, frames } = only;

@@ -26,6 +26,8 @@ export const simulation = ({
 }: SimulationOptions = {}): Environment => ({
   name: 'sim',
   faults: simulatedFaultKinds,
-  lacks: new Map([['packets:rate', 'In the simulation frames have no length: packets:rate is for --env docker.']]),
+  limitations: new Map([
+    ['packets:rate', 'In the simulation frames have no length: packets:rate is for --env docker.'],
+  ]),
   deploy: async (deployment) => new SimulatedCluster(deployment, { yieldEvery, stormLimit, observe }),
 });

@@ -2,7 +2,7 @@
 import { since } from '../../core/time.ts';
 import type { Cancel, Instant } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import type { Answer, FaultKind, Faults } from '../../environments/faults.ts';
+import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Schedule, ScheduleInput } from '../../nemesis/schedule.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
 import type { Served } from '../../nemesis/fault-lane.ts';
@@ -32,13 +32,13 @@ export class Breaking {
     this.#plan = plan;
     const { faults, clients } = plan;
     this.#effects = {
-      begin: (id, fault) => faults.begin(id, fault, (answer) => this.#step({ kind: 'begun', id, answer })),
-      end: (id) => faults.end(id, (answer) => this.#step({ kind: 'ended', id, answer })),
+      begin: (id, fault) => faults.inject(id, fault, (answer) => this.#step({ kind: 'begun', id, answer })),
+      end: (id) => faults.heal(id, (answer) => this.#step({ kind: 'ended', id, answer })),
       inspect: (round, node) =>
         faults.inspect(node, (answer) => this.#step({ kind: 'inspected', round, node, answer })),
       awaitMoment: (round, random) =>
-        faults.awaitMoment?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
-      watchCues: (favoured) => faults.watchCues?.(favoured, (cue) => this.#step({ kind: 'cued', cue })),
+        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
+      watchCues: (favoured) => faults.watchTriggers?.(favoured, (cue) => this.#step({ kind: 'cued', cue })),
       countSteps: (countdown) => faults.countSteps?.(countdown),
       lull: (until) => clients.lull(until),
       summon: (home, purpose, key) => clients.summon(home, purpose, key),
@@ -120,7 +120,7 @@ function servedBy({ call, outcome, node }: EndedOperation): Served {
   return { f, key, node, result: isDone ? 'changed' : 'unwritten' };
 }
 
-const words = (answer: Answer<string> | null): { readonly held: boolean; readonly text: string } =>
+const words = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
   answer === null
     ? { held: false, text: 'No answer was given.' }
     : { held: answer.ok, text: answer.ok ? answer.value : answer.error };

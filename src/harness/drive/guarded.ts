@@ -37,12 +37,12 @@ export const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
   const answer = <T>(done: Done<T>): Done<T> => safe(done);
   return {
     kinds: faults.kinds,
-    begin: (id, fault, done) => faults.begin(id, fault, answer(done)),
-    end: (id, done) => faults.end(id, answer(done)),
+    inject: (id, fault, done) => faults.inject(id, fault, answer(done)),
+    heal: (id, done) => faults.heal(id, answer(done)),
     inspect: (node, done) => faults.inspect(node, answer(done)),
     peek: (node, key, done) => faults.peek(node, key, answer(done)),
-    awaitMoment: (random, done) => faults.awaitMoment?.(random, safe(done)),
-    watchCues: (favoured, done) => faults.watchCues?.(favoured, safe(done)),
+    awaitInput: (random, done) => faults.awaitInput?.(random, safe(done)),
+    watchTriggers: (favoured, done) => faults.watchTriggers?.(favoured, safe(done)),
     countSteps: (countdown) => faults.countSteps?.(countdown),
   };
 };

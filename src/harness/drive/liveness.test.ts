@@ -3,7 +3,7 @@ import { noKey, nodeId, nodeNames } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import { seeded } from '../../core/random.ts';
 import { instant, plus, seconds } from '../../core/time.ts';
-import type { Answer, Fault, FaultKind, Faults } from '../../environments/faults.ts';
+import type { Result, Fault, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { keyName } from '../../generators/key-rotation.ts';
@@ -104,10 +104,10 @@ function begun(test: Test) {
   const marks: Mark[] = [];
   const clock = { now: instant(10) };
   const world = { now: () => clock.now, after: () => () => {} };
-  const healed: Answer<string> = { ok: true, value: '' };
-  const faults: Pick<Faults, 'begin' | 'end'> = {
-    begin: (_id, _fault, done) => done(healed),
-    end: (_id, done) => done(healed),
+  const healed: Result<string> = { ok: true, value: '' };
+  const faults: Pick<Faults, 'inject' | 'heal'> = {
+    inject: (_id, _fault, done) => done(healed),
+    heal: (_id, done) => done(healed),
   };
   const breaking = { active: [], unhealed: 0, stop: (done: () => void) => done() };
   const names = nodeNames(3);

@@ -28,7 +28,7 @@ import { type Recovery, recoveryOf } from './recovery.ts';
 export interface LivenessPlan {
   readonly test: Test;
   readonly nodes: readonly NodeId[];
-  readonly faults: Pick<Faults, 'begin' | 'end'>;
+  readonly faults: Pick<Faults, 'inject' | 'heal'>;
   readonly breaking: Pick<Breaking, 'active' | 'stop' | 'unhealed'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly mark: (mark: Mark) => void;
@@ -154,7 +154,7 @@ export class Liveness {
     const answered = countdown(this.#broken.length, () => void world.after(quietTime(test.plan), done));
     for (const { id, fault } of this.#broken) {
       mark({ mark: 'end', id, kind: fault.kind });
-      faults.end(id, (answer) => {
+      faults.heal(id, (answer) => {
         mark({ mark: 'ended', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
         answered();
       });
@@ -167,7 +167,7 @@ export class Liveness {
     for (const { id, fault, nodes } of this.#broken) {
       const targets = `${nodes.join(' ')} for good`;
       mark({ mark: 'begin', id, nemesis: 'liveness', variant: fault.kind, targets, nodes, fault });
-      faults.begin(id, fault, (answer) => {
+      faults.inject(id, fault, (answer) => {
         mark({ mark: 'begun', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
         answered();
       });

@@ -4,12 +4,12 @@ import type { Cluster } from '../../environments/environment.ts';
 import type { Mark } from '../results/marks.ts';
 
 export class News {
-  readonly #cluster: Pick<Cluster, 'findings' | 'troubles'>;
+  readonly #cluster: Pick<Cluster, 'findings' | 'failures'>;
   readonly #mark: (mark: Mark) => void;
   #findings = 0;
   #troubles = 0;
 
-  constructor(cluster: Pick<Cluster, 'findings' | 'troubles'>, mark: (mark: Mark) => void) {
+  constructor(cluster: Pick<Cluster, 'findings' | 'failures'>, mark: (mark: Mark) => void) {
     this.#cluster = cluster;
     this.#mark = mark;
   }
@@ -30,7 +30,7 @@ export class News {
     for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
       this.#mark({ mark: 'finding', kind, node, at, text });
     this.#findings = this.#cluster.findings().length;
-    const troubles = (this.#cluster.troubles?.() ?? []).slice(this.#troubles);
+    const troubles = (this.#cluster.failures?.() ?? []).slice(this.#troubles);
     if (troubles.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${troubles.join(' ')}` });
     this.#troubles += troubles.length;
   }

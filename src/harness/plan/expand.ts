@@ -3,7 +3,7 @@ import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
-import type { EnvironmentName, Lacks } from '../../environments/environment.ts';
+import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
 import type { FaultKind } from '../../environments/faults.ts';
 import { type NemesisContext, namesOf, parseSelection, readSelection, withRoles } from '../../nemesis/selection.ts';
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
@@ -68,9 +68,9 @@ export interface EnvironmentChoice {
   readonly name: EnvironmentName;
   readonly reason: string;
   readonly faults: ReadonlySet<FaultKind>;
-  readonly lacks?: Lacks;
+  readonly limitations?: Limitations;
   readonly serviceFaults?: ReadonlySet<FaultKind>;
-  readonly lacksForServices?: () => Lacks;
+  readonly serviceLimitations?: () => Limitations;
 }
 
 /** Throws a UsageError for anything that cannot be run. */
@@ -160,9 +160,9 @@ const select = (
 
 /** What the environment supports for this system. */
 function supportFor(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
-  const all = new Map(environment.lacks);
+  const all = new Map(environment.limitations);
   if (system.kind === 'service') {
-    for (const [part, reason] of environment.lacksForServices?.() ?? []) all.set(part, reason);
+    for (const [part, reason] of environment.serviceLimitations?.() ?? []) all.set(part, reason);
     all.set(
       'partition:one-way',
       'Services do not support one-way partitions, because their connections carry data in both directions. Choose another partition.',
@@ -189,7 +189,7 @@ function supportFor(system: System, environment: EnvironmentChoice): NemesisCont
     );
   const more = system.kind === 'service' ? (environment.serviceFaults ?? []) : [];
   const faults = new Set([...environment.faults, ...more].filter((kind) => !all.has(kind)));
-  return { name: environment.name, faults, lacks: all };
+  return { name: environment.name, faults, limitations: all };
 }
 
 /** Looks up the names of a stored plan. Throws a UsageError if this version does not know one. */

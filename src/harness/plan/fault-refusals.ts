@@ -1,6 +1,6 @@
 /** Throws a UsageError for strikes, shifts or a schedule that do not fit the rest of a plan. */
 import { UsageError } from '../../core/errors.ts';
-import { nodesOf } from '../../environments/faults.ts';
+import { affectedNodes } from '../../environments/faults.ts';
 import type { Test } from './plan.ts';
 
 export function refuseStrikes({ plan, selections }: Test): void {
@@ -34,7 +34,7 @@ export function refuseSchedule({ plan, selections }: Test): void {
   const strange = faults.find(({ nemesis }) => !names.includes(nemesis));
   if (strange !== undefined)
     throw new UsageError(`${file} has faults of ${strange.nemesis}. Leave --nemesis out, or name it there, too.`);
-  const missing = faults.flatMap(({ fault }) => nodesOf(fault)).find((node) => !plan.nodes.includes(node));
+  const missing = faults.flatMap(({ fault }) => affectedNodes(fault)).find((node) => !plan.nodes.includes(node));
   if (missing !== undefined)
     throw new UsageError(`${file} breaks the node ${missing}, and there are ${plan.nodes.length}. Set --node-count.`);
 }

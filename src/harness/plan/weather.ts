@@ -7,10 +7,10 @@
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
-import type { Weather } from '../../environments/environment.ts';
+import type { NetworkProfile } from '../../environments/environment.ts';
 import { slowExchange } from '../../protocol/system.ts';
 
-export type PlannedWeather = Partial<Weather>;
+export type PlannedWeather = Partial<NetworkProfile>;
 
 const example = 'Example: --weather delay=1-20,loss=0.01';
 const names = ['delay', 'slow', 'slowest', 'loss', 'duplicate', 'old', 'oldest', 'late', 'latest', 'echo', 'echoing'];

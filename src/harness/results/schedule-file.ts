@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
-import { nodesOf } from '../../environments/faults.ts';
+import { affectedNodes } from '../../environments/faults.ts';
 import type { ScriptedFault } from '../../nemesis/scripted-lane.ts';
 import { faultLog } from '../judge/fault-log.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
@@ -116,4 +116,4 @@ function problemOf(faults: readonly ScriptedFault[]): string | null {
   return null;
 }
 
-const nodesIn = (one: ScriptedFault['fault']): readonly NodeId[] => [...new Set(nodesOf(one))];
+const nodesIn = (one: ScriptedFault['fault']): readonly NodeId[] => [...new Set(affectedNodes(one))];

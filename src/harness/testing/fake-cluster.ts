@@ -6,7 +6,7 @@ import type { Json } from '../../core/json.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import { instant, milliseconds, plus } from '../../core/time.ts';
 import type { ClientReceiver, Cluster, Environment, Finding, World } from '../../environments/environment.ts';
-import type { Answer, Fault, FaultId, FaultKind, Faults } from '../../environments/faults.ts';
+import type { Result, Fault, FaultId, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
 
@@ -15,11 +15,11 @@ export interface FakeBehaviour {
   readonly serve?: (body: RequestBody, state: Map<string, Json>) => Json | null;
   /** Whether the node refuses a request with a definite error. Default: it never does. */
   readonly refuses?: (node: NodeId, now: Instant, active: readonly Fault[]) => boolean;
-  readonly inspect?: (node: NodeId, now: Instant) => Answer<Inspection>;
+  readonly inspect?: (node: NodeId, now: Instant) => Result<Inspection>;
   /** The values of a node. Default: those of the store. */
-  readonly peek?: (node: NodeId, now: Instant) => Answer<Json>;
-  readonly begin?: (fault: Fault) => Answer<string>;
-  readonly end?: (id: FaultId) => Answer<string>;
+  readonly peek?: (node: NodeId, now: Instant) => Result<Json>;
+  readonly begin?: (fault: Fault) => Result<string>;
+  readonly end?: (id: FaultId) => Result<string>;
   readonly findings?: readonly Finding[];
   /** The trace of a simulation. Default: none, as on real machines. */
   readonly trace?: NonNullable<ReturnType<Cluster['trace']>>;
@@ -74,11 +74,11 @@ export class FakeCluster implements Cluster {
     };
     this.faults = {
       kinds,
-      begin: (id, fault, done) => {
+      inject: (id, fault, done) => {
         this.active.set(id, fault);
         this.#after(latency, () => done(behaviour.begin?.(fault) ?? { ok: true, value: 'it is broken' }));
       },
-      end: (id, done) => {
+      heal: (id, done) => {
         this.active.delete(id);
         this.#after(latency, () => done(behaviour.end?.(id) ?? { ok: true, value: 'it is whole again' }));
       },
@@ -86,7 +86,7 @@ export class FakeCluster implements Cluster {
         void this.#after(latency, () => done(behaviour.inspect?.(node, this.#now) ?? well(node))),
       peek: (node, key, done) =>
         void this.#after(latency, () => {
-          const held: Answer<Json> = { ok: true, value: this.#state.get(JSON.stringify(key)) ?? null };
+          const held: Result<Json> = { ok: true, value: this.#state.get(JSON.stringify(key)) ?? null };
           done(behaviour.peek?.(node, this.#now) ?? held);
         }),
     };
@@ -118,7 +118,7 @@ export class FakeCluster implements Cluster {
     return this.#behaviour.findings ?? [];
   }
 
-  troubles(): readonly string[] {
+  failures(): readonly string[] {
     return this.#behaviour.troubles?.(this.#now) ?? [];
   }
 
@@ -144,7 +144,7 @@ export class FakeCluster implements Cluster {
   }
 }
 
-const well = (node: NodeId): Answer<Inspection> => ({
+const well = (node: NodeId): Result<Inspection> => ({
   ok: true,
   value: { role: node === 'n1' ? 'leader' : 'follower', term: 1 },
 });

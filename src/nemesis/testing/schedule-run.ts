@@ -3,7 +3,7 @@ import { Heap } from '../../core/heap.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { instant, milliseconds, plus, seconds, type Duration, type Instant } from '../../core/time.ts';
-import type { Answer, FaultId } from '../../environments/faults.ts';
+import type { Result, FaultId } from '../../environments/faults.ts';
 import type { Served } from '../fault-lane.ts';
 import type { Nemesis, NemesisView, PlannedFault } from '../nemesis.ts';
 import { Schedule, type ScheduleInput, type SchedulePlan } from '../schedule.ts';
@@ -11,7 +11,7 @@ import { type FaultChange, type FaultRecord, type ScheduleEffects } from '../fau
 import { follower } from './view.ts';
 
 export const nodes = nodeNames(3);
-export const proof: Answer<string> = { ok: true, value: 'seen' };
+export const proof: Result<string> = { ok: true, value: 'seen' };
 export const interval = seconds(10);
 
 /** The response times of the environment. Null: it never answers. */
@@ -21,7 +21,7 @@ export interface Environment {
   readonly inspect?: Duration | null;
   /** When an awaited moment comes, always at the first node. Default: never. */
   readonly moment?: Duration | null;
-  readonly answer?: Answer<string>;
+  readonly answer?: Result<string>;
 }
 
 interface Run extends Environment, Pick<SchedulePlan, 'strikes' | 'script' | 'assumes' | 'stopsRemoved'> {

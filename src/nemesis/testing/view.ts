@@ -1,7 +1,7 @@
 import { nodeId, nodeNames } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { seeded } from '../../core/random.ts';
-import { nodesOf, type Fault } from '../../environments/faults.ts';
+import { affectedNodes, type Fault } from '../../environments/faults.ts';
 import { noLimits } from '../bounds.ts';
 import type { Assumptions, NemesisView } from '../nemesis.ts';
 
@@ -23,7 +23,7 @@ export const viewOf = (
     id: index + 1,
     nemesis: 'other',
     fault,
-    nodes: [...new Set(nodesOf(fault))],
+    nodes: [...new Set(affectedNodes(fault))],
   })),
   random: seeded(seed),
   assumes: { ...noLimits, ...assumes },

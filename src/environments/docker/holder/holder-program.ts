@@ -6,21 +6,30 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../../core/errors.ts';
-import { clockAhead } from '../../real/clock-ahead.ts';
+import { measureClockOffset } from '../../real/clock-ahead.ts';
 import { ClockFile } from '../../real/clock-file.ts';
 import type { Push } from '../../real/trying.ts';
 import { answerPushes, dial, push } from '../../real/trying.ts';
 import { Tunnels } from './tunnels.ts';
 import { collect, write } from './volume.ts';
-import type { Abilities, HolderMessage, HolderReport, HolderRequest, Pushed, TunnelMessage } from './requests.ts';
-import { Rules } from '../../real/packet-rules.ts';
-import { count, shape, shapingAbilities } from './shaping.ts';
+import type {
+  SidecarCapabilities,
+  HolderMessage,
+  HolderReport,
+  HolderRequest,
+  Pushed,
+  TunnelMessage,
+} from './requests.ts';
+import { FirewallRules } from '../../real/packet-rules.ts';
+import { count, shape, shapingCapabilities } from './shaping.ts';
 
 /** Its arguments: the clock file of its node, and the path of libfaketime. */
 const [clockPath = '', library = ''] = process.argv.slice(2);
 const clock = new ClockFile(clockPath);
 let answering: Promise<number> | undefined;
-const opened: Promise<Rules | Error> = Rules.open().catch((error: unknown) => new Error(messageOf(error)));
+const opened: Promise<FirewallRules | Error> = FirewallRules.open().catch(
+  (error: unknown) => new Error(messageOf(error)),
+);
 
 async function perform(request: HolderRequest): Promise<unknown> {
   let value: unknown = null;
@@ -63,7 +72,7 @@ async function perform(request: HolderRequest): Promise<unknown> {
       value = Date.now();
       break;
     case 'ahead':
-      value = await clockAhead(library, clockPath);
+      value = await measureClockOffset(library, clockPath);
       break;
   }
   return value;
@@ -77,16 +86,16 @@ async function pushOver(request: Push): Promise<Pushed> {
   return { took, carried: { bytes: after.bytes - before.bytes, within: after.at - before.at } };
 }
 
-async function rules(): Promise<Rules> {
+async function rules(): Promise<FirewallRules> {
   const seen = await opened;
   if (seen instanceof Error)
     throw new Error(`no packets can be dropped in the containers of this engine: ${seen.message}. See harness doctor.`);
   return seen;
 }
 
-async function abilities(): Promise<Abilities> {
+async function abilities(): Promise<SidecarCapabilities> {
   const seen = await opened;
-  const shaping = await shapingAbilities();
+  const shaping = await shapingCapabilities();
   if (seen instanceof Error) return { rules: null, why: seen.message, ...shaping };
   return { rules: seen.flavour, why: '', ...shaping };
 }

@@ -3,12 +3,12 @@ import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
-import type { Dialled } from '../../real/trying.ts';
-import { inTime } from '../../real/waiting.ts';
+import type { DialResult } from '../../real/trying.ts';
+import { withTimeout } from '../../real/waiting.ts';
 import type { Attached } from '../attached.ts';
 import { attach } from '../attached.ts';
 import type {
-  Abilities,
+  SidecarCapabilities,
   CollectedFile,
   HolderMessage,
   HolderReport,
@@ -108,8 +108,8 @@ export class Holder {
     return (await this.#container.inspect()).State.Running;
   }
 
-  async abilities(): Promise<Abilities> {
-    return (await this.#ask({ kind: 'abilities' })) as Abilities;
+  async abilities(): Promise<SidecarCapabilities> {
+    return (await this.#ask({ kind: 'abilities' })) as SidecarCapabilities;
   }
 
   async cut(sources: readonly string[], ports: readonly number[] | null): Promise<void> {
@@ -120,8 +120,8 @@ export class Holder {
     return (await this.#ask({ kind: 'dropped' })) as { readonly [source: string]: number };
   }
 
-  async dial(host: string, port: number, within: number): Promise<Dialled> {
-    return (await this.#ask({ kind: 'dial', host, port, within })) as Dialled;
+  async dial(host: string, port: number, within: number): Promise<DialResult> {
+    return (await this.#ask({ kind: 'dial', host, port, within })) as DialResult;
   }
 
   async push(host: string, port: number, bytes: number, within: number): Promise<Pushed> {
@@ -191,7 +191,7 @@ export class Holder {
       this.#waiting.set(id, { resolve, reject });
       this.#write({ ...request, id });
     });
-    const settled = await inTime(
+    const settled = await withTimeout(
       timeoutMs,
       answered.then((value) => ({ value })),
     );

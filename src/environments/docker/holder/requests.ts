@@ -68,7 +68,7 @@ export interface Carried {
   readonly within: number;
 }
 
-export interface Abilities {
+export interface SidecarCapabilities {
   /** The kind of iptables that works. Null if packets cannot be dropped; `why` has the reason. */
   readonly rules: string | null;
   readonly rate: boolean;

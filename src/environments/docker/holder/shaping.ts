@@ -66,7 +66,7 @@ export async function count(host: string): Promise<Count | null> {
 }
 
 /** Checks what the kernel supports, using the loopback device of this namespace, which has no other users. */
-export async function shapingAbilities(): Promise<{ readonly rate: boolean; readonly delay: boolean }> {
+export async function shapingCapabilities(): Promise<{ readonly rate: boolean; readonly delay: boolean }> {
   const rate = await knows('handle 1: htb default 0');
   return { rate, delay: rate && (await knows('netem delay 1ms')) };
 }

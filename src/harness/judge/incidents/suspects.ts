@@ -1,6 +1,6 @@
 /** The faults that may have caused a failure: those that were active at that time or had just ended. */
 import type { Stretch } from '../../../report/incident.ts';
-import { nodesOf } from '../../../environments/faults.ts';
+import { affectedNodes } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../fault-log.ts';
 import { overlap } from './sighting.ts';
 
@@ -39,4 +39,4 @@ export function suspectsOf(
 
 /** Whether the fault affects one of these nodes. */
 export const isOn = (nodes: readonly string[], { begin }: LoggedFault): boolean =>
-  nodesOf(begin.fault).some((node) => nodes.includes(node));
+  affectedNodes(begin.fault).some((node) => nodes.includes(node));

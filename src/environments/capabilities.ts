@@ -4,7 +4,7 @@
  */
 import type { EnvironmentName } from './environment.ts';
 
-export interface Fitness {
+export interface Capabilities {
   readonly environment: EnvironmentName;
   /** Whether nodes can run in it at all. */
   readonly usable: boolean;
@@ -15,10 +15,10 @@ export interface Fitness {
   /** Additional facts, one sentence each. */
   readonly facts: readonly string[];
   /** Empty if the environment cannot be used. */
-  readonly faults: readonly FaultFitness[];
+  readonly faults: readonly FaultSupport[];
 }
 
-export interface FaultFitness {
+export interface FaultSupport {
   /** The name of the nemesis, such as `partition`, or of one variant, such as `packets:delay`. */
   readonly fault: string;
   readonly can: boolean;
@@ -28,9 +28,9 @@ export interface FaultFitness {
   readonly advice: string | null;
 }
 
-export const can = (fault: string, seen: string): FaultFitness => ({ fault, can: true, seen, advice: null });
+export const supported = (fault: string, seen: string): FaultSupport => ({ fault, can: true, seen, advice: null });
 
-export const cannot = (fault: string, seen: string, advice: string): FaultFitness => ({
+export const unsupported = (fault: string, seen: string, advice: string): FaultSupport => ({
   fault,
   can: false,
   seen,
@@ -38,9 +38,9 @@ export const cannot = (fault: string, seen: string, advice: string): FaultFitnes
 });
 
 /** The result for an environment in which nodes cannot run. */
-export const unfit = (
+export const unusable = (
   environment: EnvironmentName,
   summary: string,
   advice: string,
   facts: readonly string[] = [],
-): Fitness => ({ environment, usable: false, summary, advice, facts, faults: [] });
+): Capabilities => ({ environment, usable: false, summary, advice, facts, faults: [] });

@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
-import type { Countdown, Cue } from '../faults.ts';
+import type { Countdown, Trigger } from '../faults.ts';
 import { type NodeStep, type StepWatcher, formOf, nodesIn } from './node-step.ts';
 
 /** A kind of step: a form of input in one role, with the fields that it has changed. */
@@ -25,13 +25,13 @@ interface Changes {
 
 interface Listener {
   readonly favoured: number;
-  readonly done: (cue: Cue) => void;
+  readonly done: (cue: Trigger) => void;
 }
 
 /** A trait that shows in a larger share of the steps is routine. */
 const routine = 0.01;
 
-export class Cues implements StepWatcher {
+export class TriggerDetector implements StepWatcher {
   readonly #random: Random;
   /** By role, by input, and by form and changes, which avoids building a string for each step. */
   readonly #traits = new Map<string, Map<string, Map<number, Trait>>>();

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
-import type { Countdown, Cue } from '../faults.ts';
-import { Cues } from './cues.ts';
+import type { Countdown, Trigger } from '../faults.ts';
+import { TriggerDetector } from './triggers.ts';
 import type { NodeStep } from './node-step.ts';
 import { stepOf } from './testing/steps.ts';
 
@@ -19,8 +19,8 @@ interface Given {
 
 /** The cues of each of the steps, after the routine has passed 500 times. */
 function cuesOf(steps: readonly NodeStep[], { routine = heartbeat, countdown, favoured = 0, seed = 1 }: Given = {}) {
-  const cues = new Cues(seeded(seed));
-  let seen: Cue[] = [];
+  const cues = new TriggerDetector(seeded(seed));
+  let seen: Trigger[] = [];
   cues.watch(favoured, (cue) => void seen.push(cue));
   for (let count = 0; count < 500; count++) cues.passed(routine);
   if (countdown !== undefined) cues.count(countdown);

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
 import { nodeId } from '../../core/ids.ts';
-import { type FaultFitness, type Fitness, can, cannot, unfit } from '../fitness.ts';
-import { ioObstacle } from './io-group.ts';
-import { namespaceObstacle } from './namespace-network.ts';
-import { clockObstacle } from './node-clock.ts';
-import { diskObstacle } from './node-disk.ts';
+import { type FaultSupport, type Capabilities, supported, unsupported, unusable } from '../capabilities.ts';
+import { whyNoIoLimits } from './io-group.ts';
+import { whyNoNamespaces } from './namespace-network.ts';
+import { whyNoClockFaults } from './node-clock.ts';
+import { whyNoDiskFaults } from './node-disk.ts';
 import { socketFolder } from './socket-folder.ts';
 
 /** Writes a point every 10 ms; ends with its standard input. */
@@ -21,7 +21,7 @@ const silenceMs = 150;
 const timeoutMs = 5_000;
 
 /** Does not throw. */
-export async function localFitness(): Promise<Fitness> {
+export async function localCapabilities(): Promise<Capabilities> {
   try {
     await trySocket();
     const faults = await tryChild();
@@ -30,18 +30,18 @@ export async function localFitness(): Promise<Fitness> {
       usable: true,
       summary: `Node ${process.version} on ${process.platform}/${process.arch}: nodes are processes of this machine.`,
       advice: null,
-      facts: [namespaceObstacle() ?? 'Stores of your own are cut off from each other in network namespaces.'],
+      facts: [whyNoNamespaces() ?? 'Stores of your own are cut off from each other in network namespaces.'],
       faults: [
-        can('partition', 'links are proxies of our own, which let frames through or not'),
+        supported('partition', 'links are proxies of our own, which let frames through or not'),
         ...faults,
-        can('membership', 'is asked of the system itself, where it can change its members'),
+        supported('membership', 'is asked of the system itself, where it can change its members'),
         ...diskFitness(),
         clockFitness(),
-        cannot('packets', 'local processes do not have it', 'Use --env sim.'),
+        unsupported('packets', 'local processes do not have it', 'Use --env sim.'),
       ],
     };
   } catch (error) {
-    return unfit(
+    return unusable(
       'local',
       `Local processes cannot be used: ${clauseOf(error)}.`,
       'Give it a short temporary folder that you may write to: TMPDIR=/tmp.',
@@ -49,22 +49,25 @@ export async function localFitness(): Promise<Fitness> {
   }
 }
 
-function clockFitness(): FaultFitness {
-  const obstacle = namespaceObstacle() ?? clockObstacle();
+function clockFitness(): FaultSupport {
+  const obstacle = whyNoNamespaces() ?? whyNoClockFaults();
   if (obstacle !== null)
-    return cannot('clock', 'local processes do not have it', `Use --env docker or sim. ${obstacle}`);
-  return can('clock', 'only for stores that work with libfaketime; use --env docker or sim for our own systems');
+    return unsupported('clock', 'local processes do not have it', `Use --env docker or sim. ${obstacle}`);
+  return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for our own systems');
 }
 
 /** The disks of our own systems fail in the simulation only. */
-function diskFitness(): readonly FaultFitness[] {
-  const obstacle = namespaceObstacle() ?? diskObstacle();
-  if (obstacle !== null) return ['power', 'disk'].map((fault) => cannot(fault, 'stores have no disks here', obstacle));
-  const slow = ioObstacle();
+function diskFitness(): readonly FaultSupport[] {
+  const obstacle = whyNoNamespaces() ?? whyNoDiskFaults();
+  if (obstacle !== null)
+    return ['power', 'disk'].map((fault) => unsupported(fault, 'stores have no disks here', obstacle));
+  const slow = whyNoIoLimits();
   return [
-    can('power', 'only for stores, each of which gets a disk that can lose what was not flushed'),
-    can('disk:full', 'only for stores; use --env sim for our own systems'),
-    slow === null ? can('disk:slow', 'only for stores, too') : cannot('disk:slow', 'no writes can be limited', slow),
+    supported('power', 'only for stores, each of which gets a disk that can lose what was not flushed'),
+    supported('disk:full', 'only for stores; use --env sim for our own systems'),
+    slow === null
+      ? supported('disk:slow', 'only for stores, too')
+      : unsupported('disk:slow', 'no writes can be limited', slow),
   ];
 }
 
@@ -80,7 +83,7 @@ async function trySocket(): Promise<void> {
   }
 }
 
-async function tryChild(): Promise<readonly FaultFitness[]> {
+async function tryChild(): Promise<readonly FaultSupport[]> {
   const child = execa(process.execPath, ['-e', ticking], {
     reject: false,
     buffer: false,
@@ -97,10 +100,14 @@ async function tryChild(): Promise<readonly FaultFitness[]> {
     child.kill('SIGKILL');
     await child;
     return [
-      can('kill', 'a killed child was gone'),
+      supported('kill', 'a killed child was gone'),
       stopped
-        ? can('pause', 'a stopped child fell silent, and went on')
-        : cannot('pause', 'a stopped child went on', 'Use another environment: this system does not stop processes.'),
+        ? supported('pause', 'a stopped child fell silent, and went on')
+        : unsupported(
+            'pause',
+            'a stopped child went on',
+            'Use another environment: this system does not stop processes.',
+          ),
     ];
   } finally {
     child.kill('SIGKILL');

@@ -4,12 +4,12 @@ import { confinement, kept } from './attached.ts';
 import type { Engine } from './engine.ts';
 import { holderProgram } from './holder/holder.ts';
 import { Holder } from './holder/holder.ts';
-import type { Abilities } from './holder/requests.ts';
+import type { SidecarCapabilities } from './holder/requests.ts';
 import type { Images } from './images/images.ts';
 import { labelsOf, ownOwner } from './labels.ts';
 import { removeRun } from './leftovers.ts';
 
-export async function abilitiesOf({ docker }: Engine, images: Images): Promise<Abilities> {
+export async function detectCapabilities({ docker }: Engine, images: Images): Promise<SidecarCapabilities> {
   const run = randomBytes(4).toString('hex');
   try {
     const holder = await Holder.create(docker, `harness-${run}-trial`, '', {

@@ -1,6 +1,6 @@
 /** Checks what the Docker environment supports here: injects each fault once into a test node, and heals it. */
 import { connect } from 'node:net';
-import { type Fitness, type FaultFitness, can, cannot, unfit } from '../../fitness.ts';
+import { type Capabilities, type FaultSupport, supported, unsupported, unusable } from '../../capabilities.ts';
 import { type Engine, type EngineFacts, probeEngine, within } from '../engine.ts';
 import { engineMessage } from '../engine-failure.ts';
 import { type Images, ensureImages } from '../images/images.ts';
@@ -11,7 +11,7 @@ import { Trial } from './trial.ts';
 import { trialPort } from './trial-program.ts';
 import { MachineError } from '../../../core/machine-error.ts';
 
-export interface FitnessOptions {
+export interface CapabilityOptions {
   readonly pull: PullPolicy;
   /** Called with the progress of slow steps, such as building images. */
   readonly progress: (line: string) => void;
@@ -22,9 +22,9 @@ export interface FitnessOptions {
 const limit = 60_000;
 
 /** Only throws if it is aborted. */
-export async function dockerFitness({ pull, progress, signal }: FitnessOptions): Promise<Fitness> {
+export async function dockerCapabilities({ pull, progress, signal }: CapabilityOptions): Promise<Capabilities> {
   const probe = await probeEngine();
-  if (!probe.available) return unfit('docker', `No engine: ${probe.reason}.`, probe.advice);
+  if (!probe.available) return unusable('docker', `No engine: ${probe.reason}.`, probe.advice);
   const about = describe(probe.facts);
   let images: Images;
   try {
@@ -32,12 +32,12 @@ export async function dockerFitness({ pull, progress, signal }: FitnessOptions):
   } catch (error) {
     signal.throwIfAborted();
     const [summary = '', ...rest] = engineMessage(error).split('\n');
-    return unfit('docker', `${about} No images: ${summary}`, rest.join('\n'));
+    return unusable('docker', `${about} No images: ${summary}`, rest.join('\n'));
   }
   return tryAll(probe, images, about, signal);
 }
 
-async function tryAll(engine: Engine, images: Images, about: string, signal: AbortSignal): Promise<Fitness> {
+async function tryAll(engine: Engine, images: Images, about: string, signal: AbortSignal): Promise<Capabilities> {
   const limited = AbortSignal.any([signal, AbortSignal.timeout(limit)]);
   const facts = [
     `Chosen because ${engine.place.because}.`,
@@ -48,7 +48,7 @@ async function tryAll(engine: Engine, images: Images, about: string, signal: Abo
     // Removes the trial of an earlier doctor that was killed.
     await within(reapDeadRuns(engine), limited);
     await using trial = await Trial.start(engine, images, limited);
-    if (!(await trial.answers())) return unfit('docker', `${about} ${await lastWords(trial)}`, restartAdvice, facts);
+    if (!(await trial.answers())) return unusable('docker', `${about} ${await lastWords(trial)}`, restartAdvice, facts);
     return {
       environment: 'docker',
       usable: true,
@@ -59,26 +59,26 @@ async function tryAll(engine: Engine, images: Images, about: string, signal: Abo
     };
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof MachineError) return unfit('docker', `${about} A trial failed.`, error.message, facts);
-    return unfit('docker', `${about} A trial failed: ${engineMessage(error)}.`, restartAdvice, facts);
+    if (error instanceof MachineError) return unusable('docker', `${about} A trial failed.`, error.message, facts);
+    return unusable('docker', `${about} A trial failed: ${engineMessage(error)}.`, restartAdvice, facts);
   }
 }
 
-async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Promise<readonly FaultFitness[]> {
+async function tryFaults(trial: Trial, facts: EngineFacts, images: Images): Promise<readonly FaultSupport[]> {
   return [
     await tryPartition(trial),
     await tryKill(trial),
     await tryPause(trial, facts),
     await tryClock(trial, images),
-    can('membership', 'is asked of the system itself, where it can change its members'),
+    supported('membership', 'is asked of the system itself, where it can change its members'),
     ...(await tryShaping(trial)),
-    cannot('packets:loss', 'TCP hides the loss, doubling and reordering of packets', elsewhere),
-    cannot(
+    unsupported('packets:loss', 'TCP hides the loss, doubling and reordering of packets', elsewhere),
+    unsupported(
       'power',
       'containers share the disk of their engine',
       'Use --env local, where stores have disks of their own.',
     ),
-    cannot('disk', 'nothing here breaks the disks of containers', 'Use --env sim, or for stores --env local.'),
+    unsupported('disk', 'nothing here breaks the disks of containers', 'Use --env sim, or for stores --env local.'),
   ];
 }
 
