@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
+import { formatNames } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { main } from '../../src/main.ts';
 import { type Ended, Workplace, program } from './harness-program.ts';
@@ -96,12 +97,9 @@ it('for the consistency models that it keeps', async () => {
 });
 
 it.each<[readonly string[], string]>([
-  [['--models', 'all', '--model', 'register'], '--model and --models cannot be used together. Leave one out.'],
-  [
-    ['--format', 'yaml'],
-    'Unknown format "yaml". Known: csv, edn, json, jsonl, operations-json, plume, porcupine-jepsen, porcupine-kv.',
-  ],
-  [['--init', 'zero'], `--init must be JSON, for example 0, null or '"a text"'; got zero.`],
+  [['--models', 'all', '--model', 'register'], '--model and --models cannot be used together. Remove one of them.'],
+  [['--format', 'yaml'], `Unknown format "yaml". Known: ${formatNames.join(', ')}.`],
+  [['--init', 'zero'], `--init must be JSON, for example 0, null or '"text"'; got zero.`],
   [['--time-limit', 'x'], '--time-limit must be a number of seconds, or a duration such as 250ms, 30s or 5m; got "x".'],
   [
     ['--format', 'jsonl'],

@@ -10,7 +10,7 @@ const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).e
 describe('bad input prints what to do and exits with 254', () => {
   test.each<[readonly string[], string]>([
     [['chekc'], 'Unknown command "chekc". Did you mean check? Known: check, convert.'],
-    [['check'], 'Name the file to check, for example knossos-ts check history.edn, or - for standard input.'],
+    [['check'], 'Specify the file to check, for example knossos-ts check history.edn, or - for standard input.'],
     [['check', 'a', 'b'], 'knossos-ts check takes one file; got 2.'],
     [
       ['check', 'a', '-m', 'regsiter'],
@@ -28,43 +28,43 @@ describe('bad input prints what to do and exits with 254', () => {
     [['check', 'a', '-m', 'set', '--output', 'html'], 'Unknown output "html". Known: text, json.'],
     [['check', 'a', '-m', 'set', '--time-limit', 'long'], '--time-limit must be a number of seconds; got "long".'],
     [['check', 'a', '-m', 'set', '--memory=-1'], '--memory must be a number of megabytes; got "-1".'],
-    [['check', 'a', '-m', 'set', '--init', 'x'], `--init must be JSON, for example 0, null or '"a text"'; got x.`],
+    [['check', 'a', '-m', 'set', '--init', 'x'], `--init must be JSON, for example 0, null or '"text"'; got x.`],
     [
       ['check', 'a', '-m', 'counter', '--init', '"a"'],
-      '--init does not fit: The initial value of a counter must be a whole number; got "a".',
+      'Invalid --init: The initial value of a counter must be a whole number; got "a".',
     ],
     [
       ['check', 'a', '-m', 'set', '--init', '3'],
-      '--init does not fit: The initial value of a set must be a list of values; got 3.',
+      'Invalid --init: The initial value of a set must be a list of values; got 3.',
     ],
     ...(['fifo-queue', 'unordered-queue'] as const).map((model): [string[], string] => [
       ['check', 'a', '-m', model, '--init', '"a"'],
-      '--init does not fit: The initial value of a queue must be a list of values other than null; got "a".',
+      'Invalid --init: The initial value of a queue must be a list of values other than null; got "a".',
     ]),
     [
       ['check', 'a', '-m', 'list-append', '--init', '{}'],
-      '--init does not fit: The initial value of a list must be a list; got {}.',
+      'Invalid --init: The initial value of a list must be a list; got {}.',
     ],
     [
       ['check', 'a', '-m', 'append-string', '--init', '1'],
-      '--init does not fit: The initial value of a text must be a string; got 1.',
+      'Invalid --init: The initial value of a text must be a string; got 1.',
     ],
     [
       ['check', 'a', '-m', 'mutex', '--init', '"nonsense"'],
-      '--init does not fit: The initial value of a mutex must be "held" (true) or "free" (false); got "nonsense".',
+      'Invalid --init: The initial value of a mutex must be "held" (true) or "free" (false); got "nonsense".',
     ],
     [
       ['check', 'a', '-m', 'set', '--memory', '-1'],
-      '--memory needs a value. If the value begins with -, write --memory=-5.',
+      '--memory needs a value. If the value starts with -, write --memory=-5.',
     ],
-    [['check', 'a', '-m', '-x'], '--model needs a value. If the value begins with -, write --model=-5.'],
+    [['check', 'a', '-m', '-x'], '--model needs a value. If the value starts with -, write --model=-5.'],
     [['check', 'a', '--model'], '--model needs a value. See knossos-ts --help.'],
-    [['check', 'nowhere', '-m', 'set'], 'There is no file nowhere. Name a history file, or use - for standard input.'],
+    [['check', 'nowhere', '-m', 'set'], 'nowhere does not exist. Specify a history file, or - for standard input.'],
     [
       ['check', '/', '-m', 'set'],
       '/: expected a history, found a folder without history.edn, history.jsonl or history.txt; give the history file itself.',
     ],
-    [['convert', 'a'], `Name the format to convert to: --to ${formatNames.join(', --to ')}.`],
+    [['convert', 'a'], `Specify the output format: --to ${formatNames.join(', --to ')}.`],
   ])('%j', async (words, message) => {
     expect(await run(words)).toEqual({ code: 254, out: '', err: message });
   });

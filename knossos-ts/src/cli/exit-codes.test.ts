@@ -66,7 +66,7 @@ describe('exit codes', () => {
     }
     const { code, out, err } = await run(['convert', '-', '--to', 'jsonl'], lines);
     expect(out.match(/"time":\d+/g)).toEqual(['"time":5', '"time":6', '"time":10', '"time":20']);
-    expect(err).toBe(`Warning: ${warning}. The events were written in the order of their times.`);
+    expect(err).toBe(`Warning: ${warning}. The output is sorted by timestamp.`);
     expect(code).toBe(0);
   });
 

@@ -43,9 +43,7 @@ describe('events with the same time', () => {
 
   test('accept no other rule', async () => {
     const { code, err } = await run(['check', file(frozen), '-m', 'register', '--ties', 'order']);
-    expect(err).toMatchInlineSnapshot(
-      `"Unknown rule for ties "order". Did you mean ordered? Known: concurrent, ordered."`,
-    );
+    expect(err).toMatchInlineSnapshot(`"Unknown tie rule "order". Did you mean ordered? Known: concurrent, ordered."`);
     expect(code).toBe(254);
   });
 });

@@ -1,0 +1,172 @@
+/** Implements `knossos-ts check`. `harness analyze` calls the same code for a history file. */
+import { existsSync } from 'node:fs';
+import { modelsAndLevels } from '../consistency/options.ts';
+import { overallVerdict } from '../consistency/verdict.ts';
+import { checkFile } from '../file/check-file.ts';
+import { checkModelsFile, type ModelsFileOptions } from '../file/check-models-file.ts';
+import type { CheckFileOptions, FileOptions } from '../file/file-options.ts';
+import { withCopy } from '../file/temporary-file.ts';
+import { formatNames } from '../formats/catalogue.ts';
+import { readJson } from '../formats/json-text.ts';
+import type { ReadOptions } from '../formats/read-history.ts';
+import { HistoryError } from '../history/history-error.ts';
+import type { Value } from '../history/operation.ts';
+import { fileModels, initialProblem } from '../invariants/catalogue.ts';
+import { analysisJson } from '../text/analysis-json.ts';
+import { analysisText } from '../text/analysis-text.ts';
+import { modelsText } from '../text/models-text.ts';
+import { readingNotes } from '../text/reading-notes.ts';
+import type { Verdict } from '../verdict.ts';
+import { parseChoice, UsageError } from './usage-error.ts';
+
+/** The flags of `knossos-ts check`, as the user typed them. `knossos-ts --help` describes each. */
+export interface CheckFlags {
+  readonly model?: string | undefined;
+  readonly models?: string | undefined;
+  readonly format?: string | undefined;
+  readonly init?: string | undefined;
+  readonly 'time-limit'?: string | undefined;
+  readonly memory?: string | undefined;
+  readonly workers?: string | undefined;
+  readonly ties?: string | undefined;
+  readonly witness?: boolean | undefined;
+  readonly output?: string | undefined;
+  readonly independent?: boolean | undefined;
+  readonly 'nil-reads-match-anything'?: boolean | undefined;
+  readonly 'allow-negative-balances'?: boolean | undefined;
+}
+
+export interface CheckContext {
+  /** The stream to read if the path is `-`. */
+  readonly input: AsyncIterable<string | Uint8Array>;
+  /** Stops the check early. Keys that are already decided keep their verdicts. */
+  readonly signal?: AbortSignal | undefined;
+  /** Width of the terminal in columns. Undefined if the output is not a terminal. */
+  readonly width?: number | undefined;
+}
+
+export interface CheckResult {
+  /** 0 if the history is valid, 1 if it has a violation, 2 if the check is undecided. */
+  readonly exitCode: 0 | 1 | 2;
+  /** The text or JSON for standard output, without a final newline. */
+  readonly output: string;
+  /** Warnings for standard error. They may quote the history, so escape them with `printable`. */
+  readonly notes: readonly string[];
+  /** The merged verdict of all keys. Absent with `--models`. */
+  readonly verdict?: Verdict;
+}
+
+/**
+ * Checks the history at `path`, or on standard input if `path` is `-`, and returns the output to print.
+ * @throws UsageError if a flag is invalid, or if the history is missing or malformed.
+ * @throws TemporaryFileError if a temporary file cannot be written.
+ */
+export async function checkCommand(path: string, flags: CheckFlags, context: CheckContext): Promise<CheckResult> {
+  const { input, signal, width } = context;
+  const common = { ...parseReadFlags(flags), ...optional('signal', signal) };
+  const isJson = parseChoice('output', flags.output, ['text', 'json']) === 'json';
+  if (flags.models !== undefined) {
+    const options = { ...common, ...parseModelsFlags(flags.models, flags) };
+    const analysis = await withHistoryFile(path, input, (file) => checkModelsFile(file, options));
+    const valid = overallVerdict(analysis);
+    return {
+      exitCode: toExitCode(valid),
+      output: isJson ? analysisJson(analysis) : modelsText(analysis),
+      notes: readingNotes(analysis, valid === true || analysis.holds.length > 0, options.ties),
+    };
+  }
+  const options = { ...common, ...parseModelFlags(flags) };
+  const analysis = await withHistoryFile(path, input, (file) => checkFile(file, options));
+  const { verdict, model } = analysis;
+  return {
+    exitCode: toExitCode(verdict.valid),
+    output: isJson ? analysisJson(analysis) : analysisText(analysis, { model, ...optional('width', width) }),
+    notes: readingNotes(analysis, verdict.valid === true, options.ties),
+    verdict,
+  };
+}
+
+const toExitCode = (valid: Verdict['valid']): CheckResult['exitCode'] => (valid === 'unknown' ? 2 : valid ? 0 : 1);
+
+/**
+ * Calls `work` with `path`, or with a temporary copy of `input` if `path` is `-`. Converts a HistoryError into a
+ * UsageError that names the file.
+ */
+export async function withHistoryFile<T>(
+  path: string,
+  input: CheckContext['input'],
+  work: (file: string) => Promise<T>,
+): Promise<T> {
+  if (path !== '-' && !existsSync(path))
+    throw new UsageError(`${path} does not exist. Specify a history file, or - for standard input.`);
+  try {
+    return await (path === '-' ? withCopy(input, work) : work(path));
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    const period = error.message.endsWith('?') ? '' : '.';
+    throw new UsageError(`${path === '-' ? 'standard input' : path}: ${error.message}${period}`, { cause: error });
+  }
+}
+
+export const parseReadFlags = (flags: CheckFlags): ReadOptions => ({
+  ...optional('format', parseChoice('format', flags.format, formatNames)),
+  ...optional('independent', flags.independent),
+  ...optional('nilReadsMatchAnything', flags['nil-reads-match-anything']),
+});
+
+function parseModelFlags(flags: CheckFlags): CheckFileOptions {
+  const model = parseChoice('model', flags.model, fileModels);
+  const shared = parseSharedFlags(flags);
+  // Reject an invalid initial value before reading the history.
+  const problem = model && initialProblem(model, shared.initial ?? null);
+  if (problem !== undefined) throw new UsageError(`Invalid --init: ${problem}.`);
+  return {
+    ...optional('model', model),
+    ...shared,
+    ...optional('allowNegativeBalances', flags['allow-negative-balances']),
+  };
+}
+
+/** `names` is `all` or a comma-separated list. */
+function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
+  for (const flag of ['model', 'witness'] as const) {
+    if (flags[flag] !== undefined)
+      throw new UsageError(`--${flag} and --models cannot be used together. Remove one of them.`);
+  }
+  const parseName = (name: string) => parseChoice('consistency model', name, modelsAndLevels, ['all']) ?? [];
+  return { ...parseSharedFlags(flags), models: names === 'all' ? names : names.split(',').flatMap(parseName) };
+}
+
+function parseSharedFlags(flags: CheckFlags): Pick<FileOptions, 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {
+  const seconds = parseAmount('time-limit', flags['time-limit'], 'seconds');
+  const megabytes = parseAmount('memory', flags.memory, 'megabytes');
+  const budget = {
+    ...optional('milliseconds', seconds && seconds * 1_000),
+    ...optional('bytes', megabytes && megabytes * 2 ** 20),
+  };
+  return {
+    ...optional('workers', parseAmount('workers', flags.workers, 'threads')),
+    ...optional('initial', flags.init === undefined ? undefined : parseInitial(flags.init)),
+    ...(seconds === undefined && megabytes === undefined ? {} : { budget }),
+    ...optional('ties', parseChoice('tie rule', flags.ties, ['concurrent', 'ordered'])),
+    ...(flags.witness === true ? { witness: true } : {}),
+  };
+}
+
+function parseAmount(flag: string, text: string | undefined, unit: string): number | undefined {
+  if (text === undefined) return undefined;
+  const number = Number(text);
+  if (text !== '' && number >= 0 && number < Infinity) return number;
+  throw new UsageError(`--${flag} must be a number of ${unit}; got "${text}".`);
+}
+
+/** Parses JSON, and also accepts Clojure's `nil`. */
+function parseInitial(text: string): Value {
+  const parsed = readJson(text === 'nil' ? 'null' : text);
+  if (parsed !== undefined) return parsed.value as Value;
+  throw new UsageError(`--init must be JSON, for example 0, null or '"text"'; got ${text}.`);
+}
+
+/** Returns `{ [name]: value }`, or an empty object if the value is undefined. */
+const optional = <Name extends string, T>(name: Name, value: T | undefined): { readonly [name in Name]?: T } =>
+  (value === undefined ? {} : { [name]: value }) as { readonly [name in Name]?: T };
