@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { nodeNames } from '../src/core/ids.ts';
 import type { ClockSkew } from '../src/environments/faults.ts';
-import { leader, type ViewOptions, viewOf } from '../src/nemesis/testing/view.ts';
+import { leader, type ViewOptions, makeView } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { clock } from './clock.ts';
 
 const plans = (name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault[] =>
   Array.from({ length: 300 }, (_, seed) => {
-    const planned = clock.variants.find((it) => it.name === name)?.plan(viewOf(nodeCount, { ...look, seed })) ?? null;
+    const planned = clock.variants.find((it) => it.name === name)?.plan(makeView(nodeCount, { ...look, seed })) ?? null;
     if (planned === null) throw new Error(`${name} planned nothing with seed ${seed}`);
     return planned;
   });

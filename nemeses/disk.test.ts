@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { nodeNames, type NodeId } from '../src/core/ids.ts';
 import type { Fault, Link } from '../src/environments/faults.ts';
-import { viewOf } from '../src/nemesis/testing/view.ts';
+import { makeView } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { disk } from './disk.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 const plan = (name: string, seed: number, active: readonly Fault[] = [], nodeCount = 3): PlannedFault | null =>
-  disk.variants.find((it) => it.name === name)?.plan(viewOf(nodeCount, { seed, active })) ?? null;
+  disk.variants.find((it) => it.name === name)?.plan(makeView(nodeCount, { seed, active })) ?? null;
 
 const victims = (name: string, active: readonly Fault[] = [], nodeCount = 3): Set<string> =>
   new Set(Array.from({ length: 100 }, (_, seed) => plan(name, seed, active, nodeCount)?.nodes.join(' ') ?? 'nothing'));

@@ -3,7 +3,7 @@
  * with such errors (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
  */
 import { milliseconds } from '../src/core/time.ts';
-import { inTouch } from '../src/nemesis/bounds.ts';
+import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { choose, describeNodes, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
@@ -11,7 +11,7 @@ type Trouble = Extract<PlannedFault['fault'], { kind: 'disk' }>['trouble'];
 
 /** A node that is cut off, down or paused may write nothing for long, and then the fault would have no effect. */
 function writers(view: NemesisView): NemesisView['nodes'] {
-  const group = inTouch(
+  const group = largestConnectedGroup(
     view.active.map(({ fault }) => fault),
     view.nodes,
   );

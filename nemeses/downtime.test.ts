@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeNames, type NodeId } from '../src/core/ids.ts';
-import { leader, viewOf, type ViewOptions } from '../src/nemesis/testing/view.ts';
+import { leader, makeView, type ViewOptions } from '../src/nemesis/testing/view.ts';
 import type { Nemesis, PlannedFault } from '../src/nemesis/nemesis.ts';
 import { kill } from './kill.ts';
 import { nemeses } from './index.ts';
@@ -10,7 +10,7 @@ import { power } from './power.ts';
 const plan = (nemesis: Nemesis, name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault | null => {
   const variant = nemesis.variants.find((candidate) => candidate.name === name);
   if (variant === undefined) throw new Error(`${nemesis.name} has no variant ${name}`);
-  return variant.plan(viewOf(nodeCount, look));
+  return variant.plan(makeView(nodeCount, look));
 };
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];

@@ -1,4 +1,11 @@
-import { choose, describeNodes, inRole, minimumFor, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
+import {
+  choose,
+  describeNodes,
+  chooseByRole,
+  minClusterSize,
+  untouchedBy,
+  type TargetName,
+} from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
 const killing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
@@ -10,7 +17,7 @@ const killing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault =
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
   summary,
-  minimumNodes: minimumFor(name),
+  minimumNodes: minClusterSize(name),
   targetsPrimary: name === 'primary',
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause'], view));
@@ -23,7 +30,7 @@ const ofRole = (role: string): NemesisVariant => ({
   summary: `The ${role}.`,
   minimumNodes: 1,
   plan(view) {
-    const nodes = inRole(role, view, untouchedBy(['kill', 'pause'], view));
+    const nodes = chooseByRole(role, view, untouchedBy(['kill', 'pause'], view));
     return nodes && { fault: { kind: 'kill', nodes }, targets: `${describeNodes(nodes, view)} (${role})`, nodes };
   },
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeNames, type NodeId } from '../src/core/ids.ts';
 import { milliseconds } from '../src/core/time.ts';
 import type { Fault } from '../src/environments/faults.ts';
-import { leader, type ViewOptions, viewOf } from '../src/nemesis/testing/view.ts';
+import { leader, type ViewOptions, makeView } from '../src/nemesis/testing/view.ts';
 import { membership } from './membership.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
@@ -12,7 +12,7 @@ const removed = (name: string, nodeCount: number, look: ViewOptions = {}): Set<s
   new Set(
     Array.from({ length: 100 }, (_, seed) => {
       const variant = membership.variants.find((it) => it.name === name);
-      const fault = variant?.plan(viewOf(nodeCount, { ...look, seed }))?.fault;
+      const fault = variant?.plan(makeView(nodeCount, { ...look, seed }))?.fault;
       return fault?.kind === 'membership' ? fault.node : 'nobody';
     }),
   );
@@ -23,7 +23,7 @@ const handed = (nodeCount: number, look: ViewOptions): Set<string> =>
     Array.from({ length: 100 }, (_, seed) => {
       const planned = membership.variants
         .find((it) => it.name === 'transfer')
-        ?.plan(viewOf(nodeCount, { ...look, seed }));
+        ?.plan(makeView(nodeCount, { ...look, seed }));
       const fault = planned?.fault;
       return fault?.kind === 'membership' && fault.leads === true ? `${planned?.targets} ${fault.node}` : 'nobody';
     }),
@@ -79,15 +79,15 @@ test('who has a role may go, where a majority stays', () => {
   const look = { inspections: { n3: { role: 'tail', term: 1 } } };
   const tail = membership.ofRole?.('tail');
 
-  expect(tail?.plan(viewOf(3, look))?.fault).toEqual({ kind: 'membership', node: 'n3' });
-  expect(tail?.plan(viewOf(3, { ...look, active: [down(n1)] }))).toBeNull();
-  expect(tail?.plan(viewOf(3))).toBeNull();
+  expect(tail?.plan(makeView(3, look))?.fault).toEqual({ kind: 'membership', node: 'n3' });
+  expect(tail?.plan(makeView(3, { ...look, active: [down(n1)] }))).toBeNull();
+  expect(tail?.plan(makeView(3))).toBeNull();
 });
 
 /** The requests of operators in shifts, to a leader with these members. */
 const requested = (members: readonly NodeId[], fewest: number, active: readonly Fault[] = []): readonly string[] => {
   const targets = Array.from({ length: 200 }, (_, seed) => {
-    const view = viewOf(3, { inspections: { n1: leader(1) }, active, seed });
+    const view = makeView(3, { inspections: { n1: leader(1) }, active, seed });
     const able = { members: () => members, fewest };
     const means = { pace: milliseconds(100), variants: [] };
     return membership.shifts?.request?.([n2, n3], { ...view, membership: able }, means)?.targets ?? [];

@@ -3,9 +3,9 @@
  * fault ends; or the leader is asked to hand over to another one, as before maintenance. Either needs a majority, so it
  * is planned only while one is well, and leaves one that is.
  */
-import { inTouch } from '../src/nemesis/bounds.ts';
-import { describeNodes, inRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
+import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
+import { describeNodes, chooseByRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ChurnHook } from '../src/nemesis/nemesis.ts';
 
 type Nodes = NemesisView['nodes'];
 
@@ -20,7 +20,7 @@ function mayGo(view: NemesisView): Nodes {
   const faults = active.map(({ fault }) => fault);
   const gone = removed(view);
   const members = nodes.filter((node) => !gone.has(node));
-  const well = new Set(inTouch(faults, nodes));
+  const well = new Set(largestConnectedGroup(faults, nodes));
   const wellMembers = members.filter((node) => well.has(node));
   if (wellMembers.length < majority(members.length)) return [];
   return members.filter((node) => wellMembers.length - (well.has(node) ? 1 : 0) >= majority(members.length - 1));
@@ -55,7 +55,7 @@ const ofRole = (role: string): NemesisVariant => ({
   name: role,
   summary: `Takes the ${role} out of the configuration, and in again.`,
   minimumNodes: 3,
-  plan: (view) => removal(view, inRole(role, view, mayGo(view)) ?? []),
+  plan: (view) => removal(view, chooseByRole(role, view, mayGo(view)) ?? []),
 });
 
 /** Whoever takes over must be well and in touch with the leader, or it would never come to it. */
@@ -67,7 +67,7 @@ const transfer: NemesisVariant = {
   plan(view) {
     const leads = primary(view);
     const gone = removed(view);
-    const group = inTouch(
+    const group = largestConnectedGroup(
       view.active.map(({ fault }) => fault),
       view.nodes,
     );
@@ -84,7 +84,7 @@ const transfer: NemesisVariant = {
  * Asks whoever leads, also without a majority. The operator is hasty, so that a change that only a former leader knows of
  * meets the changes of the next one.
  */
-const request: ShiftPart = (free, view, { variants }) => {
+const request: ChurnHook = (free, view, { variants }) => {
   const { nodes, random, inspections, membership: able } = view;
   const faults = view.active.map(({ fault }) => fault);
   const leading = primary(view);
@@ -98,7 +98,7 @@ const request: ShiftPart = (free, view, { variants }) => {
   }
   const members = able.members(shown);
   const others = faults.filter(({ kind }) => kind !== 'membership');
-  const joining = inTouch(others, nodes).filter((node) => free.includes(node) && !members.includes(node));
+  const joining = largestConnectedGroup(others, nodes).filter((node) => free.includes(node) && !members.includes(node));
   const leaving = members.length > able.fewest ? members.filter((node) => free.includes(node)) : [];
   // Members that are missing mostly come back first, because few members leave the shifts few majorities.
   const adds = joining.length > 0 && random.chance(0.85);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Fault } from '../src/environments/faults.ts';
-import { leader, viewOf } from '../src/nemesis/testing/view.ts';
+import { leader, makeView } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { packets } from './packets.ts';
 
@@ -12,7 +12,7 @@ interface Planned extends PlannedFault {
 
 const plans = (name: string, nodeCount = 3): Planned[] =>
   Array.from({ length: 300 }, (_, seed) => {
-    const view = viewOf(nodeCount, { seed, inspections: { n2: leader(1) } });
+    const view = makeView(nodeCount, { seed, inspections: { n2: leader(1) } });
     const planned = packets.variants.find((it) => it.name === name)?.plan(view) ?? null;
     if (planned?.fault.kind !== 'packets') throw new Error(`${name} planned no trouble of packets with seed ${seed}`);
     return { ...planned, fault: planned.fault };

@@ -2,7 +2,7 @@
 import { milliseconds, nanoseconds } from '../src/core/time.ts';
 import { oneWay, others } from '../src/nemesis/grudge.ts';
 import { choose, describeNodes } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ChurnHook } from '../src/nemesis/nemesis.ts';
 
 type Interference = Extract<PlannedFault['fault'], { kind: 'packets' }>['weather'];
 type SomeKinds = NonNullable<Extract<Interference, { type: 'delay' }>['only']>;
@@ -113,7 +113,7 @@ function around(view: NemesisView, side: NemesisView['nodes'], weather: Interfer
 }
 
 /** Holds what these nodes hear, what they say, or both, or makes it later than their timeouts allow. */
-const sideline: ShiftPart = (side, view, { pace }) => {
+const sideline: ChurnHook = (side, view, { pace }) => {
   const { nodes, random } = view;
   if (side.length === nodes.length) return null;
   return around(view, side, random.chance(0.6) ? { type: 'hold' } : lagOf(pace * (1 + 2 * random.unit())));
@@ -131,7 +131,7 @@ const background: Nemesis['background'] = ({ nodes, random }, { pace }) => {
 };
 
 /** Many frames of some kinds, or of all, are late on all links, so that the others overtake them. */
-const overtaking: ShiftPart = (nodes, { random }, { pace }) => {
+const overtaking: ChurnHook = (nodes, { random }, { pace }) => {
   const only = {
     share: random.pick([0.3, 0.3, 1]),
     draw: random.below(1_000_000),
@@ -141,7 +141,7 @@ const overtaking: ShiftPart = (nodes, { random }, { pace }) => {
   return everywhere(nodes, weather);
 };
 
-const stall: ShiftPart = (_working, { nodes }) => everywhere(nodes, { type: 'hold' });
+const stall: ChurnHook = (_working, { nodes }) => everywhere(nodes, { type: 'hold' });
 
 function everywhere(nodes: NemesisView['nodes'], weather: Interference): PlannedFault {
   const links = nodes.flatMap((node) => toOthers(node, nodes));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Fault, Link } from '../src/environments/faults.ts';
-import { leader, viewOf, type ViewOptions } from '../src/nemesis/testing/view.ts';
+import { leader, makeView, type ViewOptions } from '../src/nemesis/testing/view.ts';
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { partition } from './partition.ts';
 
@@ -8,7 +8,7 @@ import { partition } from './partition.ts';
 const plans = (name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault[] =>
   Array.from({ length: 100 }, (_, seed) => {
     const variant = partition.variants.find((candidate) => candidate.name === name);
-    const planned = variant?.plan(viewOf(nodeCount, { ...look, seed })) ?? null;
+    const planned = variant?.plan(makeView(nodeCount, { ...look, seed })) ?? null;
     if (planned === null) throw new Error(`${name} planned nothing with seed ${seed}`);
     return planned;
   });

@@ -4,8 +4,8 @@
  * Systems", OSDI 2018, section 4) need no more than that.
  */
 import { between, bridge, bridgeNode, halves, majoritiesRing, oneWay, others } from '../src/nemesis/grudge.ts';
-import { anyNode, choose, describeNodes, inRole } from '../src/nemesis/targets.ts';
-import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ShiftPart } from '../src/nemesis/nemesis.ts';
+import { anyNode, choose, describeNodes, chooseByRole } from '../src/nemesis/targets.ts';
+import type { Nemesis, NemesisVariant, NemesisView, PlannedFault, ChurnHook } from '../src/nemesis/nemesis.ts';
 
 type Nodes = NemesisView['nodes'];
 
@@ -99,7 +99,7 @@ const ofRole = (role: string): NemesisVariant => ({
   summary: `Cuts the ${role} off.`,
   minimumNodes: 2,
   plan(view) {
-    const side = inRole(role, view, view.nodes);
+    const side = chooseByRole(role, view, view.nodes);
     return side && isolation(view, side);
   },
 });
@@ -119,7 +119,7 @@ const strike: Nemesis['strike'] = (node, view) => {
  * Mostly a clean cut. Otherwise one direction stays open, or one of the other nodes stays in touch with both sides. Some cuts
  * also lose the frames that are on their way, so that the last step of a node stays its secret.
  */
-const sideline: ShiftPart = (side, view) => {
+const sideline: ChurnHook = (side, view) => {
   const { nodes, random } = view;
   const rest = others(nodes, side);
   if (rest.length === 0) return null;

@@ -1,4 +1,11 @@
-import { choose, describeNodes, inRole, minimumFor, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
+import {
+  choose,
+  describeNodes,
+  chooseByRole,
+  minClusterSize,
+  untouchedBy,
+  type TargetName,
+} from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
 const pausing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
@@ -15,7 +22,7 @@ const shuffling: typeof pausing = (nodes, view) => ({
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
   summary,
-  minimumNodes: minimumFor(name),
+  minimumNodes: minClusterSize(name),
   targetsPrimary: name === 'primary',
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause', 'disk'], view));
@@ -28,7 +35,7 @@ const ofRole = (role: string): NemesisVariant => ({
   summary: `The ${role}: it wakes up and still believes that it is.`,
   minimumNodes: 1,
   plan(view) {
-    const nodes = inRole(role, view, untouchedBy(['kill', 'pause', 'disk'], view));
+    const nodes = chooseByRole(role, view, untouchedBy(['kill', 'pause', 'disk'], view));
     return nodes && { fault: { kind: 'pause', nodes }, targets: `${describeNodes(nodes, view)} (${role})`, nodes };
   },
 });

@@ -1,11 +1,11 @@
 /** Power failures: what a store has not flushed is gone, and many acknowledge what they have not flushed. */
 import type { Nemesis, NemesisVariant } from '../src/nemesis/nemesis.ts';
-import { choose, describeNodes, minimumFor, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
+import { choose, describeNodes, minClusterSize, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
 
 const variant = (name: TargetName, summary: string): NemesisVariant => ({
   name,
   summary,
-  minimumNodes: minimumFor(name),
+  minimumNodes: minClusterSize(name),
   needs: 'kill:power',
   plan(view) {
     // A disk that is full or slow cannot be detached.

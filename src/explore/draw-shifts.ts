@@ -1,5 +1,5 @@
 /**
- * Draws runs with shifts (src/nemesis/shift-lane.ts). They are made to spend few steps on each change of the majority: short
+ * Draws runs with shifts (src/nemesis/churn/scheduler.ts). They are made to spend few steps on each change of the majority: short
  * timeouts, few heartbeats within a timeout, few clients. Times are multiples of the pace, the longest timeout of the system.
  */
 import { type Random, seeded } from '../core/random.ts';

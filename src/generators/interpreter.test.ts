@@ -157,9 +157,9 @@ test('a completion without an invocation is rejected', () => {
 test('a summons brings a call at its node in a lull and beyond the rate, and none if all threads there are busy', () => {
   const machine = interpreter(rate(0.001, named('a')), 4);
   const effects = recorder();
-  machine.step(instant(0), { kind: 'lull', until: instant(1e9) }, effects);
+  machine.step(instant(0), { kind: 'pauseClients', until: instant(1e9) }, effects);
   for (let count = 0; count < 3; count++)
-    machine.step(instant(1), { kind: 'summon', home: nodeId('n2'), accepts: () => true }, effects);
+    machine.step(instant(1), { kind: 'sendRequest', home: nodeId('n2'), accepts: () => true }, effects);
   expect(effects.log).toEqual(['1 a', '3 a']);
 });
 
@@ -174,8 +174,8 @@ test('calls that a summons does not accept use nothing up, and one is made even 
   };
   const machine = interpreter(limit(2, byProcess), 4);
   const effects = recorder();
-  machine.step(instant(0), { kind: 'lull', until: instant(1e9) }, effects);
+  machine.step(instant(0), { kind: 'pauseClients', until: instant(1e9) }, effects);
   for (let count = 0; count < 2; count++)
-    machine.step(instant(1), { kind: 'summon', home: nodeId('n1'), accepts: ({ f }) => f === 'write' }, effects);
+    machine.step(instant(1), { kind: 'sendRequest', home: nodeId('n1'), accepts: ({ f }) => f === 'write' }, effects);
   expect(effects.log).toEqual(['2 write', '0 read']);
 });

@@ -30,9 +30,9 @@ export type InterpreterInput =
   | { readonly kind: 'tick' }
   | { readonly kind: 'completed'; readonly process: ProcessId; readonly outcome: Outcome }
   /** No calls before that instant. Replaces the previous lull. */
-  | { readonly kind: 'lull'; readonly until: Instant }
+  | { readonly kind: 'pauseClients'; readonly until: Instant }
   /** One call right now, also in a lull, by a process of this node, or any if it has none. Not if all are busy. */
-  | { readonly kind: 'summon'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
+  | { readonly kind: 'sendRequest'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
   /** Ends the phase: no more calls, and `done` when the operations in flight have completed. */
   | { readonly kind: 'stop' }
   /** Begins the final phase. Only allowed after `done`. */
@@ -50,7 +50,7 @@ export interface InterpreterEffects {
   done(): void;
 }
 
-type Summons = Extract<InterpreterInput, { kind: 'summon' }>;
+type RequestInput = Extract<InterpreterInput, { kind: 'sendRequest' }>;
 
 const drawsPerThread = 5;
 
@@ -71,7 +71,7 @@ export class Interpreter {
   #final: Generator | null;
   #phase: 'running' | 'ending' | 'done' = 'running';
   #armed: Instant | null = null;
-  #lullUntil: Instant | null = null;
+  #pausedUntil: Instant | null = null;
 
   constructor(plan: InterpreterPlan) {
     const { main, final, nodes, concurrency, random } = plan;
@@ -112,11 +112,11 @@ export class Interpreter {
       case 'completed':
         this.#complete(now, input.process, input.outcome);
         break;
-      case 'lull':
-        this.#lullUntil = input.until;
+      case 'pauseClients':
+        this.#pausedUntil = input.until;
         break;
-      case 'summon':
-        if (this.#phase === 'running') this.#summon(now, input, effects);
+      case 'sendRequest':
+        if (this.#phase === 'running') this.#sendRequest(now, input, effects);
         break;
       case 'stop':
         if (this.#phase === 'running') this.#phase = 'ending';
@@ -162,7 +162,7 @@ export class Interpreter {
 
   #proceed(now: Instant, effects: InterpreterEffects): void {
     while (this.#phase === 'running' && this.#free.length > 0) {
-      if (this.#lullUntil !== null && now < this.#lullUntil) return this.#wakeAt(now, this.#lullUntil, effects);
+      if (this.#pausedUntil !== null && now < this.#pausedUntil) return this.#wakeAt(now, this.#pausedUntil, effects);
       const context = { now, free: this.#free, threads: this.#threads, random: this.#random };
       const step = this.#generator.next(context);
       if (step.kind === 'done') {
@@ -187,7 +187,7 @@ export class Interpreter {
    * Generators are values, so a call that is not accepted leaves no trace. The same few threads come first, because a client
    * that has worked before is ready at once. If no call is accepted, the last one is taken.
    */
-  #summon(now: Instant, { home, accepts }: Summons, effects: InterpreterEffects): void {
+  #sendRequest(now: Instant, { home, accepts }: RequestInput, effects: InterpreterEffects): void {
     let step: GeneratorStep | null = null;
     const local = this.#threads.filter((thread) => thread.home === home);
     const able = (local.length > 0 ? local : this.#threads).filter(({ index }) => this.#place[index] !== -1);

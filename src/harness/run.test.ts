@@ -145,7 +145,7 @@ describe('a run that goes wrong', () => {
       test: {
         ...test,
         system: { ...ledger, claims },
-        selections: [{ ...selection, variants, goesBeyond: true } as never],
+        selections: [{ ...selection, variants, exceedsAssumptions: true } as never],
       },
       environment: fakeEnvironment({ serve: (body, state) => (body.type === 'read' ? [99] : serve(body, state)) }),
       store: null,

@@ -1,11 +1,11 @@
 /** Things that a lane will do a little later. */
 import type { Instant } from '../core/time.ts';
-import { earlier } from './fault-lane.ts';
+import { earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 
 type Action = (now: Instant, effects: ScheduleEffects) => void;
 
-export class Agenda {
+export class TimerQueue {
   #items: readonly { readonly at: Instant; readonly act: Action }[] = [];
 
   /** When the next one is due. Null if there is none. */

@@ -3,7 +3,7 @@ import { nodeNames } from '../core/ids.ts';
 import { seeded } from '../core/random.ts';
 import { type Instant, instant, seconds } from '../core/time.ts';
 import type { Result, Fault, FaultId } from '../environments/faults.ts';
-import { inTouch, noLimits } from './bounds.ts';
+import { largestConnectedGroup, noLimits } from './bounds.ts';
 import type { Assumptions, Nemesis } from './nemesis.ts';
 import { Schedule } from './schedule.ts';
 import { type ScheduleEffects } from './fault-record.ts';
@@ -37,29 +37,29 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
     random: seeded(7),
     ...(assumes === undefined ? {} : { assumes }),
   });
-  const proof: Result<string> = { ok: true, value: 'seen' };
+  const confirmation: Result<string> = { ok: true, value: 'seen' };
   const active = new Map<FaultId, Fault>();
   let now: Instant = instant(0);
   const alarm = { at: instant(0) };
   let [worst, begun] = [0, 0];
   const effects: ScheduleEffects = {
-    lull: () => {},
-    summon: () => {},
-    watchCues: () => {},
+    pauseClients: () => {},
+    sendRequest: () => {},
+    watchTriggers: () => {},
     countSteps: () => {},
     finished: () => {},
-    begin(id, fault) {
+    start(id, fault) {
       active.set(id, fault);
       begun++;
-      worst = Math.max(worst, nodes.length - inTouch([...active.values()], nodes).length);
-      schedule.step(now, { kind: 'begun', id, answer: proof }, effects);
+      worst = Math.max(worst, nodes.length - largestConnectedGroup([...active.values()], nodes).length);
+      schedule.step(now, { kind: 'started', id, result: confirmation }, effects);
     },
     end(id) {
       active.delete(id);
-      schedule.step(now, { kind: 'ended', id, answer: proof }, effects);
+      schedule.step(now, { kind: 'ended', id, result: confirmation }, effects);
     },
     inspect: (round, node) =>
-      schedule.step(now, { kind: 'inspected', round, node, answer: { ok: false, error: 'silent' } }, effects),
+      schedule.step(now, { kind: 'inspected', round, node, result: { ok: false, error: 'silent' } }, effects),
     wakeAt: (at) => (alarm.at = at),
     record: () => {},
     done: () => {},
@@ -90,6 +90,6 @@ test('a nemesis may exceed the assumptions if all requested variants do', () => 
   const [first] = three;
   const majority = first === undefined ? [] : [{ ...first, variants: first.variants.slice(1) }];
   expect(play(majority, { ...noLimits, maxDown: 1 }).begun).toBe(0);
-  const beyond = majority.map((selection) => ({ ...selection, goesBeyond: true as const }));
+  const beyond = majority.map((selection) => ({ ...selection, exceedsAssumptions: true as const }));
   expect(play(beyond, { ...noLimits, maxDown: 1 })).toMatchObject({ worst: 3 });
 });

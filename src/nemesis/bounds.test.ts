@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type NodeId, nodeNames } from '../core/ids.ts';
 import { milliseconds } from '../core/time.ts';
 import type { Fault, Link, PacketInterference } from '../environments/faults.ts';
-import { excess, inTouch, noLimits } from './bounds.ts';
+import { explainExcess, largestConnectedGroup, noLimits } from './bounds.ts';
 
 const nodes = nodeNames(5);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
@@ -13,7 +13,7 @@ const drift = (rate: number, ...of: NodeId[]): Fault => ({ kind: 'clock', nodes:
 const disk = (type: 'torn' | 'full'): Fault => ({ kind: 'disk', nodes: [n3], trouble: { type } });
 
 test('a node is unreachable if it is down, paused, torn, removed, cut off or if its frames are held', () => {
-  const away = (...active: Fault[]): number => nodes.length - inTouch(active, nodes).length;
+  const away = (...active: Fault[]): number => nodes.length - largestConnectedGroup(active, nodes).length;
   expect(away()).toBe(0);
   expect(away(kill(n1, n2), { kind: 'pause', nodes: [n2, n3] })).toBe(3);
   expect(away(disk('torn'))).toBe(1);
@@ -29,25 +29,25 @@ test('slow disks, packet loss and wrong clocks make no node unreachable', () => 
     packets({ type: 'loss', share: 0.5 }),
     drift(0.1, n1, n2),
   ];
-  expect(inTouch(active, nodes)).toEqual(nodes);
+  expect(largestConnectedGroup(active, nodes)).toEqual(nodes);
 });
 
 test('the combined effect of all active faults is compared with the assumptions about nodes and clocks', () => {
-  expect(excess({ ...noLimits, maxDown: 2 }, [kill(n1, n2)], nodes)).toBe(null);
-  expect(excess({ ...noLimits, maxDown: 1 }, [kill(n1), kill(n2)], nodes)).toMatchInlineSnapshot(
+  expect(explainExcess({ ...noLimits, maxDown: 2 }, [kill(n1, n2)], nodes)).toBe(null);
+  expect(explainExcess({ ...noLimits, maxDown: 1 }, [kill(n1), kill(n2)], nodes)).toMatchInlineSnapshot(
     `"2 nodes were down or cut off at once, and the claim assumes at most 1"`,
   );
-  expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.01, n1), drift(0.01, n2)], nodes)).toBe(null);
-  expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(0.01, n1, n2), drift(0.01, n2)], nodes)).toMatchInlineSnapshot(
-    `"a clock drifted by 2.01%, and the claim assumes at most 1%"`,
-  );
-  expect(excess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.02, n1)], nodes)).toContain('drifted by 2%');
+  expect(explainExcess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.01, n1), drift(0.01, n2)], nodes)).toBe(null);
+  expect(
+    explainExcess({ ...noLimits, maxDrift: 0.01 }, [drift(0.01, n1, n2), drift(0.01, n2)], nodes),
+  ).toMatchInlineSnapshot(`"a clock drifted by 2.01%, and the claim assumes at most 1%"`);
+  expect(explainExcess({ ...noLimits, maxDrift: 0.01 }, [drift(-0.02, n1)], nodes)).toContain('drifted by 2%');
 });
 
 test('if no crash is assumed, only kills and failing disks exceed the assumptions', () => {
   const assumes = { ...noLimits, noCrash: true } as const;
   const complaint = 'a node crashed, and the claim assumes that none does';
-  expect([kill(n1), disk('torn'), disk('full')].map((fault) => excess(assumes, [fault], nodes))).toEqual([
+  expect([kill(n1), disk('torn'), disk('full')].map((fault) => explainExcess(assumes, [fault], nodes))).toEqual([
     complaint,
     complaint,
     complaint,
@@ -58,16 +58,16 @@ test('if no crash is assumed, only kills and failing disks exceed the assumption
     { kind: 'disk', nodes, trouble: { type: 'slow', sync: milliseconds(50) } },
     drift(0.1, n1),
   ];
-  expect(excess(assumes, active, nodes)).toBe(null);
+  expect(explainExcess(assumes, active, nodes)).toBe(null);
 });
 
 test('if no faults are assumed, every fault exceeds the assumptions', () => {
   const assumes = { ...noLimits, noFaults: true } as const;
   const slow: Fault = { kind: 'disk', nodes, trouble: { type: 'slow', sync: milliseconds(50) } };
   const complaint = 'there was a fault, and the claim assumes that there is none';
-  expect([[slow], []].map((active) => excess(assumes, active, nodes))).toEqual([complaint, null]);
+  expect([[slow], []].map((active) => explainExcess(assumes, active, nodes))).toEqual([complaint, null]);
 });
 
 test('without limits nothing exceeds them', () => {
-  expect(excess(noLimits, [kill(...nodes), drift(5, n1)], nodes)).toBe(null);
+  expect(explainExcess(noLimits, [kill(...nodes), drift(5, n1)], nodes)).toBe(null);
 });

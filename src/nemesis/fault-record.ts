@@ -6,22 +6,22 @@ import type { Result, Countdown, Fault, FaultId } from '../environments/faults.t
 
 /** Effects may be answered immediately, from within the step. */
 export interface ScheduleEffects {
-  begin(id: FaultId, fault: Fault): void;
+  start(id: FaultId, fault: Fault): void;
   /** Only called after `begin` was answered or has timed out. */
   end(id: FaultId): void;
   /** The answer must contain the round. */
   inspect(round: number, node: NodeId): void;
   /** See `Faults`. The answer must contain the round. Default: nobody sees such moments. */
-  awaitMoment?(round: number, random: Random): void;
-  watchCues(favoured: number): void;
+  awaitInput?(round: number, random: Random): void;
+  watchTriggers(favoured: number): void;
   countSteps(countdown: Countdown): void;
   /** Clients begin no operation before that instant. Replaces the previous request. */
-  lull(until: Instant): void;
+  pauseClients(until: Instant): void;
   /**
    * A client of this node begins an operation at once, also in a lull, unless all of them are busy. If the workload can, the
    * operation changes something or only looks, and has this key.
    */
-  summon(home: NodeId, purpose: 'change' | 'look', key?: string): void;
+  sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void;
   /** The last move of the shifts is over, so the main phase may end before its time limit. */
   finished(): void;
   /** Requests a tick at that instant. Replaces the previous request. */
@@ -45,10 +45,10 @@ export interface FaultRecord {
   /** The affected nodes. */
   readonly nodes: readonly NodeId[];
   /** When `begin` was requested. */
-  readonly beginAt: Instant;
+  readonly startAt: Instant;
   /** When `begin` was answered or timed out. Null before that. */
-  readonly begunAt: Instant | null;
-  readonly proof: Result<string> | null;
+  readonly startedAt: Instant | null;
+  readonly confirmation: Result<string> | null;
   readonly endAt: Instant | null;
   readonly endedAt: Instant | null;
   /** The proof that the fault is undone, or an error. Null before `ended`. */

@@ -79,6 +79,6 @@ describe('a majorities ring', () => {
 
     for (const names of heard) expect(names.split(' ')).toHaveLength(Math.floor(count / 2) + 1);
     expect(new Set(heard).size).toBe(count);
-    for (const [place, names] of heard.entries()) expect(names.split(' ')).toContain(nodes[place]);
+    for (const [index, names] of heard.entries()) expect(names.split(' ')).toContain(nodes[index]);
   });
 });

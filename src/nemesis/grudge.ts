@@ -40,10 +40,10 @@ export const bridgeNode = (nodes: readonly NodeId[]): NodeId => nodes[Math.floor
 export function majoritiesRing(ring: readonly NodeId[]): readonly Link[] {
   const majority = Math.floor(ring.length / 2) + 1;
   const before = Math.floor(majority / 2);
-  return ring.flatMap((receiver, place) => {
+  return ring.flatMap((receiver, index) => {
     const heard = Array.from(
       { length: majority },
-      (_, step) => ring[(place - before + step + ring.length) % ring.length],
+      (_, step) => ring[(index - before + step + ring.length) % ring.length],
     );
     return oneWay(
       ring.filter((sender) => !heard.includes(sender)),

@@ -15,8 +15,8 @@ describe('a fault that is held when another one begins', () => {
     const ends = (fault: FaultRecord): Instant => fault.endAt ?? instant(0);
     const met = of('a').flatMap((held) =>
       of('b')
-        .filter(({ begunAt }) => begunAt !== null && held.begunAt !== null && begunAt > held.begunAt)
-        .filter(({ begunAt }) => begunAt !== null && begunAt < ends(held))
+        .filter(({ startedAt }) => startedAt !== null && held.startedAt !== null && startedAt > held.startedAt)
+        .filter(({ startedAt }) => startedAt !== null && startedAt < ends(held))
         .map((late) => ends(held) >= ends(late)),
     );
     expect(met.length).toBeGreaterThan(5);

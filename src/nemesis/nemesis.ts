@@ -24,33 +24,37 @@ export interface Nemesis {
    * Returns a fault that hits this node, or null if that makes no sense now. Used for strikes: short faults in quick
    * succession. Default: the nemesis has only its ordinary faults.
    */
-  readonly strike?: (node: NodeId, view: NemesisView, means: StrikeMeans) => PlannedFault | null;
+  readonly strike?: (node: NodeId, view: NemesisView, context: ShortFaultContext) => PlannedFault | null;
   /** Returns a fault that lasts most of the time in which strikes begin. Default: the nemesis has none. */
-  readonly background?: (view: NemesisView, means: StrikeMeans) => PlannedFault;
+  readonly background?: (view: NemesisView, context: ShortFaultContext) => PlannedFault;
   /** What it adds to shifts, if it has `strike`. Default: only its strikes. */
-  readonly shifts?: ShiftParts;
+  readonly shifts?: ChurnHooks;
   readonly needs: readonly FaultKind[];
 }
 
 /** Returns a fault for these nodes, or null if that makes no sense now. Other faults may hit the same nodes. */
-export type ShiftPart = (nodes: readonly NodeId[], view: NemesisView, means: StrikeMeans) => PlannedFault | null;
+export type ChurnHook = (
+  nodes: readonly NodeId[],
+  view: NemesisView,
+  context: ShortFaultContext,
+) => PlannedFault | null;
 
-export interface ShiftParts {
+export interface ChurnHooks {
   /** Keeps the nodes from working with the others. */
-  readonly sideline?: ShiftPart;
+  readonly sideline?: ChurnHook;
   /** Makes the nodes lose their memory. The fault ends at once. */
-  readonly restart?: ShiftPart;
+  readonly restart?: ChurnHook;
   /** Holds the nodes up for longer than their timeouts, so that all of them react together at the end. */
-  readonly stall?: ShiftPart;
+  readonly stall?: ChurnHook;
   /** Keeps nodes that are away as they are: they take no step, and what they were about to send waits. */
-  readonly freeze?: ShiftPart;
+  readonly freeze?: ChurnHook;
   /** Makes some messages between the nodes late. */
-  readonly lag?: ShiftPart;
+  readonly lag?: ChurnHook;
   /** Asks the cluster for something, as an operator does. No request about these nodes is open. */
-  readonly request?: ShiftPart;
+  readonly request?: ChurnHook;
 }
 
-export interface StrikeMeans {
+export interface ShortFaultContext {
   /** The longest timeout of the system. */
   readonly pace: Duration;
   /** The selected variants that the environment and the system support. */

@@ -3,8 +3,8 @@ import type { NodeId } from '../core/ids.ts';
 import { noLimits } from './bounds.ts';
 import type { Nemesis } from './nemesis.ts';
 import { parseSelection, readSelection, withRoles } from './selection.ts';
-import { inRole } from './targets.ts';
-import { viewOf } from './testing/view.ts';
+import { chooseByRole } from './targets.ts';
+import { makeView } from './testing/view.ts';
 
 const blot: Nemesis = {
   name: 'blot',
@@ -49,16 +49,16 @@ test('a role belongs to the node that reports it in the highest known term', () 
   };
   const chosen = new Set(
     Array.from({ length: 40 }, (_, seed) => {
-      const view = viewOf(5, { seed, inspections });
-      return inRole('scribe', view, view.nodes)?.join(' ');
+      const view = makeView(5, { seed, inspections });
+      return chooseByRole('scribe', view, view.nodes)?.join(' ');
     }),
   );
-  const view = viewOf(5, { inspections });
+  const view = makeView(5, { inspections });
 
   expect(chosen).toEqual(new Set(['n3', 'n4']));
-  expect(inRole('reader', view, view.nodes)).toEqual(['n2']);
-  expect(inRole('scribe', view, ['n1', 'n2', 'n4'] as NodeId[])).toEqual(['n4']);
+  expect(chooseByRole('reader', view, view.nodes)).toEqual(['n2']);
+  expect(chooseByRole('scribe', view, ['n1', 'n2', 'n4'] as NodeId[])).toEqual(['n4']);
   // Neither a smaller fault nor another target under the same name.
-  expect(inRole('scribe', view, ['n1'] as NodeId[])).toBeNull();
-  expect(inRole('binder', view, view.nodes)).toBeNull();
+  expect(chooseByRole('scribe', view, ['n1'] as NodeId[])).toBeNull();
+  expect(chooseByRole('binder', view, view.nodes)).toBeNull();
 });

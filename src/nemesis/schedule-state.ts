@@ -4,11 +4,11 @@ import type { Duration } from '../core/time.ts';
 import type { FaultId } from '../environments/faults.ts';
 import type { ActiveFault, Assumptions } from './nemesis.ts';
 
-export interface Shared {
+export interface SchedulerContext {
   readonly nodes: readonly NodeId[];
   readonly interval: Duration;
   readonly inspectTimeout: Duration;
-  readonly answerTimeout: Duration;
+  readonly resultTimeout: Duration;
   readonly assumes: Assumptions;
   readonly stopsRemoved?: boolean;
   /** See `SchedulePlan`. */

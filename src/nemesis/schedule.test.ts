@@ -4,7 +4,7 @@ import { instant, milliseconds, seconds, type Duration, type Instant } from '../
 import type { NemesisView } from './nemesis.ts';
 import { Schedule } from './schedule.ts';
 import { type FaultChange, type ScheduleEffects } from './fault-record.ts';
-import { interval, nemesis, nodes, paused, proof, run, type Environment } from './testing/schedule-run.ts';
+import { interval, nemesis, nodes, paused, confirmation, run, type Environment } from './testing/schedule-run.ts';
 
 const one = nemesis('a', ['only']);
 
@@ -22,7 +22,7 @@ test('the first fault begins a third of an interval after the start, and is held
 
 test('a fault is recorded with its plan, its times and its proofs', () => {
   const { faults } = run({ nemeses: [one], stopAt: seconds(5), seed: 3 });
-  const beginAt = faults[0]?.beginAt ?? instant(0);
+  const startAt = faults[0]?.startAt ?? instant(0);
 
   expect(faults).toEqual([
     {
@@ -30,12 +30,12 @@ test('a fault is recorded with its plan, its times and its proofs', () => {
       nemesis: 'a',
       variant: 'only',
       ...paused,
-      beginAt,
-      begunAt: beginAt + milliseconds(5),
-      proof,
+      startAt,
+      startedAt: startAt + milliseconds(5),
+      confirmation,
       endAt: seconds(5),
       endedAt: seconds(5) + milliseconds(5),
-      healed: proof,
+      healed: confirmation,
     },
   ]);
 });
@@ -45,58 +45,58 @@ describe('on stop, every fault that was begun is ended before done', () => {
   const never = null;
   const cases: readonly (readonly [string, Environment])[] = [
     ['in good weather', {}],
-    ['when everything is answered at once', { begin: 0 as Duration, end: 0 as Duration, inspect: 0 as Duration }],
-    ['when begin is slow', { begin: seconds(9) }],
-    ['when begin is never answered', { begin: never }],
+    ['when everything is answered at once', { start: 0 as Duration, end: 0 as Duration, inspect: 0 as Duration }],
+    ['when begin is slow', { start: seconds(9) }],
+    ['when begin is never answered', { start: never }],
     ['when end is never answered', { end: never }],
     ['when no node can be inspected', { inspect: never }],
-    ['when nothing is ever answered', { begin: never, end: never, inspect: never }],
-    ['when everything fails', { answer: { ok: false, error: 'no' } }],
+    ['when nothing is ever answered', { start: never, end: never, inspect: never }],
+    ['when everything fails', { result: { ok: false, error: 'no' } }],
   ];
 
   test.for(cases)('%s, whenever stop comes', ([, environment]) => {
     for (let seed = 0; seed < 60; seed++) {
       const stopAt = milliseconds(1 + seed * 1500);
-      const { asked, doneAt, doneTimes, faults } = run({ nemeses, seed, stopAt, ...environment });
+      const { requests, doneAt, doneTimes, faults } = run({ nemeses, seed, stopAt, ...environment });
       expect(doneTimes, `seed ${seed}`).toBe(1);
       expect(doneAt, `seed ${seed}`).toBeLessThanOrEqual(stopAt + seconds(50));
       for (const fault of faults) {
         expect(
-          asked.filter((what) => what === `end ${fault.id}`),
+          requests.filter((what) => what === `end ${fault.id}`),
           `seed ${seed}`,
         ).toHaveLength(1);
-        expect(asked.indexOf(`end ${fault.id}`)).toBeGreaterThan(asked.indexOf(`begin ${fault.id}`));
+        expect(requests.indexOf(`end ${fault.id}`)).toBeGreaterThan(requests.indexOf(`begin ${fault.id}`));
         expect(fault.endedAt, `seed ${seed}`).toBeLessThanOrEqual(doneAt ?? 0);
         expect(fault.healed, `seed ${seed}`).not.toBe(null);
       }
-      expect(asked).toHaveLength(2 * faults.length);
+      expect(requests).toHaveLength(2 * faults.length);
       if (stopAt > seconds(30)) expect(faults.length).toBeGreaterThan(0); // oxlint-disable-line vitest/no-conditional-expect
     }
   });
 });
 
 test('a fault whose begin is still unanswered at stop is ended after the answer, not before', () => {
-  const { asked, changes, doneAt } = run({ nemeses: [one], stopAt: seconds(4), begin: seconds(3) });
-  const begunAt = changes.find(({ change }) => change === 'begun')?.at ?? instant(0);
+  const { requests, changes, doneAt } = run({ nemeses: [one], stopAt: seconds(4), start: seconds(3) });
+  const startedAt = changes.find(({ change }) => change === 'begun')?.at ?? instant(0);
 
-  expect(asked).toEqual(['begin 1', 'end 1']);
-  expect(begunAt).toBeGreaterThan(seconds(4));
-  expect(changes.at(-1)?.fault.endAt).toBe(begunAt);
-  expect(doneAt).toBe(begunAt + milliseconds(5));
+  expect(requests).toEqual(['begin 1', 'end 1']);
+  expect(startedAt).toBeGreaterThan(seconds(4));
+  expect(changes.at(-1)?.fault.endAt).toBe(startedAt);
+  expect(doneAt).toBe(startedAt + milliseconds(5));
 });
 
 test('a missing answer is recorded as an error after the deadline', () => {
-  const { faults, schedule } = run({ nemeses: [one], stopAt: seconds(4), begin: null, end: null });
+  const { faults, schedule } = run({ nemeses: [one], stopAt: seconds(4), start: null, end: null });
   const silence = { ok: false, error: 'no answer within 25000 ms' };
 
-  expect(faults.map((fault) => [fault.proof, fault.healed])).toEqual([[silence, silence]]);
+  expect(faults.map((fault) => [fault.confirmation, fault.healed])).toEqual([[silence, silence]]);
   expect(schedule.active).toBe(1);
 });
 
 test('a fault whose begin answers with an error is not proved, and is still ended', () => {
-  const { faults } = run({ nemeses: [one], stopAt: seconds(4), answer: { ok: false, error: 'no such node' } });
+  const { faults } = run({ nemeses: [one], stopAt: seconds(4), result: { ok: false, error: 'no such node' } });
 
-  expect(faults.map(({ proof: answer }) => answer)).toEqual([{ ok: false, error: 'no such node' }]);
+  expect(faults.map(({ confirmation: result }) => result)).toEqual([{ ok: false, error: 'no such node' }]);
   expect(faults[0]?.endAt).toBe(seconds(4));
 });
 
@@ -218,12 +218,12 @@ test('a tick that comes too early is requested again', () => {
   const wakes: Instant[] = [];
   const inspected: number[] = [];
   const effects: ScheduleEffects = {
-    lull: () => {},
-    summon: () => {},
-    watchCues: () => {},
+    pauseClients: () => {},
+    sendRequest: () => {},
+    watchTriggers: () => {},
     countSteps: () => {},
     finished: () => {},
-    begin: () => {},
+    start: () => {},
     end: () => {},
     record: () => {},
     done: () => {},
@@ -247,15 +247,15 @@ test('a fault whose end was not proved stays active in the view of other nemeses
       return paused;
     },
   });
-  run({ nemeses: [looking], stopAt: seconds(60), answer: { ok: false, error: 'stuck' } });
+  run({ nemeses: [looking], stopAt: seconds(60), result: { ok: false, error: 'stuck' } });
 
   expect(seen.slice(0, 3)).toEqual(['', '1', '1,2']);
 });
 
 test('without a nemesis that breaks something, stop is done at once', () => {
-  const { doneAt, asked } = run({ nemeses: [nemesis('none', [])], stopAt: seconds(7) });
+  const { doneAt, requests } = run({ nemeses: [nemesis('none', [])], stopAt: seconds(7) });
 
-  expect({ doneAt, asked }).toEqual({ doneAt: seconds(7), asked: [] });
+  expect({ doneAt, requests }).toEqual({ doneAt: seconds(7), requests: [] });
 });
 
 test('the same seed gives the same faults at the same times', () => {

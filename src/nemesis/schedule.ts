@@ -14,14 +14,14 @@ import { Serial } from '../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../core/time.ts';
 import type { Result, Trigger, FaultId } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
-import { type FaultLane, type Served, earlier } from './fault-lane.ts';
-import { Lane } from './lane.ts';
+import { type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
+import { PeriodicScheduler } from './periodic-scheduler.ts';
 import type { Assumptions } from './nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
-import type { Shared } from './schedule-state.ts';
-import { type ScriptedFault, ScriptedLane } from './scripted-lane.ts';
-import { ShiftLane, type Shifts } from './shift-lane.ts';
-import { StrikeLane } from './strike-lane.ts';
+import type { SchedulerContext } from './schedule-state.ts';
+import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
+import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
+import { BurstScheduler } from './burst-scheduler.ts';
 import { overlap } from './targets.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 
@@ -34,7 +34,7 @@ export interface SchedulePlan {
   /** Timeout for inspecting the nodes (default 500 ms). */
   readonly inspectTimeout?: Duration;
   /** Timeout for `begin` and `end` in the environment (default 25 s). */
-  readonly answerTimeout?: Duration;
+  readonly resultTimeout?: Duration;
   /** Limits for the faults (default: none). */
   readonly assumes?: Assumptions;
   /** Whether a node is stopped while it is no member, as those of existing stores are (default: it runs on). */
@@ -42,53 +42,53 @@ export interface SchedulePlan {
   /** The variants that wait while no node leads, such as `kill:primary` (default: none). */
   readonly awaitsLeader?: readonly string[];
   /** Nemeses that support it inject short faults in quick succession (default: none does). */
-  readonly strikes?: Strikes | undefined;
+  readonly shortFaults?: ShortFaultOptions | undefined;
   /** Returns the exact faults for a schedule that starts at that instant (default: the selected nemeses decide). */
   readonly script?: ((start: Instant) => readonly ScriptedFault[]) | undefined;
 }
 
-export interface Strikes {
+export interface ShortFaultOptions {
   /** The longest timeout of the system. */
   readonly pace: Duration;
   /** How long after the start strikes may begin. */
   readonly within: Duration;
   /** If set, they are shifts (shift-lane.ts). Default: they come in bursts. */
-  readonly shifts?: Shifts;
+  readonly churn?: ChurnOptions;
 }
 
 export type ScheduleInput =
   /** The first tick starts the schedule; later ones answer `wakeAt`. Additional ticks are harmless. */
   | { readonly kind: 'tick' }
-  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly answer: Result<Inspection> }
-  | { readonly kind: 'moment'; readonly round: number; readonly nodes: readonly NodeId[] }
-  | { readonly kind: 'cued'; readonly cue: Trigger }
-  | { readonly kind: 'begun'; readonly id: FaultId; readonly answer: Result<string> }
-  | { readonly kind: 'ended'; readonly id: FaultId; readonly answer: Result<string> }
-  | ({ readonly kind: 'served' } & Served)
+  | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly result: Result<Inspection> }
+  | { readonly kind: 'nodeInput'; readonly round: number; readonly nodes: readonly NodeId[] }
+  | { readonly kind: 'triggered'; readonly trigger: Trigger }
+  | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
+  | { readonly kind: 'ended'; readonly id: FaultId; readonly result: Result<string> }
+  | ({ readonly kind: 'completed' } & CompletedOperation)
   /** Ends every fault and begins no new ones. */
   | { readonly kind: 'stop' };
 
 export class Schedule {
   readonly #plan: SchedulePlan;
-  readonly #shared: Shared;
+  readonly #context: SchedulerContext;
   readonly #serial: Serial<ScheduleInput, ScheduleEffects>;
   /** Null before the first step. */
-  #lanes: readonly FaultLane[] | null = null;
+  #schedulers: readonly FaultScheduler[] | null = null;
   #stage: 'running' | 'stopping' | 'done' = 'running';
   #armed: Instant | null = null;
 
   constructor(plan: SchedulePlan) {
-    const { nodes, interval, inspectTimeout = milliseconds(500), answerTimeout = seconds(25) } = plan;
+    const { nodes, interval, inspectTimeout = milliseconds(500), resultTimeout = seconds(25) } = plan;
     const { assumes = noLimits, stopsRemoved = false, awaitsLeader = [] } = plan;
     invariant(interval > 0 && nodes.length > 0, () => `interval ${interval}, ${nodes.length} nodes`);
     let rounds = 0;
     let faults = 0;
     this.#plan = plan;
-    this.#shared = {
+    this.#context = {
       nodes,
       interval,
       inspectTimeout,
-      answerTimeout,
+      resultTimeout,
       assumes,
       stopsRemoved,
       awaitsLeader,
@@ -96,61 +96,66 @@ export class Schedule {
       nextRound: () => ++rounds,
       nextFault: () => ++faults,
     };
-    this.#serial = new Serial((now, input, effects) => this.#take(now, input, effects));
+    this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
   }
 
   /** Number of faults that were requested and are not proved to have ended. */
   get active(): number {
-    return this.#shared.active.size;
+    return this.#context.active.size;
   }
 
   /** Whether it needs the input `served`. */
-  get followsClients(): boolean {
-    return this.#plan.strikes?.shifts !== undefined;
+  get observesOperations(): boolean {
+    return this.#plan.shortFaults?.churn !== undefined;
   }
 
   step(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
     this.#serial.step(now, input, effects);
   }
 
-  #take(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
-    this.#lanes ??= this.#begin(now);
-    for (const lane of this.#lanes) dispatch(lane, now, input, effects);
-    if (input.kind === 'begun') keepTogether(this.#lanes.filter(isFlexible), input.id, this.#shared.nodes.length);
-    if (input.kind === 'ended' && input.answer.ok) this.#shared.active.delete(input.id);
+  #handle(now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+    this.#schedulers ??= this.#createSchedulers(now);
+    for (const scheduler of this.#schedulers) dispatch(scheduler, now, input, effects);
+    if (input.kind === 'started')
+      extendOverlapping(this.#schedulers.filter(isExtendable), input.id, this.#context.nodes.length);
+    if (input.kind === 'ended' && input.result.ok) this.#context.active.delete(input.id);
     if (input.kind === 'stop' && this.#stage === 'running') this.#stage = 'stopping';
     // A real timer may fire slightly early. In that case it is requested again.
     if (input.kind === 'tick') this.#armed = null;
-    for (const lane of this.#lanes) if (lane.until !== null && lane.until <= now) lane.expire(now, effects);
+    for (const scheduler of this.#schedulers)
+      if (scheduler.until !== null && scheduler.until <= now) scheduler.expire(now, effects);
     this.#arm(effects);
   }
 
   /** The first fault begins a third of an interval after the start, so that short runs have faults, too. */
-  #begin(now: Instant): readonly FaultLane[] {
-    const { selections, interval, random, strikes, script } = this.#plan;
-    if (script !== undefined) return [new ScriptedLane(script(now), this.#shared)];
-    const striking = strikes === undefined ? [] : selections.filter(({ nemesis }) => nemesis.strike !== undefined);
-    const breaking = selections.filter((selection) => selection.variants.length > 0 && !striking.includes(selection));
-    const lanes = breaking.map((selection, index) => {
-      const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / breaking.length));
-      return new Lane(selection, this.#shared, random.fork(selection.nemesis.name), plus(now, first));
+  #createSchedulers(now: Instant): readonly FaultScheduler[] {
+    const { selections, interval, random, shortFaults, script } = this.#plan;
+    if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context)];
+    const withShortFaults =
+      shortFaults === undefined ? [] : selections.filter(({ nemesis }) => nemesis.strike !== undefined);
+    const periodic = selections.filter(
+      (selection) => selection.variants.length > 0 && !withShortFaults.includes(selection),
+    );
+    const schedulers = periodic.map((selection, index) => {
+      const first = nanoseconds(Math.ceil(interval / 3 + (interval * index) / periodic.length));
+      return new PeriodicScheduler(selection, this.#context, random.fork(selection.nemesis.name), plus(now, first));
     });
-    if (strikes === undefined || striking.length === 0) return lanes;
-    const { pace, within, shifts } = strikes;
+    if (shortFaults === undefined || withShortFaults.length === 0) return schedulers;
+    const { pace, within, churn } = shortFaults;
     const plan = {
-      selections: striking,
+      selections: withShortFaults,
       pace,
       first: plus(now, nanoseconds(Math.ceil(pace / 2))),
       until: plus(now, within),
     };
-    if (shifts !== undefined)
-      return [...lanes, new ShiftLane({ ...plan, ...shifts }, this.#shared, random.fork('shifts'))];
-    return [...lanes, new StrikeLane(plan, this.#shared, random.fork('strikes'))];
+    if (churn !== undefined)
+      return [...schedulers, new ChurnScheduler({ ...plan, ...churn }, this.#context, random.fork('shifts'))];
+    return [...schedulers, new BurstScheduler(plan, this.#context, random.fork('strikes'))];
   }
 
   #arm(effects: ScheduleEffects): void {
     let next: Instant | null = null;
-    for (const { until } of this.#lanes ?? []) next = earlier(next, until);
+    for (const { until } of this.#schedulers ?? []) next = earlier(next, until);
     if (next !== null && next !== this.#armed) {
       this.#armed = next;
       effects.wakeAt(next);
@@ -165,33 +170,33 @@ export class Schedule {
  * If a new fault hits the same nodes as a held one, extends the held one until the new one ends. Otherwise they would
  * only overlap by chance, and mostly for less time than a cluster needs to react: electing a new leader takes seconds.
  */
-function keepTogether(lanes: readonly FaultLane[], id: FaultId, count: number): void {
-  const latest = lanes.find(({ hits }) => hits.held?.fault.id === id)?.hits.held ?? null;
+function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, count: number): void {
+  const latest = schedulers.find(({ tracker }) => tracker.held?.fault.id === id)?.tracker.held ?? null;
   if (latest === null) return;
-  for (const { hits } of lanes) {
-    const { held } = hits;
-    if (held !== null && overlap(held.fault.nodes, latest.fault.nodes, count)) hits.holdUntil(latest.until);
+  for (const { tracker } of schedulers) {
+    const { held } = tracker;
+    if (held !== null && overlap(held.fault.nodes, latest.fault.nodes, count)) tracker.holdUntil(latest.until);
   }
 }
 
-const isFlexible = (lane: FaultLane): boolean => lane.isFlexible === true;
+const isExtendable = (scheduler: FaultScheduler): boolean => scheduler.isExtendable === true;
 
-function dispatch(lane: FaultLane, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
+function dispatch(scheduler: FaultScheduler, now: Instant, input: ScheduleInput, effects: ScheduleEffects): void {
   switch (input.kind) {
     case 'inspected':
-      return lane.inspected?.(now, input.round, input.node, input.answer, effects);
-    case 'moment':
-      return lane.moment?.(now, input.round, input.nodes, effects);
-    case 'cued':
-      return lane.cued?.(now, input.cue, effects);
-    case 'served':
-      return lane.served?.(now, input, effects);
-    case 'begun':
-      return lane.hits.begun(now, input.id, input.answer, effects);
+      return scheduler.onInspection?.(now, input.round, input.node, input.result, effects);
+    case 'nodeInput':
+      return scheduler.onInput?.(now, input.round, input.nodes, effects);
+    case 'triggered':
+      return scheduler.onTrigger?.(now, input.trigger, effects);
+    case 'completed':
+      return scheduler.onOperation?.(now, input, effects);
+    case 'started':
+      return scheduler.tracker.onStarted(now, input.id, input.result, effects);
     case 'ended':
-      return lane.hits.ended(now, input.id, input.answer, effects);
+      return scheduler.tracker.onEnded(now, input.id, input.result, effects);
     case 'stop':
-      return lane.stop(now, effects);
+      return scheduler.stop(now, effects);
     case 'tick':
       return undefined;
   }

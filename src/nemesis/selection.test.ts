@@ -5,7 +5,7 @@ import type { FaultKind, Link } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
 import { between, majoritiesRing } from './grudge.ts';
 import type { Assumptions, Nemesis, NemesisVariant } from './nemesis.ts';
-import { type NemesisContext, namesOf, parseSelection, readSelection } from './selection.ts';
+import { type NemesisContext, nemesisNames, parseSelection, readSelection } from './selection.ts';
 
 const nemesis = (
   name: string,
@@ -65,8 +65,8 @@ const context = ({
 
 const read = (text: string, look: Look = {}): string[] =>
   parseSelection(text, look.nemeses ?? known, context(look)).map(
-    ({ nemesis: { name }, variants, goesBeyond }) =>
-      `${name}: ${variants.map((variant) => variant.name).join(' ')}${goesBeyond === true ? ' beyond' : ''}`,
+    ({ nemesis: { name }, variants, exceedsAssumptions }) =>
+      `${name}: ${variants.map((variant) => variant.name).join(' ')}${exceedsAssumptions === true ? ' beyond' : ''}`,
   );
 
 const refusal = (text: string, look: Look = {}): string => {
@@ -127,8 +127,8 @@ describe('all', () => {
 
   test('is the same as the list of its names', () => {
     const all = parseSelection('all', nemeses, context());
-    expect(parseSelection(namesOf(all).join(','), nemeses, context())).toEqual(all);
-    expect(readSelection(namesOf(all).join(','), nemeses, 5)).toEqual(all);
+    expect(parseSelection(nemesisNames(all).join(','), nemeses, context())).toEqual(all);
+    expect(readSelection(nemesisNames(all).join(','), nemeses, 5)).toEqual(all);
   });
 
   test.for([

@@ -5,7 +5,7 @@ import { seeded } from '../core/random.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { FaultKind, FaultVariant } from '../environments/faults.ts';
 import { isOneWay } from '../environments/faults.ts';
-import { excess } from './bounds.ts';
+import { explainExcess } from './bounds.ts';
 import type { Assumptions, Nemesis, NemesisVariant } from './nemesis.ts';
 
 export interface NemesisSelection {
@@ -16,7 +16,7 @@ export interface NemesisSelection {
    * Its faults may exceed the assumptions of the claims, because every selected variant does. This is taken as
    * intended, and the claim is reported but not judged.
    */
-  readonly goesBeyond?: true;
+  readonly exceedsAssumptions?: true;
 }
 
 /** The cluster that a selection is made for. */
@@ -37,15 +37,15 @@ export interface NemesisContext {
   readonly assumes: Assumptions;
 }
 
-type Known = { readonly [name: string]: Nemesis };
+type Registry = { readonly [name: string]: Nemesis };
 
 /** Adds the variants that target these roles to the nemeses. */
-export function withRoles(known: Known, roles: readonly string[] = []): Known {
-  const aimed = (nemesis: Nemesis): Nemesis => ({
+export function withRoles(known: Registry, roles: readonly string[] = []): Registry {
+  const extend = (nemesis: Nemesis): Nemesis => ({
     ...nemesis,
     variants: [...nemesis.variants, ...roles.flatMap((role) => nemesis.ofRole?.(role) ?? [])],
   });
-  return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, aimed(nemesis)]));
+  return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, extend(nemesis)]));
 }
 
 /** Selects every nemesis that the environment supports, the cluster is large enough for, and the claims allow. */
@@ -56,59 +56,62 @@ const everything = 'all';
  * variants are combined; it still has one fault at a time. Throws a UsageError if a name is unknown or if
  * there are too few nodes, and an UnsupportedError if the environment or the system does not support the selection.
  */
-export function parseSelection(text: string, known: Known, context: NemesisContext): readonly NemesisSelection[] {
+export function parseSelection(text: string, known: Registry, context: NemesisContext): readonly NemesisSelection[] {
   const names = text.split(',').map((part) => part.trim());
   if (names.some((name) => name.split(':')[0] === everything)) return selectAll(names, known, context);
-  const asked = readSelection(text, known, context.nodeCount);
-  for (const { nemesis, variants } of asked) {
+  const requested = readSelection(text, known, context.nodeCount);
+  for (const { nemesis, variants } of requested) {
     const named = variants.filter(({ name }) => names.includes(`${nemesis.name}:${name}`));
-    const why =
-      obstacle(nemesis, context) ??
-      lacking(named, context) ??
-      (named.length === 0 ? tooFewNodes(nemesis, variants, context) : null) ??
-      lackingAll(variants, context);
-    if (why !== null) throw new UnsupportedError(why);
+    const reason =
+      checkNemesis(nemesis, context) ??
+      checkVariants(named, context) ??
+      (named.length === 0 ? checkNodeCount(nemesis, variants, context) : null) ??
+      checkAnyVariant(variants, context);
+    if (reason !== null) throw new UnsupportedError(reason);
   }
-  return asked.map(({ nemesis, variants }) =>
-    within({ nemesis, variants: variants.filter((variant) => lacking([variant], context) === null) }, context),
+  return requested.map(({ nemesis, variants }) =>
+    restrictToAssumptions(
+      { nemesis, variants: variants.filter((variant) => checkVariants([variant], context) === null) },
+      context,
+    ),
   );
 }
 
 /** Like `parseSelection`, but without checking what is supported. For the selection of a stored run. */
-export function readSelection(text: string, known: Known, nodeCount: number): readonly NemesisSelection[] {
+export function readSelection(text: string, known: Registry, nodeCount: number): readonly NemesisSelection[] {
   const wanted = new Map<Nemesis, NemesisVariant[]>();
   for (const entry of text.split(',').map((part) => part.trim())) {
     const [name = '', variant] = entry.split(/:(.*)/s);
     const nemesis = Object.hasOwn(known, name) ? known[name] : undefined;
     if (nemesis === undefined) throw unknownName('nemesis', name, [everything, ...Object.keys(known)]);
-    wanted.set(nemesis, [...(wanted.get(nemesis) ?? []), ...variantsOf(nemesis, variant, nodeCount)]);
+    wanted.set(nemesis, [...(wanted.get(nemesis) ?? []), ...resolveVariants(nemesis, variant, nodeCount)]);
   }
   const selections = [...wanted].map(([nemesis, variants]) => ({ nemesis, variants: [...new Set(variants)] }));
-  const idle = selections.find(({ nemesis }) => nemesis.variants.length === 0);
-  if (idle !== undefined && selections.length > 1)
-    throw new UsageError(`The nemesis ${idle.nemesis.name} breaks nothing, so it cannot be combined with others.`);
+  const faultless = selections.find(({ nemesis }) => nemesis.variants.length === 0);
+  if (faultless !== undefined && selections.length > 1)
+    throw new UsageError(`The nemesis ${faultless.nemesis.name} breaks nothing, so it cannot be combined with others.`);
   return selections;
 }
 
 /** The names of the nemeses. Parsing them again gives the same selection. */
-export const namesOf = (selections: readonly NemesisSelection[]): readonly string[] =>
+export const nemesisNames = (selections: readonly NemesisSelection[]): readonly string[] =>
   selections.map(({ nemesis }) => nemesis.name);
 
-function selectAll(names: readonly string[], known: Known, context: NemesisContext): readonly NemesisSelection[] {
+function selectAll(names: readonly string[], known: Registry, context: NemesisContext): readonly NemesisSelection[] {
   if (names.length > 1 || names[0] !== everything)
     throw new UsageError(
       `--nemesis ${everything} already includes every nemesis. Remove the other names, or list only those that you ` +
         'want, for example partition:ring,kill.',
     );
-  const able = Object.keys(known).filter((name) => {
+  const supported = Object.keys(known).filter((name) => {
     const nemesis = known[name];
-    if (nemesis === undefined || obstacle(nemesis, context) !== null) return false;
-    const carried = nemesis.variants.filter(
-      (variant) => variant.minimumNodes <= context.nodeCount && lacking([variant], context) === null,
+    if (nemesis === undefined || checkNemesis(nemesis, context) !== null) return false;
+    const eligible = nemesis.variants.filter(
+      (variant) => variant.minimumNodes <= context.nodeCount && checkVariants([variant], context) === null,
     );
-    return carried.some((variant) => canStayWithin(variant, context));
+    return eligible.some((variant) => canStayWithin(variant, context));
   });
-  if (able.length > 0) return parseSelection(able.join(','), known, context);
+  if (supported.length > 0) return parseSelection(supported.join(','), known, context);
   const [remedy] = context.environment.faults.size === 0 ? (context.environment.limitations?.values() ?? []) : [];
   if (remedy !== undefined) throw new UnsupportedError(remedy);
   throw new UsageError(
@@ -118,10 +121,10 @@ function selectAll(names: readonly string[], known: Known, context: NemesisConte
 }
 
 /** Removes the variants that always exceed the assumptions, unless no others are left. */
-function within({ nemesis, variants }: NemesisSelection, context: NemesisContext): NemesisSelection {
+function restrictToAssumptions({ nemesis, variants }: NemesisSelection, context: NemesisContext): NemesisSelection {
   const fitting = variants.filter((variant) => canStayWithin(variant, context));
   if (fitting.length > 0 || variants.length === 0) return { nemesis, variants: fitting };
-  return { nemesis, variants, goesBeyond: true };
+  return { nemesis, variants, exceedsAssumptions: true };
 }
 
 const trials = 8;
@@ -132,13 +135,13 @@ function canStayWithin(variant: NemesisVariant, { nodeCount, assumes }: NemesisC
   const nodes = nodeNames(nodeCount);
   for (let trial = 0; trial < trials; trial++) {
     const planned = variant.plan({ nodes, inspections: new Map(), active: [], random: seeded(trial), assumes });
-    if (planned === null || excess(assumes, [planned.fault], nodes) === null) return true;
+    if (planned === null || explainExcess(assumes, [planned.fault], nodes) === null) return true;
   }
   return false;
 }
 
 /** Why the environment or the system does not support one of these variants. Null if all are supported. */
-function lacking(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
+function checkVariants(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
   if (context.system.hidesLeader === true && variants.some(({ targetsPrimary }) => targetsPrimary === true))
     return `The store ${context.system.name} has no field status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.`;
   const { limitations } = context.environment;
@@ -159,46 +162,48 @@ function plansOneWay(variant: NemesisVariant, { nodeCount, assumes }: NemesisCon
 }
 
 /** Why the environment supports none of these variants. Null if it supports any. */
-function lackingAll(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
-  const reasons = variants.map((variant) => lacking([variant], context));
+function checkAnyVariant(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
+  const reasons = variants.map((variant) => checkVariants([variant], context));
   const known = [...new Set(reasons.filter((reason) => reason !== null))];
   return reasons.length > 0 && !reasons.includes(null) ? known.join(' ') : null;
 }
 
 /** Whether the only variants that the environment supports need more nodes. */
-function tooFewNodes(
+function checkNodeCount(
   { name, variants }: Nemesis,
-  carried: readonly NemesisVariant[],
+  eligible: readonly NemesisVariant[],
   context: NemesisContext,
 ): string | null {
-  if (lackingAll(carried, context) === null) return null;
-  const larger = variants.filter((variant) => !carried.includes(variant) && lacking([variant], context) === null);
+  if (checkAnyVariant(eligible, context) === null) return null;
+  const larger = variants.filter(
+    (variant) => !eligible.includes(variant) && checkVariants([variant], context) === null,
+  );
   if (larger.length === 0) return null;
   const minimum = Math.min(...larger.map(({ minimumNodes }) => minimumNodes));
   return `The nemesis ${name} needs at least ${minimum} nodes here; there are ${context.nodeCount}.`;
 }
 
 /** Losing power is a kind of kill, with a nemesis of its own. */
-const supportedBy = ({ faults, limitations }: NemesisContext['environment']): readonly string[] => [
+const supportedFaults = ({ faults, limitations }: NemesisContext['environment']): readonly string[] => [
   ...faults,
   ...(faults.has('kill') && limitations !== undefined && !limitations.has('kill:power') ? ['power'] : []),
 ];
 
-function obstacle({ name, needs }: Nemesis, { environment, system }: NemesisContext): string | null {
-  const unable = needs.filter((kind) => !environment.faults.has(kind));
-  const [reason] = unable.flatMap((kind) => environment.limitations?.get(kind) ?? []);
+function checkNemesis({ name, needs }: Nemesis, { environment, system }: NemesisContext): string | null {
+  const missing = needs.filter((kind) => !environment.faults.has(kind));
+  const [reason] = missing.flatMap((kind) => environment.limitations?.get(kind) ?? []);
   if (reason !== undefined) return reason;
-  if (unable.length > 0)
+  if (missing.length > 0)
     return (
-      `The environment ${environment.name} does not support the nemesis ${name}, which needs: ${unable.join(', ')}. ` +
-      `It supports: ${supportedBy(environment).join(', ') || 'none'}.`
+      `The environment ${environment.name} does not support the nemesis ${name}, which needs: ${missing.join(', ')}. ` +
+      `It supports: ${supportedFaults(environment).join(', ') || 'none'}.`
     );
   if (needs.includes('membership') && !system.hasMembership)
     return `The system ${system.name} cannot change its membership, which the nemesis ${name} needs. Remove ${name}.`;
   return null;
 }
 
-function variantsOf(nemesis: Nemesis, name: string | undefined, nodeCount: number): readonly NemesisVariant[] {
+function resolveVariants(nemesis: Nemesis, name: string | undefined, nodeCount: number): readonly NemesisVariant[] {
   const named = nemesis.variants.filter((variant) =>
     name === undefined ? variant.byNameOnly !== true : variant.name === name,
   );
@@ -207,8 +212,8 @@ function variantsOf(nemesis: Nemesis, name: string | undefined, nodeCount: numbe
     if (names.length === 0) throw new UsageError(`The nemesis ${nemesis.name} has no variants.`);
     throw unknownName(`variant of ${nemesis.name}`, name, names);
   }
-  const carried = named.filter((variant) => variant.minimumNodes <= nodeCount);
-  if (carried.length > 0 || named.length === 0) return carried;
+  const eligible = named.filter((variant) => variant.minimumNodes <= nodeCount);
+  if (eligible.length > 0 || named.length === 0) return eligible;
   const minimum = Math.min(...named.map((variant) => variant.minimumNodes));
   const title = name === undefined ? nemesis.name : `${nemesis.name}:${name}`;
   throw new UnsupportedError(`The nemesis ${title} needs at least ${minimum} nodes; there are ${nodeCount}.`);

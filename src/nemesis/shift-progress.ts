@@ -1,41 +1,42 @@
 /** Counts the moves of the shifts, and notices when the cluster does not write between them. */
 import type { Duration, Instant } from '../core/time.ts';
-import type { Position } from './shift-moves.ts';
-import { patience } from './shift-tempo.ts';
+import type { ChurnState } from './churn/transitions.ts';
+import { recoveryTime } from './shift-tempo.ts';
 
 /** Without a write for so many times the pace, or for so many moves, the cluster is left time to recover. */
-const stuck = { times: 8, moves: 6 };
+const stuckAfter = { paces: 8, transitions: 6 };
 
-export class ShiftProgress {
+export class ProgressMonitor {
   readonly #pace: Duration;
-  #made = 0;
-  #movedAt: Instant;
+  #transitionCount = 0;
+  #lastTransitionAt: Instant;
   /** When the last write succeeded, and after how many moves. */
-  #written: { readonly at: Instant; readonly made: number };
+  #lastWrite: { readonly at: Instant; readonly transitionCount: number };
 
   constructor(now: Instant, pace: Duration) {
     this.#pace = pace;
-    this.#movedAt = now;
-    this.#written = { at: now, made: 0 };
+    this.#lastTransitionAt = now;
+    this.#lastWrite = { at: now, transitionCount: 0 };
   }
 
   /** The number of moves so far. */
-  get made(): number {
-    return this.#made;
+  get transitionCount(): number {
+    return this.#transitionCount;
   }
 
-  noteMove(now: Instant): void {
-    this.#made++;
-    this.#movedAt = now;
+  recordTransition(now: Instant): void {
+    this.#transitionCount++;
+    this.#lastTransitionAt = now;
   }
 
-  noteWrite(now: Instant): void {
-    this.#written = { at: now, made: this.#made };
+  recordWrite(now: Instant): void {
+    this.#lastWrite = { at: now, transitionCount: this.#transitionCount };
   }
 
-  at(now: Instant): Position['progress'] {
-    const idleMoves = this.#made - this.#written.made;
-    if (now - this.#written.at > stuck.times * this.#pace || idleMoves > stuck.moves) return 'stuck';
-    return idleMoves > 0 && now - this.#movedAt >= patience * this.#pace ? 'fruitless' : 'fine';
+  at(now: Instant): ChurnState['progress'] {
+    const idleTransitions = this.#transitionCount - this.#lastWrite.transitionCount;
+    if (now - this.#lastWrite.at > stuckAfter.paces * this.#pace || idleTransitions > stuckAfter.transitions)
+      return 'stuck';
+    return idleTransitions > 0 && now - this.#lastTransitionAt >= recoveryTime * this.#pace ? 'noWrites' : 'ok';
   }
 }

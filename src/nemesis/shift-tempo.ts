@@ -1,46 +1,51 @@
 /** The time between two moves of the shifts: what brings the next one, and when clients are called. */
 import type { Random } from '../core/random.ts';
-import type { Move } from './shift-moves.ts';
-import type { ShiftStyle } from './shift-style.ts';
+import type { Transition } from './churn/transitions.ts';
+import type { ChurnProfile } from './churn/profile.ts';
 
 /** Times are multiples of the pace. */
-export interface Tempo {
+export interface WaitPlan {
   /** The next move comes after this time at the latest. */
-  readonly within: number;
+  readonly timeout: number;
   /** It also comes when so many writes have succeeded. */
   readonly writes: number;
   /** Whether a takeover brings it, and whether a node does that begins a new term. */
-  readonly atTakeover: boolean;
-  readonly atCandidacy: boolean;
+  readonly onNewLeader: boolean;
+  readonly onNewTerm: boolean;
   /** When clients are called, unless a takeover does so first. Null: only a takeover does. */
-  readonly callsAfter: number | null;
+  readonly requestDelay: number | null;
 }
 
 /** Long enough for most systems to serve again. */
-export const patience = 3;
+export const recoveryTime = 3;
 
 /** `isStuck`: no write has succeeded for long, so the cluster gets all the time that it needs. */
-export function drawTempo(move: Move, isStuck: boolean, style: ShiftStyle, random: Random): Tempo {
-  const stalled = move.brief.find(({ fault }) => fault.variant === 'stall')?.lasts ?? 0;
+export function drawWaitPlan(
+  transition: Transition,
+  isStuck: boolean,
+  profile: ChurnProfile,
+  random: Random,
+): WaitPlan {
+  const stall = transition.shortFaults.find(({ fault }) => fault.variant === 'stall')?.duration ?? 0;
   // Both halves get the time to elect a leader and to write.
-  if (move.isEven && random.chance(0.7))
+  if (transition.isEvenSplit && random.chance(0.7))
     return {
-      within: stalled + 1.8,
+      timeout: stall + 1.8,
       writes: Infinity,
-      atTakeover: false,
-      atCandidacy: false,
-      callsAfter: stalled + 0.1,
+      onNewLeader: false,
+      onNewTerm: false,
+      requestDelay: stall + 0.1,
     };
-  const rest = {
-    writes: 1 + random.below(style.writes),
-    atTakeover: !isStuck && random.chance(style.takeovers),
-    atCandidacy: !isStuck && random.chance(style.candidacies),
+  const conditions = {
+    writes: 1 + random.below(profile.maxWrites),
+    onNewLeader: !isStuck && random.chance(profile.onNewLeader),
+    onNewTerm: !isStuck && random.chance(profile.onNewTerm),
   };
-  if (!isStuck && move.leader === 'stays' && stalled === 0 && random.chance(style.idles))
-    return { ...rest, within: 1 + random.unit() / 3, callsAfter: null };
+  if (!isStuck && transition.leader === 'active' && stall === 0 && random.chance(profile.idleClients))
+    return { ...conditions, timeout: 1 + random.unit() / 3, requestDelay: null };
   return {
-    ...rest,
-    within: stalled + (!isStuck && random.chance(style.haste) ? 1.5 * random.unit() ** 2 : patience),
-    callsAfter: stalled + (move.leader === 'goes' ? 1.2 : 0.02 + 0.1 * random.unit()),
+    ...conditions,
+    timeout: stall + (!isStuck && random.chance(profile.skipRecovery) ? 1.5 * random.unit() ** 2 : recoveryTime),
+    requestDelay: stall + (transition.leader === 'sidelined' ? 1.2 : 0.02 + 0.1 * random.unit()),
   };
 }

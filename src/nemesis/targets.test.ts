@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { nodeNames, type NodeId } from '../core/ids.ts';
 import type { Fault } from '../environments/faults.ts';
-import { follower, leader, viewOf } from './testing/view.ts';
+import { follower, leader, makeView } from './testing/view.ts';
 import { anyNode, choose, describeNodes, overlap, primary, untouchedBy } from './targets.ts';
 
 describe('the primary', () => {
   test('is the leader of the highest term', () => {
-    const view = viewOf(5, { inspections: { n1: leader(3), n2: follower, n4: leader(7), n5: leader(5) } });
+    const view = makeView(5, { inspections: { n1: leader(3), n2: follower, n4: leader(7), n5: leader(5) } });
 
     expect(primary(view)).toBe('n4');
     expect(choose('primary', view, view.nodes)).toEqual(['n4']);
   });
 
   test('is the node that claims to lead, under any role name', () => {
-    const view = viewOf(3, {
+    const view = makeView(3, {
       inspections: {
         n1: leader(3),
         n2: { role: 'head', term: 4, leads: true },
@@ -26,7 +26,7 @@ describe('the primary', () => {
 
   test('is nobody when nobody says that it leads, and a random node is chosen instead', () => {
     const chosen = Array.from({ length: 60 }, (_, seed) => {
-      const view = viewOf(3, { seed, inspections: { n1: follower } });
+      const view = makeView(3, { seed, inspections: { n1: follower } });
       expect(primary(view)).toBe(null);
       return choose('primary', view, view.nodes)?.[0];
     });
@@ -35,7 +35,7 @@ describe('the primary', () => {
   });
 
   test('is not replaced by another when it is not available', () => {
-    const view = viewOf(3, { inspections: { n1: leader(1) } });
+    const view = makeView(3, { inspections: { n1: leader(1) } });
 
     expect(choose('primary', view, ['n2', 'n3'] as NodeId[])).toBe(null);
   });
@@ -47,11 +47,13 @@ test.for([
   ['majority', [1, 2, 2, 3, 3]],
   ['all', [1, 2, 3, 4, 5]],
 ] as const)('%s of 1, 2, 3, 4 and 5 nodes are %o', ([name, sizes]) => {
-  expect([1, 2, 3, 4, 5].map((count) => choose(name, viewOf(count), nodeNames(count))?.length ?? null)).toEqual(sizes);
+  expect([1, 2, 3, 4, 5].map((count) => choose(name, makeView(count), nodeNames(count))?.length ?? null)).toEqual(
+    sizes,
+  );
 });
 
 test('too few available nodes give nothing rather than a smaller fault', () => {
-  const view = viewOf(5);
+  const view = makeView(5);
   const two = view.nodes.slice(0, 2);
 
   expect(choose('minority', view, two)).toEqual(two);
@@ -62,7 +64,7 @@ test('too few available nodes give nothing rather than a smaller fault', () => {
 
 test('only faults of the given kinds count', () => {
   const [n1, n2, n3, n4] = nodeNames(4) as [NodeId, NodeId, NodeId, NodeId];
-  const view = viewOf(4, {
+  const view = makeView(4, {
     active: [
       { kind: 'kill', nodes: [n1] },
       { kind: 'pause', nodes: [n2] },
@@ -78,7 +80,7 @@ describe('any node', () => {
   const chosen = (active: readonly Fault[]): Record<string, number> => {
     const counts: Record<string, number> = {};
     for (let seed = 0; seed < 1000; seed++) {
-      const node = anyNode(viewOf(5, { seed, active }));
+      const node = anyNode(makeView(5, { seed, active }));
       counts[node] = (counts[node] ?? 0) + 1;
     }
     return counts;
@@ -114,7 +116,7 @@ test.for([
 });
 
 test('the description marks the primary', () => {
-  const view = viewOf(3, { inspections: { n2: leader(1) } });
+  const view = makeView(3, { inspections: { n2: leader(1) } });
 
   expect(describeNodes(view.nodes, view)).toBe('n1 n2 (primary) n3');
 });

@@ -20,7 +20,7 @@ const sizes: { readonly [name in TargetName]: (count: number) => number } = {
 };
 
 /** The minimum size of a cluster in which the name selects any node. */
-export const minimumFor = (name: TargetName): number => (name === 'minority' ? 3 : 1);
+export const minClusterSize = (name: TargetName): number => (name === 'minority' ? 3 : 1);
 
 /**
  * Selects random nodes from `available`, in the order of the cluster. Null if too few are available: a smaller fault
@@ -54,23 +54,23 @@ export function primary(view: NemesisView): NodeId | null {
  * A random node among those that report the role in the highest term that any of them knows. Null if no node reports
  * it, or none of them is available.
  */
-export function inRole(role: string, view: NemesisView, available: readonly NodeId[]): readonly NodeId[] | null {
-  const holders = view.nodes.flatMap((node) => {
+export function chooseByRole(role: string, view: NemesisView, available: readonly NodeId[]): readonly NodeId[] | null {
+  const candidates = view.nodes.flatMap((node) => {
     const inspection = view.inspections.get(node);
     return inspection?.role === role ? [{ node, term: inspection.term ?? 0 }] : [];
   });
-  const latest = Math.max(...holders.map(({ term }) => term));
-  const free = holders.filter(({ node, term }) => term === latest && available.includes(node));
+  const latest = Math.max(...candidates.map(({ term }) => term));
+  const free = candidates.filter(({ node, term }) => term === latest && available.includes(node));
   return free.length === 0 ? null : [view.random.pick(free).node];
 }
 
 /** The nodes that are not affected by an active fault of these kinds. */
 export function untouchedBy(kinds: readonly FaultKind[], view: NemesisView): readonly NodeId[] {
-  const held = new Set<NodeId>();
+  const affected = new Set<NodeId>();
   for (const { fault } of view.active) {
-    if (kinds.includes(fault.kind)) for (const node of affectedNodes(fault)) held.add(node);
+    if (kinds.includes(fault.kind)) for (const node of affectedNodes(fault)) affected.add(node);
   }
-  return view.nodes.filter((node) => !held.has(node));
+  return view.nodes.filter((node) => !affected.has(node));
 }
 
 /**

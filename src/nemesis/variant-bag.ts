@@ -20,16 +20,16 @@ export class VariantBag {
   deal<T>(
     plan: (variant: NemesisVariant) => T | null,
   ): { readonly variant: NemesisVariant; readonly planned: T } | null {
-    return this.#from(plan) ?? (this.#refill(), this.#from(plan));
+    return this.#takeFirst(plan) ?? (this.#refill(), this.#takeFirst(plan));
   }
 
-  #from<T>(plan: (variant: NemesisVariant) => T | null): { variant: NemesisVariant; planned: T } | null {
+  #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): { variant: NemesisVariant; planned: T } | null {
     const refused = new Set<NemesisVariant>();
-    for (const [place, variant] of this.#round.entries()) {
+    for (const [index, variant] of this.#round.entries()) {
       if (refused.has(variant)) continue;
       const planned = plan(variant);
       if (planned !== null) {
-        this.#round.splice(place, 1);
+        this.#round.splice(index, 1);
         return { variant, planned };
       }
       refused.add(variant);

@@ -5,14 +5,14 @@ import type { World } from '../../environments/environment.ts';
 import type { Result, FaultKind, Faults } from '../../environments/faults.ts';
 import type { Schedule, ScheduleInput } from '../../nemesis/schedule.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
-import type { Served } from '../../nemesis/fault-lane.ts';
+import type { CompletedOperation } from '../../nemesis/scheduler.ts';
 import { changesNothing } from '../../protocol/key-value.ts';
 import { isRefused } from '../judge/observed.ts';
 import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
 
 export interface BreakingPlan extends Pick<ScheduleEffects, 'finished'> {
-  readonly clients: Pick<ScheduleEffects, 'lull' | 'summon'>;
+  readonly clients: Pick<ScheduleEffects, 'pauseClients' | 'sendRequest'>;
   readonly schedule: Schedule;
   readonly world: World;
   readonly faults: Faults;
@@ -32,16 +32,17 @@ export class Breaking {
     this.#plan = plan;
     const { faults, clients } = plan;
     this.#effects = {
-      begin: (id, fault) => faults.inject(id, fault, (answer) => this.#step({ kind: 'begun', id, answer })),
-      end: (id) => faults.heal(id, (answer) => this.#step({ kind: 'ended', id, answer })),
+      start: (id, fault) => faults.inject(id, fault, (result) => this.#step({ kind: 'started', id, result })),
+      end: (id) => faults.heal(id, (result) => this.#step({ kind: 'ended', id, result })),
       inspect: (round, node) =>
-        faults.inspect(node, (answer) => this.#step({ kind: 'inspected', round, node, answer })),
-      awaitMoment: (round, random) =>
-        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'moment', round, nodes })),
-      watchCues: (favoured) => faults.watchTriggers?.(favoured, (cue) => this.#step({ kind: 'cued', cue })),
+        faults.inspect(node, (result) => this.#step({ kind: 'inspected', round, node, result })),
+      awaitInput: (round, random) =>
+        faults.awaitInput?.(random, (nodes) => this.#step({ kind: 'nodeInput', round, nodes })),
+      watchTriggers: (favoured) =>
+        faults.watchTriggers?.(favoured, (trigger) => this.#step({ kind: 'triggered', trigger })),
       countSteps: (countdown) => faults.countSteps?.(countdown),
-      lull: (until) => clients.lull(until),
-      summon: (home, purpose, key) => clients.summon(home, purpose, key),
+      pauseClients: (until) => clients.pauseClients(until),
+      sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
       finished: plan.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),
@@ -78,7 +79,7 @@ export class Breaking {
 
   /** To be called for every operation. */
   ended(operation: EndedOperation): void {
-    if (this.#plan.schedule.followsClients) this.#step({ kind: 'served', ...servedBy(operation) });
+    if (this.#plan.schedule.observesOperations) this.#step({ kind: 'completed', ...servedBy(operation) });
   }
 
   /** Heals all faults. Calls `done` when each is proven healed or its proof has timed out. */
@@ -109,15 +110,15 @@ export class Breaking {
     if (change === 'end') return this.#plan.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
     if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
-    this.#plan.mark({ mark: change, id, kind, ...words(change === 'begun' ? record.proof : record.healed) });
+    this.#plan.mark({ mark: change, id, kind, ...words(change === 'begun' ? record.confirmation : record.healed) });
   }
 }
 
-function servedBy({ call, outcome, node }: EndedOperation): Served {
+function servedBy({ call, outcome, node }: EndedOperation): CompletedOperation {
   const { f, key } = call;
   const isDone = outcome.type === 'ok' && !isRefused({ f, type: 'ok', output: outcome.value });
-  if (changesNothing(call)) return { f, key, node, result: isDone ? 'seen' : 'unread' };
-  return { f, key, node, result: isDone ? 'changed' : 'unwritten' };
+  if (changesNothing(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
+  return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
 }
 
 const words = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>

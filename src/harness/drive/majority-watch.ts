@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration, Instant } from '../../core/time.ts';
-import { inTouch } from '../../nemesis/bounds.ts';
+import { largestConnectedGroup } from '../../nemesis/bounds.ts';
 import type { FaultRecord } from '../../nemesis/fault-record.ts';
 import type { Mark } from '../results/marks.ts';
 
@@ -47,9 +47,9 @@ export class MajorityWatch {
   #faultsAround(node: NodeId): readonly number[] {
     const { nodes } = this.#plan;
     const active = this.#plan.active();
-    const confirmed = active.filter(({ proof, endAt }) => proof?.ok === true && endAt === null);
+    const confirmed = active.filter(({ confirmation, endAt }) => confirmation?.ok === true && endAt === null);
     if (confirmed.length === 0) return [];
-    const connected = inTouch(
+    const connected = largestConnectedGroup(
       active.map(({ fault }) => fault),
       nodes,
     );

@@ -122,15 +122,15 @@ export class Operations {
   }
 
   /** Invokes nothing before that instant. Replaces the previous call. */
-  lull(until: Instant): void {
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'lull', until }, this.#effects);
+  pauseClients(until: Instant): void {
+    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'pauseClients', until }, this.#effects);
   }
 
   /** See `ScheduleEffects`. */
-  summon(home: NodeId, purpose: 'change' | 'look', key?: string): void {
+  sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
-      changesNothing(call) === (purpose === 'look') && (key === undefined || key === call.key);
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'summon', home, accepts }, this.#effects);
+      changesNothing(call) === (purpose === 'read') && (key === undefined || key === call.key);
+    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
   }
 
   /** Begins the final phase. */

@@ -2,9 +2,9 @@
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
-import { Schedule, type Strikes } from '../../nemesis/schedule.ts';
+import { Schedule, type ShortFaultOptions } from '../../nemesis/schedule.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
-import type { Shifts } from '../../nemesis/shift-lane.ts';
+import type { ChurnOptions } from '../../nemesis/churn/scheduler.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { primaryTargets } from '../plan/primary-targets.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
@@ -18,23 +18,23 @@ export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
     assumes: assumptionsOf(claimsOf(test)),
     stopsRemoved: test.system.kind === 'service',
     awaitsLeader: primaryTargets(test),
-    strikes: strikesOf(test),
+    shortFaults: strikesOf(test),
     script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
   });
 
 /** In multiples of the pace: at the end of the main phase, operations must be able to succeed without a fault. */
 const quiet = 4;
 
-function strikesOf({ plan, system, workload }: Test): Strikes | undefined {
+function strikesOf({ plan, system, workload }: Test): ShortFaultOptions | undefined {
   const { strikes: pace, shifts: moves, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
   // Shifts have their quiet time at the beginning.
   const shifts = { functions: workload.functions(workloadOptions), membership: membershipOf(system, plan.nodes) };
-  if (moves !== undefined) return { pace, within: timeLimit, shifts: { moves, ...shifts } };
+  if (moves !== undefined) return { pace, within: timeLimit, churn: { transitions: moves, ...shifts } };
   return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * pace)) };
 }
 
-function membershipOf(system: Test['system'], nodes: readonly NodeId[]): Shifts['membership'] {
+function membershipOf(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {
   const able = system.kind === 'protocol' ? system.membership : undefined;
   return (
     able && { members: (inspection) => able.members(inspection), fewest: able.fewest ?? Math.ceil(nodes.length / 2) }

@@ -1,6 +1,6 @@
 /** What claims assume about faults, and whether a run went beyond that. If it did, the claim is not judged. */
 import type { NodeId } from '../../core/ids.ts';
-import { excess } from '../../nemesis/bounds.ts';
+import { explainExcess } from '../../nemesis/bounds.ts';
 import type { Assumptions } from '../../nemesis/nemesis.ts';
 import type { Claim } from '../../protocol/system.ts';
 import type { LoggedFault } from './fault-log.ts';
@@ -28,7 +28,7 @@ export function exceeded(claim: Claim, faults: readonly LoggedFault[], nodes: re
   for (const { asked } of faults) {
     const active = faults.filter((fault) => fault.asked <= asked && asked < fault.ended);
     last =
-      excess(
+      explainExcess(
         assumes,
         active.map(({ begin }) => begin.fault),
         nodes,

@@ -117,7 +117,7 @@ it('lets only claims about the functions of its workload limit its faults', () =
     ];
     const catalogue = { ...fakeCatalogue, systems: { ledger: { ...ledger, claims } } };
     const request = { system: 'ledger', workload: 'scribble', nemesis: 'cut', nodeCount: 2, seed: 1 };
-    return expand(request, fakeEnvironmentChoice, catalogue).selections[0]?.goesBeyond ?? false;
+    return expand(request, fakeEnvironmentChoice, catalogue).selections[0]?.exceedsAssumptions ?? false;
   };
   expect([goesBeyond('read'), goesBeyond('acquire')]).toEqual([true, false]);
 });

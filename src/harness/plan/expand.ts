@@ -5,7 +5,13 @@ import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
 import type { FaultKind } from '../../environments/faults.ts';
-import { type NemesisContext, namesOf, parseSelection, readSelection, withRoles } from '../../nemesis/selection.ts';
+import {
+  type NemesisContext,
+  nemesisNames,
+  parseSelection,
+  readSelection,
+  withRoles,
+} from '../../nemesis/selection.ts';
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
@@ -107,7 +113,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     workload: workload.name,
     workloadOptions,
     // Stores the names behind `all`, because the next version may have more.
-    nemeses: nemesis.trim() === 'all' ? namesOf(selections) : nemesis.split(',').map((word) => word.trim()),
+    nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((word) => word.trim()),
     environment: environment.name,
     environmentReason: environment.reason,
     ...(request.cluster === undefined ? {} : { cluster: request.cluster }),

@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { NemesisSelection } from '../../nemesis/selection.ts';
-import type { ScriptedFault } from '../../nemesis/scripted-lane.ts';
+import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { plainClaim } from '../../protocol/plain-claims.ts';
 import type { AnyConsistencyModel, Bug, Claim, System } from '../../protocol/system.ts';

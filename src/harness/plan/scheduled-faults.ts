@@ -1,6 +1,6 @@
 /** The timing of `--schedule`: which faults fit into a run, and how long its main phase must last for them. */
 import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '../../core/time.ts';
-import type { ScriptedFault } from '../../nemesis/scripted-lane.ts';
+import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { PlannedSchedule, RunPlan } from './plan.ts';
 
 /** The `until` of a fault that lasts as long as the main phase. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
-import { noLimits, inTouch } from '../../nemesis/bounds.ts';
+import { noLimits, largestConnectedGroup } from '../../nemesis/bounds.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import { minorityAway, noMajority, oneDown } from './situations.ts';
 
@@ -11,7 +11,7 @@ function largest(situation: Nemesis, count: number): readonly number[] {
   return [1, 2, 3, 4].map((seed) => {
     const view = { nodes, inspections: new Map(), active: [], random: seeded(seed), assumes: noLimits };
     const planned = situation.variants[0]?.plan(view);
-    return planned ? inTouch([planned.fault], nodes).length : Number.NaN;
+    return planned ? largestConnectedGroup([planned.fault], nodes).length : Number.NaN;
   });
 }
 

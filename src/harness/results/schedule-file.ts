@@ -5,7 +5,7 @@ import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Instant, milliseconds } from '../../core/time.ts';
 import { affectedNodes } from '../../environments/faults.ts';
-import type { ScriptedFault } from '../../nemesis/scripted-lane.ts';
+import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import { faultLog } from '../judge/fault-log.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { openEnd } from '../plan/scheduled-faults.ts';

@@ -13,7 +13,7 @@ export interface ViewOptions {
   readonly assumes?: Partial<Assumptions>;
 }
 
-export const viewOf = (
+export const makeView = (
   nodeCount: number,
   { seed = 1, inspections = {}, active = [], assumes = {} }: ViewOptions = {},
 ): NemesisView => ({

@@ -14,7 +14,7 @@ const seeds = Array.from({ length: 50 }, (_, seed) => seed);
 const struck = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
   run({
     nemeses: [striking('a'), striking('b')],
-    strikes: { pace, within: seconds(20) },
+    shortFaults: { pace, within: seconds(20) },
     stopAt: seconds(30),
     seed,
     ...more,
@@ -26,11 +26,11 @@ test('strikes are short, hit every node in the end, and stop in time for a quiet
     const { faults, doneTimes } = struck(seed);
     expect(faults.length).toBeGreaterThan(3);
     expect(doneTimes).toBe(1);
-    for (const { nodes: some, beginAt, endAt, healed, variant } of faults) {
+    for (const { nodes: some, startAt, endAt, healed, variant } of faults) {
       for (const node of some) hit.add(node);
       expect(variant).toBe('strike');
-      expect(beginAt).toBeLessThan(seconds(20));
-      expect((endAt ?? 0) - beginAt).toBeLessThanOrEqual(5 * pace + milliseconds(5));
+      expect(startAt).toBeLessThan(seconds(20));
+      expect((endAt ?? 0) - startAt).toBeLessThanOrEqual(5 * pace + milliseconds(5));
       expect(healed).not.toBeNull();
     }
   }
@@ -48,7 +48,7 @@ test('some runs have strikes that overlap, and others none', () => {
   const overlaps = seeds.map((seed) => {
     const { faults } = struck(seed);
     return faults.some((one) =>
-      faults.some((other) => other.beginAt > one.beginAt && other.beginAt < (one.endAt ?? 0)),
+      faults.some((other) => other.startAt > one.startAt && other.startAt < (one.endAt ?? 0)),
     );
   });
   expect(new Set(overlaps)).toEqual(new Set([true, false]));
@@ -59,7 +59,7 @@ test('together, strikes stay within what the claims assume', () => {
   for (const seed of seeds) {
     const { faults } = struck(seed, { assumes: { maxDown: 1, maxDrift: null } });
     for (const one of faults) {
-      const active = faults.filter(({ beginAt, endedAt }) => beginAt <= one.beginAt && one.beginAt < (endedAt ?? 0));
+      const active = faults.filter(({ startAt, endedAt }) => startAt <= one.startAt && one.startAt < (endedAt ?? 0));
       together.push(new Set(active.flatMap(({ nodes: some }) => some)).size);
     }
   }
@@ -67,8 +67,8 @@ test('together, strikes stay within what the claims assume', () => {
 });
 
 test('some strikes wait for a moment, come at once when it has come, and mostly hit its node', () => {
-  const counts = (moment: Duration | null) => {
-    const faults = seeds.flatMap((seed) => struck(seed, { moment }).faults);
+  const counts = (inputDelay: Duration | null) => {
+    const faults = seeds.flatMap((seed) => struck(seed, { inputDelay }).faults);
     const atFirst = faults.filter(({ targets }) => targets === nodes[0]).length;
     return { all: faults.length, share: atFirst / faults.length };
   };
@@ -98,9 +98,9 @@ test('a nemesis that cannot strike keeps its long faults', () => {
   const { faults } = struck(1, { nemeses: [striking('a'), nemesis('slow', ['only'])], stopAt: seconds(60) });
   const long = faults.filter((fault) => fault.nemesis === 'slow');
   expect(long.length).toBeGreaterThan(0);
-  for (const { variant, begunAt, endAt } of long.slice(0, -1)) {
+  for (const { variant, startedAt, endAt } of long.slice(0, -1)) {
     expect(variant).toBe('only');
-    expect((endAt ?? 0) - (begunAt ?? 0)).toBeGreaterThan(5 * pace);
+    expect((endAt ?? 0) - (startedAt ?? 0)).toBeGreaterThan(5 * pace);
   }
 });
 
@@ -118,7 +118,7 @@ test('a script gets exactly its faults, at its times, and nothing more after a s
   });
   const script = [fault(n2, 4, 8), fault(n1, 1, 5), fault(n1, 20, 40), fault(n2, 50, 60)];
   const { faults } = run({ nemeses: [striking('a')], script: () => script as never, stopAt: seconds(30) });
-  expect(faults.map(({ targets, beginAt, endAt }) => [targets, beginAt, endAt])).toEqual([
+  expect(faults.map(({ targets, startAt, endAt }) => [targets, startAt, endAt])).toEqual([
     ['n1', seconds(1), seconds(5)],
     ['n2', seconds(4), seconds(8)],
     ['n1', seconds(20), seconds(30)],

@@ -1,10 +1,10 @@
 /** Injects exactly the faults of a list, at their times. */
 import type { Instant } from '../core/time.ts';
-import { type FaultLane, earlier } from './fault-lane.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import { Hits } from './hits.ts';
+import { FaultTracker } from './fault-tracker.ts';
 import type { PlannedFault } from './nemesis.ts';
-import type { Shared } from './schedule-state.ts';
+import type { SchedulerContext } from './schedule-state.ts';
 
 export interface ScriptedFault extends PlannedFault {
   readonly nemesis: string;
@@ -14,29 +14,29 @@ export interface ScriptedFault extends PlannedFault {
   readonly until: Instant;
 }
 
-export class ScriptedLane implements FaultLane {
-  readonly hits: Hits;
+export class ScriptedScheduler implements FaultScheduler {
+  readonly tracker: FaultTracker;
   /** By time. */
   #waiting: readonly ScriptedFault[];
 
-  constructor(faults: readonly ScriptedFault[], shared: Shared) {
-    this.hits = new Hits(shared);
+  constructor(faults: readonly ScriptedFault[], context: SchedulerContext) {
+    this.tracker = new FaultTracker(context);
     this.#waiting = faults.toSorted((one, other) => one.at - other.at);
   }
 
   get until(): Instant | null {
-    return earlier(this.hits.until, this.#waiting[0]?.at ?? null);
+    return earlier(this.tracker.until, this.#waiting[0]?.at ?? null);
   }
 
   stop(now: Instant, effects: ScheduleEffects): void {
     this.#waiting = [];
-    this.hits.stop(now, effects);
+    this.tracker.stop(now, effects);
   }
 
   expire(now: Instant, effects: ScheduleEffects): void {
-    this.hits.expire(now, effects);
+    this.tracker.expire(now, effects);
     const due = this.#waiting.filter(({ at }) => at <= now);
     this.#waiting = this.#waiting.slice(due.length);
-    for (const { at: _at, until, ...planned } of due) this.hits.begin(now, planned, () => until, effects);
+    for (const { at: _at, until, ...planned } of due) this.tracker.start(now, planned, () => until, effects);
   }
 }

@@ -4,36 +4,36 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Instant } from '../core/time.ts';
 import type { Result, Trigger } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import type { Hits } from './hits.ts';
+import type { FaultTracker } from './fault-tracker.ts';
 
-export interface FaultLane {
+export interface FaultScheduler {
   /** The faults of the lane. The schedule passes on what the environment answers. */
-  readonly hits: Hits;
+  readonly tracker: FaultTracker;
   /** Whether its faults may last longer than planned, so that faults of the same nodes overlap. Default: they may not. */
-  readonly isFlexible?: true;
+  readonly isExtendable?: true;
   /** When `expire` should be called. Null when the lane has stopped and its faults have ended. */
   readonly until: Instant | null;
   /** Begins no more faults, and ends the others. */
   stop(now: Instant, effects: ScheduleEffects): void;
   expire(now: Instant, effects: ScheduleEffects): void;
   /** Optional: for lanes that look at the cluster before they break something. */
-  inspected?(now: Instant, round: number, node: NodeId, answer: Result<Inspection>, effects: ScheduleEffects): void;
+  onInspection?(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
   /** Optional: for lanes that wait for moments. */
-  moment?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
+  onInput?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
   /** Optional: for lanes that watch cues. */
-  cued?(now: Instant, cue: Trigger, effects: ScheduleEffects): void;
+  onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
   /** Optional: for lanes that follow the clients. */
-  served?(now: Instant, served: Served, effects: ScheduleEffects): void;
+  onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
 }
 
 /** An operation of a client that has ended. */
-export interface Served {
+export interface CompletedOperation {
   readonly f: string;
   readonly key: string;
   /** The node that has answered, if one has. */
   readonly node?: NodeId | undefined;
   /** `unwritten` and `unread`: it has failed, was refused, or its outcome is unknown. */
-  readonly result: 'changed' | 'unwritten' | 'seen' | 'unread';
+  readonly result: 'write-ok' | 'write-not-ok' | 'read-ok' | 'read-not-ok';
 }
 
 /** The earlier one; null if there is neither. */

@@ -1,16 +1,16 @@
 /** What the shifts have last seen of each node. A paused node still believes what it did; a killed one believes nothing. */
-import type { NodeId } from '../core/ids.ts';
-import { type Inspection, isLeading } from '../core/inspection.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { type Inspection, isLeading } from '../../core/inspection.ts';
 
-export class Sightings {
+export class ClusterView {
   readonly nodes: readonly NodeId[];
   readonly #inspections = new Map<NodeId, Inspection>();
   /** The roles in which nodes have answered reads. */
-  readonly #readers = new Set<string>();
+  readonly #readableRoles = new Set<string>();
   /** By term: the first node that has led it. */
   readonly #firstLeaders = new Map<number, NodeId>();
   /** The last node that has begun to lead. */
-  #newest: NodeId | null = null;
+  #newestLeader: NodeId | null = null;
 
   constructor(nodes: readonly NodeId[]) {
     this.nodes = nodes;
@@ -22,7 +22,7 @@ export class Sightings {
 
   /** Whether any node has ever led. */
   get hasLeaders(): boolean {
-    return this.#newest !== null;
+    return this.#newestLeader !== null;
   }
 
   /** The nodes that believe that they lead. */
@@ -32,16 +32,16 @@ export class Sightings {
 
   /** Those of them that have a successor. */
   get deposed(): readonly NodeId[] {
-    return this.leaders.filter((node) => node !== this.#newest);
+    return this.leaders.filter((node) => node !== this.#newestLeader);
   }
 
-  answersReads(node: NodeId): boolean {
+  servesReads(node: NodeId): boolean {
     const inspection = this.#inspections.get(node);
-    return inspection !== undefined && this.#readers.has(inspection.role);
+    return inspection !== undefined && this.#readableRoles.has(inspection.role);
   }
 
-  see(node: NodeId, inspection: Inspection): void {
-    if (isLeading(inspection) && !this.#leads(node)) this.#newest = node;
+  observe(node: NodeId, inspection: Inspection): void {
+    if (isLeading(inspection) && !this.#leads(node)) this.#newestLeader = node;
     this.#inspections.set(node, inspection);
     const { term } = inspection;
     if (isLeading(inspection) && term !== undefined && !this.#firstLeaders.has(term))
@@ -58,9 +58,9 @@ export class Sightings {
     this.#inspections.delete(node);
   }
 
-  noteRead(node: NodeId): void {
+  recordRead(node: NodeId): void {
     const inspection = this.#inspections.get(node);
-    if (inspection !== undefined) this.#readers.add(inspection.role);
+    if (inspection !== undefined) this.#readableRoles.add(inspection.role);
   }
 
   #leads(node: NodeId): boolean {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { milliseconds, seconds } from '../core/time.ts';
-import type { Nemesis } from './nemesis.ts';
-import { nemesis, run } from './testing/schedule-run.ts';
+import { milliseconds, seconds } from '../../core/time.ts';
+import type { Nemesis } from '../nemesis.ts';
+import { nemesis, run } from '../testing/schedule-run.ts';
 
 const striking: Nemesis = {
   ...nemesis('striking', ['only']),
@@ -15,14 +15,14 @@ const sidelining: Nemesis = {
 const seeds = Array.from({ length: 20 }, (_, seed) => seed);
 const writes = Array.from(
   { length: 4000 },
-  (_, count) => ({ at: milliseconds(20 * count), f: 'write', key: 'k', result: 'changed' }) as const,
+  (_, count) => ({ at: milliseconds(20 * count), f: 'write', key: 'k', result: 'write-ok' }) as const,
 );
 const shifted = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}, functions = ['write']) =>
   run({
     nemeses: [sidelining, striking],
-    strikes: { pace: seconds(1), within: seconds(200), shifts: { moves: 30, functions } },
+    shortFaults: { pace: seconds(1), within: seconds(200), churn: { transitions: 30, functions } },
     stopAt: seconds(200),
-    served: writes,
+    completed: writes,
     seed,
     ...more,
   });
@@ -30,12 +30,12 @@ const shifted = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}, fu
 test('one of three nodes is away at a time, mostly another one than before', () => {
   let [same, all] = [0, 0];
   for (const seed of seeds) {
-    const away = shifted(seed).faults.filter(({ variant }) => variant === 'sideline');
-    for (const [index, { nodes, beginAt }] of away.entries()) {
-      const before = away[index - 1];
+    const sidelined = shifted(seed).faults.filter(({ variant }) => variant === 'sideline');
+    for (const [index, { nodes, startAt }] of sidelined.entries()) {
+      const before = sidelined[index - 1];
       expect(nodes).toHaveLength(1);
-      expect(before?.endAt ?? 0).toBeLessThanOrEqual(beginAt + milliseconds(5));
-      if (before?.endAt !== beginAt) continue;
+      expect(before?.endAt ?? 0).toBeLessThanOrEqual(startAt + milliseconds(5));
+      if (before?.endAt !== startAt) continue;
       all++;
       if (before.nodes[0] === nodes[0]) same++;
     }
@@ -54,26 +54,26 @@ test('every nemesis has a fault, and all are healed', () => {
 
 test('writes bring the moves sooner, and without them the moves are made all the same', () => {
   for (const seed of seeds) {
-    const alone = shifted(seed, { served: [] }).finishedAt ?? 0;
-    expect(shifted(seed, { moment: milliseconds(10) }).finishedAt).toBeLessThan(alone / 2);
+    const alone = shifted(seed, { completed: [] }).finishedAt ?? 0;
+    expect(shifted(seed, { inputDelay: milliseconds(10) }).finishedAt).toBeLessThan(alone / 2);
   }
 });
 
 test('clients work at their own rate before the first move, and are called until the last one is over', () => {
   for (const seed of seeds) {
-    const { summoned, faults, finishedAt, silentUntil } = shifted(seed, { stopAt: seconds(190) });
-    expect(summoned.length).toBeGreaterThan(30);
-    expect(summoned[0]?.at).toBeGreaterThanOrEqual(writes[5]?.at ?? Infinity);
-    expect(summoned.at(-1)?.at).toBeLessThanOrEqual(finishedAt ?? 0);
-    expect(faults.at(-1)?.beginAt).toBeLessThanOrEqual(finishedAt ?? 0);
-    expect(silentUntil).toBe(seconds(190));
+    const { clientRequests, faults, finishedAt, pausedUntil } = shifted(seed, { stopAt: seconds(190) });
+    expect(clientRequests.length).toBeGreaterThan(30);
+    expect(clientRequests[0]?.at).toBeGreaterThanOrEqual(writes[5]?.at ?? Infinity);
+    expect(clientRequests.at(-1)?.at).toBeLessThanOrEqual(finishedAt ?? 0);
+    expect(faults.at(-1)?.startAt).toBeLessThanOrEqual(finishedAt ?? 0);
+    expect(pausedUntil).toBe(seconds(190));
   }
 });
 
 test('the first move waits for every function, but not for one that never comes', () => {
-  const firstWith = (served: NonNullable<Parameters<typeof run>[0]['served']>): number =>
-    Math.min(...seeds.map((seed) => shifted(seed, { served }, ['write', 'cas']).faults[0]?.beginAt ?? 0)) / 1e9;
-  expect(firstWith([...writes, { at: milliseconds(510), f: 'cas', key: 'k', result: 'changed' }])).toBeCloseTo(0.51);
+  const firstWith = (completed: NonNullable<Parameters<typeof run>[0]['completed']>): number =>
+    Math.min(...seeds.map((seed) => shifted(seed, { completed }, ['write', 'cas']).faults[0]?.startAt ?? 0)) / 1e9;
+  expect(firstWith([...writes, { at: milliseconds(510), f: 'cas', key: 'k', result: 'write-ok' }])).toBeCloseTo(0.51);
   expect(firstWith(writes)).toBeCloseTo(0.78);
 });
 
@@ -81,12 +81,12 @@ test('no more nodes are away than the claims assume', () => {
   for (const seed of seeds) {
     const { faults } = shifted(seed, { assumes: { maxDown: 1, maxDrift: null } });
     const downAt = (at: number): number =>
-      new Set(faults.flatMap(({ beginAt, endedAt, nodes }) => (beginAt <= at && at < (endedAt ?? 0) ? nodes : [])))
+      new Set(faults.flatMap(({ startAt, endedAt, nodes }) => (startAt <= at && at < (endedAt ?? 0) ? nodes : [])))
         .size;
-    expect(Math.max(...faults.map(({ beginAt }) => downAt(beginAt)))).toBe(1);
+    expect(Math.max(...faults.map(({ startAt }) => downAt(startAt)))).toBe(1);
   }
 });
 
 test('a stop in the middle leaves no client silent', () => {
-  for (const seed of seeds) expect(shifted(seed, { stopAt: seconds(2) }).silentUntil).toBe(seconds(2));
+  for (const seed of seeds) expect(shifted(seed, { stopAt: seconds(2) }).pausedUntil).toBe(seconds(2));
 });

@@ -7,13 +7,13 @@ import { type Inspection, hasLeadership } from '../core/inspection.ts';
 import type { Random } from '../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../core/time.ts';
 import { affectedNodes, type Result, type Fault } from '../environments/faults.ts';
-import { excess } from './bounds.ts';
-import { type FaultLane, earlier } from './fault-lane.ts';
+import { explainExcess } from './bounds.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
-import { Hits } from './hits.ts';
+import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from './nemesis.ts';
 import type { NemesisSelection } from './selection.ts';
-import type { Shared } from './schedule-state.ts';
+import type { SchedulerContext } from './schedule-state.ts';
 import { primary } from './targets.ts';
 import { VariantBag } from './variant-bag.ts';
 
@@ -22,7 +22,7 @@ type Stage =
   | { readonly kind: 'inspecting'; readonly until: Instant; readonly round: number };
 
 /** Whether a fault of a running program meets a node that is taken out. If that is stopped, nobody can prove the fault. */
-const hitsRemoved = (faults: readonly Fault[]): boolean =>
+const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
   faults.some(
     (removal) =>
       removal.kind === 'membership' &&
@@ -32,10 +32,10 @@ const hitsRemoved = (faults: readonly Fault[]): boolean =>
       ),
   );
 
-export class Lane implements FaultLane {
-  readonly hits: Hits;
-  readonly isFlexible = true;
-  readonly #shared: Shared;
+export class PeriodicScheduler implements FaultScheduler {
+  readonly tracker: FaultTracker;
+  readonly isExtendable = true;
+  readonly #context: SchedulerContext;
   readonly #name: string;
   readonly #random: Random;
   readonly #bag: VariantBag;
@@ -50,45 +50,45 @@ export class Lane implements FaultLane {
   /** Whether any inspection so far has shown that the system has leaders. */
   #hasLeaders = false;
 
-  constructor(selection: NemesisSelection, shared: Shared, random: Random, first: Instant) {
-    this.#shared = shared;
+  constructor(selection: NemesisSelection, context: SchedulerContext, random: Random, first: Instant) {
+    this.#context = context;
     this.#name = selection.nemesis.name;
     this.#random = random;
-    this.#isBounded = selection.goesBeyond !== true;
+    this.#isBounded = selection.exceedsAssumptions !== true;
     this.#bag = new VariantBag(selection.variants, random.fork('bag'));
     this.#stage = { kind: 'pausing', until: first };
-    this.hits = new Hits(shared, (now) => this.#pause(now, this.#jittered(shared.interval)));
+    this.tracker = new FaultTracker(context, (now) => this.#pause(now, this.#jittered(context.interval)));
   }
 
   get until(): Instant | null {
-    return earlier(this.hits.until, this.#stage?.until ?? null);
+    return earlier(this.tracker.until, this.#stage?.until ?? null);
   }
 
   stop(now: Instant, effects: ScheduleEffects): void {
     this.#stopped = true;
     this.#stage = null;
-    this.hits.stop(now, effects);
+    this.tracker.stop(now, effects);
   }
 
   expire(now: Instant, effects: ScheduleEffects): void {
-    this.hits.expire(now, effects);
+    this.tracker.expire(now, effects);
     const stage = this.#stage;
     if (stage === null || stage.until > now) return;
     if (stage.kind === 'pausing') this.#inspect(now, effects);
     else this.#plan(now, effects);
   }
 
-  inspected(now: Instant, round: number, node: NodeId, answer: Result<Inspection>, effects: ScheduleEffects): void {
+  onInspection(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void {
     if (this.#stage?.kind !== 'inspecting' || this.#stage.round !== round) return;
-    if (answer.ok) this.#inspections.set(node, answer.value);
-    this.#hasLeaders ||= answer.ok && hasLeadership(answer.value);
+    if (result.ok) this.#inspections.set(node, result.value);
+    this.#hasLeaders ||= result.ok && hasLeadership(result.value);
     this.#missing -= 1;
     if (this.#missing === 0) this.#plan(now, effects);
   }
 
   #inspect(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, inspectTimeout } = this.#shared;
-    const round = this.#shared.nextRound();
+    const { nodes, inspectTimeout } = this.#context;
+    const round = this.#context.nextRound();
     this.#inspections = new Map();
     this.#missing = nodes.length;
     this.#stage = { kind: 'inspecting', until: plus(now, inspectTimeout), round };
@@ -96,15 +96,15 @@ export class Lane implements FaultLane {
   }
 
   #plan(now: Instant, effects: ScheduleEffects): void {
-    const { nodes, active, assumes, interval } = this.#shared;
+    const { nodes, active, assumes, interval } = this.#context;
     const inspections = this.#inspections;
     const view = { nodes, inspections, active: [...active.values()], random: this.#random, assumes };
     const dealt = this.#bag.deal((variant) => this.#planWithin(variant, view));
     if (dealt === null) return this.#pause(now, nanoseconds(Math.ceil(interval / 5)));
     const { variant, planned } = dealt;
-    const endOf = (begunAt: Instant): Instant => plus(begunAt, this.#jittered(interval));
+    const endTime = (startedAt: Instant): Instant => plus(startedAt, this.#jittered(interval));
     this.#stage = null;
-    this.hits.begin(now, { nemesis: this.#name, variant: variant.name, ...planned }, endOf, effects);
+    this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
   }
 
   /** Returns null for a fault that would exceed the assumptions together with the active ones. It has to wait. */
@@ -113,13 +113,13 @@ export class Lane implements FaultLane {
     const planned = variant.plan(view);
     if (planned === null) return null;
     const together = [...view.active.map(({ fault }) => fault), planned.fault];
-    if (this.#shared.stopsRemoved === true && hitsRemoved(together)) return null;
-    return !this.#isBounded || excess(view.assumes, together, view.nodes) === null ? planned : null;
+    if (this.#context.stopsRemoved === true && targetsRemovedNode(together)) return null;
+    return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
   }
 
   /** Whether the variant has to wait for an election. In a system without leaders, it chooses a random node instead. */
   #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
-    if (this.#shared.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
+    if (this.#context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
     return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
   }
 

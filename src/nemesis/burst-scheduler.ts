@@ -1,0 +1,203 @@
+/**
+ * Strikes: short faults in quick succession, one at a time or several in a burst, mostly at the leader. Faults that last as long as
+ * people break things reach few of the states that exist only for a moment, such as a leader that is cut off just after
+ * it has answered. All times are multiples of `pace`, the longest timeout of the system.
+ */
+import type { NodeId } from '../core/ids.ts';
+import type { Inspection } from '../core/inspection.ts';
+import type { Random } from '../core/random.ts';
+import { type Duration, type Instant, nanoseconds, plus } from '../core/time.ts';
+import type { Result } from '../environments/faults.ts';
+import { explainExcess } from './bounds.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { ScheduleEffects } from './fault-record.ts';
+import { FaultTracker } from './fault-tracker.ts';
+import type { NemesisView, PlannedFault } from './nemesis.ts';
+import type { NemesisSelection } from './selection.ts';
+import { type BurstProfile, drawBurstProfile } from './strike-style.ts';
+import type { SchedulerContext } from './schedule-state.ts';
+import { primary } from './targets.ts';
+
+export interface ShortFaultPlan {
+  readonly selections: readonly NemesisSelection[];
+  readonly pace: Duration;
+  readonly first: Instant;
+  /** From then on, no strike begins. */
+  readonly until: Instant;
+}
+
+interface Stage {
+  readonly stage: 'pausing' | 'inspecting';
+  readonly until: Instant;
+  readonly burst: Burst;
+}
+
+/** Strikes that follow each other closely. */
+interface Burst {
+  /** The number of strikes that are still to come. */
+  readonly remaining: number;
+  /** The nodes of the strike before; empty for the first. */
+  readonly relatedNodes: readonly NodeId[];
+}
+
+/** In multiples of the pace. */
+const minDuration = 0.05;
+
+export class BurstScheduler implements FaultScheduler {
+  readonly tracker: FaultTracker;
+  readonly #plan: ShortFaultPlan;
+  readonly #context: SchedulerContext;
+  readonly #random: Random;
+  readonly #profile: BurstProfile;
+  /** Whether every nemesis has had its turn. Until then, strikes are short, so that none is missing in the end. */
+  #hasUsedAll = false;
+  /** Those that have not had their turn. */
+  #pendingTurns: readonly NemesisSelection[] = [];
+  #next: Stage | null;
+  #round = 0;
+  /** The last call for a moment. */
+  #inputRound = 0;
+  #hasBackground = false;
+  #inspections = new Map<NodeId, Inspection>();
+
+  constructor(plan: ShortFaultPlan, context: SchedulerContext, random: Random) {
+    this.#plan = plan;
+    this.#context = context;
+    this.tracker = new FaultTracker(context);
+    this.#random = random;
+    this.#profile = drawBurstProfile(random.fork('style'));
+    this.#next = { stage: 'pausing', until: plan.first, burst: this.#newBurst() };
+  }
+
+  get until(): Instant | null {
+    return earlier(this.tracker.until, this.#next?.until ?? null);
+  }
+
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.#next = null;
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    const next = this.#next;
+    if (next === null || next.until > now) return;
+    if (next.stage === 'pausing') this.#inspect(now, next, effects);
+    else this.#strike(now, next, effects);
+  }
+
+  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
+    if (round === this.#round && result.ok) this.#inspections.set(node, result.value);
+  }
+
+  /** Strikes as soon as the pause allows, at one of these nodes. */
+  onInput(now: Instant, round: number, nodes: readonly NodeId[]): void {
+    if (round !== this.#inputRound || this.#next?.stage !== 'pausing') return;
+    this.#next = { stage: 'pausing', until: now, burst: { ...this.#next.burst, relatedNodes: nodes } };
+  }
+
+  /** Nodes that are well answer at once; the others must not hold up the strike. */
+  #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
+    this.#round = this.#context.nextRound();
+    this.#inspections = new Map();
+    this.#next = { stage: 'inspecting', until: plus(now, this.#paces(0.002)), burst };
+    for (const node of this.#context.nodes) effects.inspect(this.#round, node);
+  }
+
+  #strike(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
+    const { active, nodes, assumes } = this.#context;
+    const random = this.#random;
+    const view = { nodes, inspections: this.#inspections, active: [...active.values()], random, assumes };
+    if (!this.#hasBackground) this.#startBackground(now, view, effects);
+    const drawn = this.#draw(view, burst.relatedNodes);
+    if (drawn === null) return this.#pause(now, 0.2, this.#newBurst(), effects);
+    const { nemesis, planned } = drawn;
+    const isQuick = planned.fault.kind === 'kill' && random.chance(this.#profile.quickRestarts);
+    const duration = isQuick ? minDuration : this.#drawDuration();
+    const rest = this.#hasUsedAll ? 0.2 + 1.3 * random.unit() : 0.2;
+    const remaining = burst.remaining - 1;
+    // Within a burst, short distances are as likely as long ones.
+    if (remaining > 0)
+      this.#pause(now, 0.01 * 150 ** random.unit(), { remaining, relatedNodes: planned.nodes }, effects);
+    else this.#pause(now, duration + rest, this.#newBurst(), effects);
+    const until = plus(now, this.#paces(duration));
+    this.tracker.start(now, { nemesis, variant: 'strike', ...planned }, () => until, effects);
+  }
+
+  /** Every nemesis has its turn, as long as the fault stays within the assumptions. */
+  #draw(
+    view: NemesisView,
+    relatedNodes: readonly NodeId[],
+  ): { readonly nemesis: string; readonly planned: PlannedFault } | null {
+    const { selections, pace } = this.#plan;
+    // Other strikes may be in the way of a nemesis that has not had its first turn. Then it waits for their end.
+    const mustWait = !this.#hasUsedAll && view.active.some(({ fault }) => fault.kind !== 'packets');
+    const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
+    for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {
+      const { nemesis, variants } = selection;
+      const planned = nemesis.strike?.(chooseTarget(view, relatedNodes), view, { pace, variants }) ?? null;
+      if (planned === null || this.#exceeds(view, planned)) continue;
+      const remaining = this.#pendingTurns.length === 0 ? view.random.shuffle(selections) : this.#pendingTurns;
+      this.#pendingTurns = remaining.filter((one) => one !== selection);
+      this.#hasUsedAll ||= this.#pendingTurns.length === 0;
+      return { nemesis: nemesis.name, planned };
+    }
+    return null;
+  }
+
+  #exceeds({ assumes, active, nodes }: NemesisView, { fault }: PlannedFault): boolean {
+    return explainExcess(assumes, [...active.map((one) => one.fault), fault], nodes) !== null;
+  }
+
+  #newBurst(): Burst {
+    return { remaining: this.#profile.burst, relatedNodes: [] };
+  }
+
+  /** Until then, or until the moment that the next strike waits for. */
+  #pause(now: Instant, paces: number, burst: Burst, effects: ScheduleEffects): void {
+    const until = plus(now, this.#paces(paces));
+    this.#next = until < this.#plan.until ? { stage: 'pausing', until, burst } : null;
+    if (this.#next === null || !this.#random.chance(this.#profile.onInput)) return;
+    this.#inputRound = this.#context.nextRound();
+    effects.awaitInput?.(this.#inputRound, this.#random.fork(`moment ${this.#inputRound}`));
+  }
+
+  #startBackground(now: Instant, view: NemesisView, effects: ScheduleEffects): void {
+    this.#hasBackground = true;
+    if (!this.#profile.background) return;
+    const { selections, pace, until: last } = this.#plan;
+    // It ends early, so that operations succeed without a fault.
+    const until = plus(now, nanoseconds(Math.ceil(0.8 * (last - now))));
+    for (const { nemesis, variants } of selections) {
+      const planned = nemesis.background?.(view, { pace, variants });
+      if (planned === undefined) continue;
+      this.tracker.start(now, { nemesis: nemesis.name, variant: 'background', ...planned }, () => until, effects);
+    }
+  }
+
+  /** Short ones are as likely as long ones. */
+  #drawDuration(): number {
+    const maxDuration = this.#hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
+    return minDuration * (maxDuration / minDuration) ** this.#random.unit();
+  }
+
+  #paces(paces: number): Duration {
+    return nanoseconds(Math.ceil(paces * this.#plan.pace));
+  }
+}
+
+/** Mostly the leader, and often the same node twice. */
+function chooseTarget(view: NemesisView, relatedNodes: readonly NodeId[]): NodeId {
+  const { nodes, random, inspections } = view;
+  const kind = random.unit();
+  if (relatedNodes.length > 0 && kind < 0.4) return random.pick(relatedNodes);
+  const leader = primary(view);
+  if (leader !== null && kind < 0.7) return leader;
+  if (kind < 0.85) {
+    const roles = [...new Set([...inspections.values()].flatMap(({ role }) => role ?? []))];
+    const role = roles.length === 0 ? null : random.pick(roles);
+    const candidates = nodes.filter((node) => inspections.get(node)?.role === role);
+    if (candidates.length > 0) return random.pick(candidates);
+  }
+  return random.pick(nodes);
+}

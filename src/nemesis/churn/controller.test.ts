@@ -1,0 +1,124 @@
+import { expect, test } from 'vitest';
+import { type NodeId, nodeNames } from '../../core/ids.ts';
+import type { Inspection } from '../../core/inspection.ts';
+import { seeded } from '../../core/random.ts';
+import { type Instant, instant, milliseconds, plus, seconds } from '../../core/time.ts';
+import { noLimits } from '../bounds.ts';
+import type { ScheduleEffects } from '../fault-record.ts';
+import type { Nemesis, ChurnHook } from '../nemesis.ts';
+import { ChurnFaults } from '../shift-faults.ts';
+import { ChurnController } from './controller.ts';
+import { ClusterView } from './cluster-view.ts';
+import { nemesis } from '../testing/schedule-run.ts';
+import { follower, leader } from '../testing/view.ts';
+
+const nodes = nodeNames(3);
+const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
+const pausing: ChurnHook = (hit) => ({ fault: { kind: 'pause', nodes: hit }, targets: hit.join(' '), nodes: hit });
+const able: Nemesis = {
+  ...nemesis('able', ['only']),
+  shifts: { sideline: pausing, freeze: pausing, restart: pausing },
+};
+const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
+const ignore = (): void => {};
+
+/** A game whose leader is n1. Each action returns what the game has asked for meanwhile, such as `freeze n2`. */
+function gameOf(seed: number) {
+  let [now, faults, requests] = [instant(0), 0, [] as string[]];
+  const effects: ScheduleEffects = {
+    start: ignore,
+    end: ignore,
+    inspect: ignore,
+    watchTriggers: ignore,
+    countSteps: ignore,
+    pauseClients: ignore,
+    finished: ignore,
+    wakeAt: ignore,
+    done: ignore,
+    sendRequest: (node, purpose) => void requests.push(`${purpose} ${node}`),
+    record: (change, { variant, targets }) => void (change === 'begin' && requests.push(`${variant} ${targets}`)),
+  };
+  const times = { interval: seconds(1), inspectTimeout: seconds(1), resultTimeout: seconds(1000) };
+  const context = {
+    ...times,
+    nodes,
+    assumes: noLimits,
+    active: new Map(),
+    nextRound: () => 0,
+    nextFault: () => ++faults,
+  };
+  const selections = [{ nemesis: able, variants: able.variants }];
+  const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100 };
+  const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
+  for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);
+  const controller = new ChurnController(now, plan, new ChurnFaults(plan, context, cluster, random), cluster, random);
+  const act = (at: Instant, action: () => void): readonly string[] => {
+    [now, requests] = [at, []];
+    action();
+    return requests;
+  };
+  const transition = (): void => {
+    controller.advance(now, cluster.inspections, effects);
+    now = plus(now, milliseconds(1));
+    controller.expire(now, effects);
+  };
+  return {
+    isDue: () => controller.due <= now,
+    waitsOneTimeout: () => Math.abs(controller.due - now - seconds(1.2)) < seconds(0.2),
+    transition: () => act(controller.due, transition),
+    write: () =>
+      act(now, () => controller.onOperation(now, { f: 'write', key: 'k', node: n1, result: 'write-ok' }, effects)),
+    turn: (node: NodeId, after: Inspection) =>
+      act(now, () => {
+        const before = cluster.inspections.get(node) ?? follower;
+        cluster.observe(node, after);
+        controller.onTrigger(now, { kind: 'turn', node, before, after }, effects);
+      }),
+  };
+}
+
+const share = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
+  items.filter(holds).length / items.length;
+
+test('a new leader nearly always gets a write at once', () => {
+  const games = seeds.map(gameOf);
+  for (const controller of games) controller.transition();
+  expect(share(games, (controller) => controller.turn(n2, leader(2))[0] === 'write n2')).toBeGreaterThan(0.85);
+});
+
+test('a rematch freezes a candidate, and takes the winner of its term away before that has been heard', () => {
+  const rematches = seeds.map(gameOf).filter((controller) => {
+    controller.transition();
+    controller.turn(n1, follower);
+    controller.turn(n2, { role: 'candidate', term: 2 });
+    return controller.isDue() && controller.transition().includes('freeze n2');
+  });
+  expect(rematches.length).toBeGreaterThan(10);
+  const ended = (controller: (typeof rematches)[number]): boolean => {
+    controller.turn(n3, leader(2));
+    return controller.isDue() && controller.transition().includes('sideline n3');
+  };
+  expect(share(rematches, ended)).toBeGreaterThan(0.6);
+});
+
+test('the second leader of a term is left alone, unlike the leader of a later one', () => {
+  const interrupted = (term: number): number =>
+    share(seeds.map(gameOf), (controller) => {
+      controller.transition();
+      controller.turn(n2, leader(term));
+      return controller.isDue();
+    });
+  expect(interrupted(1)).toBeLessThan(0.01);
+  expect(interrupted(2)).toBeGreaterThan(0.1);
+});
+
+test('a coup freezes a follower while no client calls, and then takes the leader away', () => {
+  const coups = seeds.map(gameOf).filter((controller) => {
+    controller.transition();
+    controller.write();
+    const requests = controller.transition();
+    return requests.join() === 'sideline n2,freeze n2' && controller.waitsOneTimeout();
+  });
+  expect(coups.length).toBeGreaterThan(12);
+  expect(share(coups, (controller) => controller.transition().includes('sideline n1'))).toBeGreaterThan(0.9);
+});

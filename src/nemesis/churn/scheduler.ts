@@ -1,0 +1,136 @@
+/**
+ * Shifts: strikes that leave a bare majority at work, and keep changing who belongs to it. Spare replicas hide mistakes,
+ * because what one node forgets, another still knows. Two bare majorities may share a single node, and then everything
+ * depends on what that node has promised and kept. This lane waits until the cluster works, and then looks at the nodes
+ * before each move of the game (shift-game.ts).
+ */
+import type { NodeId } from '../../core/ids.ts';
+import type { Inspection } from '../../core/inspection.ts';
+import type { Random } from '../../core/random.ts';
+import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
+import type { Result, Trigger } from '../../environments/faults.ts';
+import { type FaultScheduler, type CompletedOperation, earlier } from '../scheduler.ts';
+import type { ScheduleEffects } from '../fault-record.ts';
+import type { FaultTracker } from '../fault-tracker.ts';
+import type { NemesisView } from '../nemesis.ts';
+import type { SchedulerContext } from '../schedule-state.ts';
+import { ChurnFaults } from '../shift-faults.ts';
+import { ChurnController } from './controller.ts';
+import { ClusterView } from './cluster-view.ts';
+import type { ShortFaultPlan } from '../burst-scheduler.ts';
+
+export interface ChurnOptions extends Pick<NemesisView, 'membership'> {
+  readonly transitions: number;
+  /** The functions of the workload. Each should succeed before the first move, the only time without a fault. */
+  readonly functions: readonly string[];
+}
+
+type Stage =
+  /** Clients work at their own rate. */
+  | { readonly kind: 'warmup'; readonly until: Instant }
+  | {
+      readonly kind: 'inspecting';
+      readonly until: Instant;
+      readonly round: number;
+      readonly controller: ChurnController | null;
+    }
+  | { readonly kind: 'running'; readonly controller: ChurnController }
+  | { readonly kind: 'done' };
+
+/**
+ * The first move comes after so many writes if every function has succeeded, and after `mostWrites` anyway, because some
+ * functions belong to the final phase. It comes after `within` times the pace at the latest.
+ */
+const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
+
+export class ChurnScheduler implements FaultScheduler {
+  readonly #plan: ShortFaultPlan & ChurnOptions;
+  readonly #context: SchedulerContext;
+  readonly #random: Random;
+  readonly #cluster: ClusterView;
+  readonly #faults: ChurnFaults;
+  readonly #pendingFunctions: Set<string>;
+  #inspections = new Map<NodeId, Inspection>();
+  #writes = 0;
+  #stage: Stage;
+
+  constructor(plan: ShortFaultPlan & ChurnOptions, context: SchedulerContext, random: Random) {
+    this.#plan = plan;
+    this.#context = context;
+    this.#random = random;
+    this.#cluster = new ClusterView(context.nodes);
+    this.#faults = new ChurnFaults(plan, context, this.#cluster, random);
+    this.#pendingFunctions = new Set(plan.functions);
+    this.#stage = { kind: 'warmup', until: plus(plan.first, nanoseconds(warmup.timeout * plan.pace)) };
+  }
+
+  get tracker(): FaultTracker {
+    return this.#faults.tracker;
+  }
+
+  get until(): Instant | null {
+    const stage = this.#stage;
+    if (stage.kind === 'done') return this.tracker.until;
+    return earlier(this.tracker.until, stage.kind === 'running' ? stage.controller.until : stage.until);
+  }
+
+  stop(now: Instant, effects: ScheduleEffects): void {
+    this.#end(now, effects);
+    this.tracker.stop(now, effects);
+  }
+
+  expire(now: Instant, effects: ScheduleEffects): void {
+    this.tracker.expire(now, effects);
+    const stage = this.#stage;
+    if (stage.kind === 'warmup' && stage.until <= now) this.#inspect(now, null, effects);
+    if (stage.kind === 'inspecting' && stage.until <= now) this.#advance(now, stage.controller, effects);
+    if (stage.kind !== 'running') return;
+    stage.controller.expire(now, effects);
+    if (stage.controller.due > now) return;
+    if (stage.controller.transitionCount < this.#plan.transitions) return this.#inspect(now, stage.controller, effects);
+    this.#end(now, effects);
+    effects.finished();
+  }
+
+  onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
+    if (this.#stage.kind !== 'inspecting' || this.#stage.round !== round || !result.ok) return;
+    this.#inspections.set(node, result.value);
+    this.#cluster.observe(node, result.value);
+  }
+
+  onTrigger(now: Instant, trigger: Trigger, effects: ScheduleEffects): void {
+    if (trigger.kind === 'turn') this.#cluster.observe(trigger.node, trigger.after);
+    if (this.#stage.kind === 'running') this.#stage.controller.onTrigger(now, trigger, effects);
+  }
+
+  onOperation(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void {
+    const { f, node, result } = operation;
+    if (result === 'read-ok' && node !== undefined) this.#cluster.recordRead(node);
+    if (this.#stage.kind === 'running') return this.#stage.controller.onOperation(now, operation, effects);
+    if (this.#stage.kind !== 'warmup') return;
+    if (result === 'write-ok') this.#writes++;
+    if (result === 'write-ok' || result === 'read-ok') this.#pendingFunctions.delete(f);
+    if (this.#writes >= (this.#pendingFunctions.size === 0 ? warmup.writes : warmup.maxWrites))
+      this.#inspect(now, null, effects);
+  }
+
+  /** Nodes that are well answer at once; the others must not hold up the move. */
+  #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
+    const round = this.#context.nextRound();
+    this.#inspections = new Map();
+    this.#stage = { kind: 'inspecting', until: plus(now, microseconds(1)), round, controller };
+    for (const node of this.#context.nodes) effects.inspect(round, node);
+  }
+
+  #advance(now: Instant, existing: ChurnController | null, effects: ScheduleEffects): void {
+    const controller = existing ?? new ChurnController(now, this.#plan, this.#faults, this.#cluster, this.#random);
+    if (existing === null) controller.start(effects);
+    this.#stage = { kind: 'running', controller };
+    controller.advance(now, this.#inspections, effects);
+  }
+
+  #end(now: Instant, effects: ScheduleEffects): void {
+    this.#stage = { kind: 'done' };
+    effects.pauseClients(now);
+  }
+}
