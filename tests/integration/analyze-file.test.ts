@@ -87,7 +87,7 @@ it('for the consistency models that it keeps', async () => {
     ])
     .join('\n');
   const all = await analyze('stale.edn', stale, '--models', 'all');
-  expect(all.out).toMatch(/^The strongest that hold: sequential\. The weakest that are broken: linearizable\.\n/);
+  expect(all.out).toMatch(/^Strongest models that hold: sequential\. Weakest broken models: linearizable\.\n/);
   expect(all.code).toBe(1);
   expect((await analyze('stale.edn', stale, '--models', 'sequential,pram')).code).toBe(0);
   const unknown = await analyze('stale.edn', stale, '--models', 'sequental');
@@ -148,7 +148,7 @@ describe('wherever the history comes from', () => {
     const screen = { print: () => undefined, note: (line: string): void => void said.push(line), colour: false };
     expect(await main(['analyze', place.path('store')], screen)).toBe(254);
     expect(said.join('\n').replaceAll(place.folder, 'F')).toBe(
-      'F/store: expected a history, found a folder without history.edn, history.jsonl or history.txt; give F/store/latest.',
+      'F/store: expected a history, found a folder without history.edn, history.jsonl or history.txt; specify F/store/latest.',
     );
   });
 });

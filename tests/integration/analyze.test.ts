@@ -60,7 +60,7 @@ describe('analyze', () => {
     const empty = place.path('empty.jsonl');
     writeFileSync(empty, '');
     const { code, out } = await place.harness('analyze', empty);
-    expect(out).toContain('nothing was judged: there is no operation in this history');
+    expect(out).toContain('nothing was checked: the history has no operations');
     expect(code).toBe(2);
     const json = await place.harness('analyze', `${place.path('good/latest')}/history.jsonl`, '--json');
     expect(JSON.parse(json.out)).toMatchObject({ verdict: { valid: true } });

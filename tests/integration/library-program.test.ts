@@ -124,7 +124,7 @@ it('judges a file that is larger than the memory it may use, and leaves nothing 
 
   expect(stderr).toBe('');
   expect(stdout).toMatch(/^linearizable as cas-register: false \(99 of 100 keys proven; key 7 violated\)\n/);
-  expect(stdout).toMatch(/300,000 operations \(jsonl\) read in .* and judged in \d+ parts in /);
+  expect(stdout).toMatch(/300,000 operations \(jsonl\) read in .* and checked in \d+ parts in /);
   expect(exitCode).toBe(1);
   expect(readdirSync(place.folder).filter((name) => name.startsWith('knossos-'))).toEqual([]);
 });

@@ -46,7 +46,7 @@ it('finds nothing wrong with a correct store', async () => {
   await use(false);
   expect(await check('--models', 'all')).toMatchObject({
     code: 0,
-    out: expect.stringContaining('The strongest that hold: linearizable. The weakest that are broken: none.'),
+    out: expect.stringContaining('Strongest models that hold: linearizable. Weakest broken models: none.'),
   });
 });
 

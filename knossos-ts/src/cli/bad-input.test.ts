@@ -62,7 +62,7 @@ describe('bad input prints what to do and exits with 254', () => {
     [['check', 'nowhere', '-m', 'set'], 'nowhere does not exist. Specify a history file, or - for standard input.'],
     [
       ['check', '/', '-m', 'set'],
-      '/: expected a history, found a folder without history.edn, history.jsonl or history.txt; give the history file itself.',
+      '/: expected a history, found a folder without history.edn, history.jsonl or history.txt; specify the history file itself.',
     ],
     [['convert', 'a'], `Specify the output format: --to ${formatNames.join(', --to ')}.`],
   ])('%j', async (words, message) => {

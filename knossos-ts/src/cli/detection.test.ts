@@ -85,7 +85,7 @@ test('an initial value that does not fit the detected model is refused', async (
   expect(await check('add 1; read -> [1]', '--init', '5')).toMatchInlineSnapshot(`
     {
       "code": 254,
-      "err": "standard input: --init does not fit the model eventual-set: The initial value of a set must be a list of values; got 5.",
+      "err": "standard input: invalid --init for the model eventual-set: The initial value of a set must be a list of values; got 5.",
       "out": "",
     }
   `);
@@ -136,7 +136,10 @@ test.each<[string, string, string]>([
 ])('%s is undecided as %s, and %s is suggested', async (line, model, suggested) => {
   const { code, err } = await check(line, '--model', model);
 
-  expect([code, err]).toEqual([2, `Note: the operations fit --model ${suggested}. Without --model, it is detected.`]);
+  expect([code, err]).toEqual([
+    2,
+    `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
+  ]);
 });
 
 test.each(['read -> #{}; add 1; read -> #{1}', 'read -> [10 10]; transfer {}', 'read -> [10 10]; fail transfer {}'])(

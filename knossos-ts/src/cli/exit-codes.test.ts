@@ -19,7 +19,7 @@ describe('exit codes', () => {
     ])
       for (const output of ['text', 'json']) {
         const { code, out } = await run(['check', '-', ...flags, '--output', output], textOf(idle, 'jsonl'));
-        expect(out).toContain('nothing was judged: no operation succeeded');
+        expect(out).toContain('nothing was checked: no operation succeeded');
         expect(out).not.toMatch(/"valid": true| holds/);
         expect(code).toBe(2);
       }
@@ -36,13 +36,13 @@ describe('exit codes', () => {
 
   test('2: empty, or not decided in time', async () => {
     const empty = await run(['check', '-', '-m', 'cas-register']);
-    expect(empty.out).toContain('nothing was judged: there is no operation in this history');
+    expect(empty.out).toContain('nothing was checked: the history has no operations');
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 5_000; value++) long.does(1, 'write', value, null);
     const late = await run(['check', '-', '-m', 'register', '--time-limit', '0'], textOf(long.events, 'jsonl'));
     expect(late.out).toContain(
-      'linearizable as register: unknown (undecided: stopped while the file was read, after 2,000 events)',
+      'linearizable as register: unknown (undecided: stopped while reading the file, after 2,000 events)',
     );
     expect(late.code).toBe(2);
   });
@@ -60,7 +60,7 @@ describe('exit codes', () => {
       ['--models', 'linearizable'],
     ]) {
       const { code, out, err } = await run(['check', '-', ...flags], lines);
-      expect(out).toContain('violated in the order of the times, but not in that of the lines');
+      expect(out).toContain('violated in timestamp order but not in line order');
       expect(err).toContain(warning);
       expect(code).toBe(2);
     }
@@ -73,7 +73,7 @@ describe('exit codes', () => {
   test('a torn end is reported, and the rest is judged', async () => {
     const { code, err } = await run(['check', '-', '-m', 'register'], `${textOf(good, 'jsonl')}{"ind`);
     expect(err).toMatchInlineSnapshot(
-      `"Warning: the end of the history is torn and was dropped. Line 5: expected a JSON object, found "{\\"ind"."`,
+      `"Warning: the last event is truncated and was ignored. Line 5: expected a JSON object, found "{\\"ind"."`,
     );
     expect(code).toBe(0);
   });

@@ -70,7 +70,7 @@ describe.each([
       ['all', 'strict-serializable', 'serializable'].map((models) => check(tied, models)),
     );
 
-    expect(answers.map(({ err }) => err.includes('4 of 4 events share their time'))).toEqual([true, true, false]);
+    expect(answers.map(({ err }) => err.includes('4 of 4 events share a timestamp'))).toEqual([true, true, false]);
   });
 
   test('no level holds if no transaction succeeded', async () => {
@@ -111,7 +111,7 @@ test('undecided levels are listed', async () => {
 
   expect((await check(events, 'all')).out.split('\n').slice(0, 2)).toMatchInlineSnapshot(`
     [
-      "Isolation: the strongest levels that hold are none. The weakest that are ruled out: strong-snapshot-isolation.",
+      "Isolation: no level is known to hold. Weakest levels ruled out: strong-snapshot-isolation.",
       "- Undecided: strong-read-committed, strong-read-uncommitted, strong-session-serializable, strong-session-snapshot-isolation, strong-session-read-committed, strong-session-read-uncommitted, serializable, snapshot-isolation, read-committed and read-uncommitted (a value was written twice to the same key, so it is not known which write was read).",
     ]
   `);
@@ -122,7 +122,7 @@ test('undecided levels are listed', async () => {
       "out": "Isolation: serializable is undecided.
     - serializable is undecided: a value was written twice to the same key, so it is not known which write was read.
 
-    3 operations (jsonl) read in N ms and judged in N ms.
+    3 operations (jsonl) read in N ms and checked in N ms.
     ",
     }
   `);
@@ -133,7 +133,7 @@ test('levels hold if only the search finds the history linearizable', async () =
 
   expect(await codes(events, ['snapshot-isolation'])).toEqual([0]);
   expect((await check(events, 'all')).out.split('\n')[0]).toMatchInlineSnapshot(
-    `"Isolation: the strongest levels that hold are strict-serializable. The weakest that are ruled out: none."`,
+    `"Isolation: the strongest levels that hold are strict-serializable. Weakest levels ruled out: none."`,
   );
 });
 
@@ -159,14 +159,14 @@ test('a read skew is explained for both orders of the writers', async () => {
 
   expect((await check(events, 'snapshot-isolation')).out).toMatchInlineSnapshot(`
     "Isolation: snapshot-isolation is ruled out.
-    - G-single rules out snapshot-isolation. In either order of two writers, these transactions, by the indices of their invocations, form a cycle:
+    - G-single rules out snapshot-isolation. Whichever of two writers comes first, these transactions (numbered by invocation index) form a cycle:
       - #2 comes before #3: the first read 10 from x, written by process 0's transaction #0 (assuming that #0 wrote before #3), and missed 12, which the second wrote there.
       - #3 comes before #2: the second read 18 from y, which the first had written.
       In the other order:
       - #0 comes before #2: the second read 10 from x, which the first had written.
       - #2 comes before #0: the first read 18 from y, written by process 2's transaction #3 (assuming that #3 wrote before #0), and missed 20, which the second wrote there.
 
-    3 operations (jsonl) read in N ms and judged in N ms.
+    3 operations (jsonl) read in N ms and checked in N ms.
     "
   `);
 });

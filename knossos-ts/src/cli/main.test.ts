@@ -17,7 +17,7 @@ describe('events with the same time', () => {
   test('are concurrent, and many of them cause a warning that says what to do', async () => {
     const { code, out, err } = await run(['check', file(frozen), '-m', 'register']);
     expect(err).toMatchInlineSnapshot(
-      `"Warning: 6 of 6 events share their time with another and count as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise times."`,
+      `"Warning: 6 of 6 events share a timestamp with another event and are treated as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise timestamps."`,
     );
     expect(out).toContain('linearizable as register: true');
     expect(code).toBe(0);
@@ -53,8 +53,8 @@ describe('a violated history', () => {
     [
       `linearizable as register: false (${key === '' ? 'violated' : '0 of 1 key proven; key 17 violated'})`,
       times
-        ? `Process 7 read 41${key}, N ms after process 3 had been told that 42 was written.`
-        : `Process 7 read 41${key}, after process 3 had been told that 42 was written.`,
+        ? `Process 7 read 41${key}, N ms after process 3's write of 42 was acknowledged.`
+        : `Process 7 read 41${key}, after process 3's write of 42 was acknowledged.`,
       '',
       '  process 1  ├ write 41 ┤',
       '  process 3               ├ write 42 ┤',
@@ -68,7 +68,7 @@ describe('a violated history', () => {
       const { code, out, err } = await run(['check', fileOf('history', textOf(stale, format)), '--model', 'register']);
       expect(err).toBe('');
       expect(out.startsWith(sentence(true, ' from key 17'))).toBe(true);
-      expect(out).toMatch(new RegExp(`3 operations \\(${format}\\) read in N ms and judged in N ms\\.\n$`));
+      expect(out).toMatch(new RegExp(`3 operations \\(${format}\\) read in N ms and checked in N ms\\.\n$`));
       expect(code).toBe(1);
     },
   );
@@ -108,16 +108,16 @@ describe('the consistency models of a history', () => {
     );
     expect(err).toBe('');
     expect(out).toMatchInlineSnapshot(`
-      "The strongest that hold: sequential. The weakest that are broken: linearizable.
+      "Strongest models that hold: sequential. Weakest broken models: linearizable.
 
         linearizable  broken
         sequential    holds
         pram          holds, since sequential does
 
-      linearizable: Process 7 read 41 from key 17, N ms after process 3 had been told that 42 was written.
-      - A second, independent method agrees.
+      linearizable: Process 7 read 41 from key 17, N ms after process 3's write of 42 was acknowledged.
+      - An independent check confirms the violation.
 
-      3 operations (edn) read in N ms and judged in N ms.
+      3 operations (edn) read in N ms and checked in N ms.
       "
     `);
     expect(code).toBe(1);
@@ -152,12 +152,12 @@ describe('the consistency models of a history', () => {
 
   test('are unknown if nothing was read, or if time ran out', async () => {
     const empty = await run(['check', '-', '--models', 'all']);
-    expect(empty.out).toContain('nothing was judged: there is no operation in this history');
+    expect(empty.out).toContain('nothing was checked: the history has no operations');
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 2_000; value++) long.does(1, 'write', value, null);
     const late = await run(['check', '-', '--models', 'causal', '--time-limit', '0'], textOf(long.events, 'jsonl'));
-    expect(late.out).toContain('  causal  unknown: stopped while the file was read, after 2,000 events');
+    expect(late.out).toContain('  causal  unknown: stopped while reading the file, after 2,000 events');
     expect(late.code).toBe(2);
   });
 });

@@ -41,7 +41,10 @@ test.each([
 ])('%s with %s warns that a result was not judged', async (line, flags, example) => {
   const { code, err } = await check(line, flags);
 
-  expect([code, err]).toEqual([0, expect.stringContaining(`1 update were not judged; for example, ${example}.`)]);
+  expect([code, err]).toEqual([
+    0,
+    expect.stringContaining(`1 update result was not checked; for example, ${example}.`),
+  ]);
 });
 
 test('acknowledgements and repeated inputs are not results', async () => {
@@ -78,7 +81,7 @@ test.each([
   ['read [1 nil] -> [1 0]; write [1 1]', 'causal'],
 ])('%s with --models %s suggests the initial value', async (line, models) => {
   expect((await check(line, `--models ${models}`)).err).toBe(
-    'Note: process 0 read 0 from key 1 before anything wrote it. If every key started with that value, say so with --init 0.',
+    'Note: process 0 read 0 from key 1 before anything wrote it. If every key started with that value, specify it with --init 0.',
   );
   expect((await check(line, `--models ${models} --init 0`)).code).toBe(0);
 });

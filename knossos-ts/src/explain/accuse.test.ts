@@ -21,7 +21,7 @@ test('the first of several stale reads is accused, not the one that is furthest 
   const found = counterexampleOf(events);
 
   expect(found.sentence).toMatchInlineSnapshot(
-    `"Process 2 read 1 from key 17, 1 ms after process 1 had been told that 2 was written."`,
+    `"Process 2 read 1 from key 17, 1 ms after process 1's write of 2 was acknowledged."`,
   );
   expect(accused(found)).toMatchObject({ process: 2, f: 'read' });
 });
@@ -32,7 +32,7 @@ test('a cas that was refused after somebody had seen its value is accused, and n
 
   expect(counterexampleOf(events)).toMatchObject({
     sentence:
-      'Process 2 was refused a cas from 1 on key 17, although process 3 had read 5 by then, which nothing else had tried to write.',
+      'Process 2 had its cas from 1 to 5 refused on key 17, although process 3 had read 5 by then, and no other operation had tried to write 5.',
     impossible: 2,
     verified: true,
   });
@@ -47,7 +47,7 @@ test('a queue that seemed empty is explained by the dequeue that might have empt
   expect(accused(found)).toMatchObject({ process: 2, output: 3 });
   expect(found).toMatchObject({
     sentence:
-      "Process 3 found the queue empty on key 17, 4 ms after process 1's enqueue of 2 was over, although 2 was never dequeued; this became certain when process 2 dequeued 3 on key 17.",
+      "Process 3 found the queue empty on key 17, 4 ms after process 1's enqueue of 2 finished, although 2 was never dequeued; this became certain when process 2 dequeued 3 on key 17.",
     verified: true,
   });
 });

@@ -28,7 +28,7 @@ export function alternativesOf(
   return [
     ...keptOut.slice(0, most.keptOut).map(({ early, late }) => ({
       title: `${capital(name(early))} before ${name(late)}`,
-      why: `${capital(name(late, true))} was over${ahead(late, early)} before ${name(early, true)} began.`,
+      why: `${capital(name(late, true))} finished${ahead(late, early)} before ${name(early, true)} started.`,
     })),
     ...orders.deadEnds.slice(0, most.deadEnds).map((end) => deadEnd(end, name)),
     ...known
@@ -37,10 +37,10 @@ export function alternativesOf(
         const isOpen = operations.some(({ id, type }) => id === operation.id && type === 'ok');
         const doubt = isOpen
           ? `${capital(name(operation, true))} was still in progress`
-          : `Nobody knows whether ${name(operation, true)} took effect`;
+          : `The outcome of ${name(operation, true)} is unknown`;
         return {
-          title: `${capital(name(operation))} late, or never`,
-          why: `${doubt}. It was tried at every place and left out; no order becomes legal.`,
+          title: `${capital(name(operation))} taking effect later, or never`,
+          why: `${doubt}. No order is legal, wherever it is placed and even if it is omitted.`,
         };
       }),
   ];
@@ -54,5 +54,5 @@ const ahead = (late: Operation, early: Operation): string => {
 function deadEnd({ operations, refused, why }: LegalOrder, name: ReturnType<typeof namesAmong>): Alternative {
   const title =
     operations.length === 0 ? `${capital(name(refused))} first` : `First ${listed(operations.map((one) => name(one)))}`;
-  return { title, why: `Then ${name(refused, true)} does not fit: ${why}.` };
+  return { title, why: `Then ${name(refused, true)} is impossible: ${why}.` };
 }

@@ -28,11 +28,11 @@ test('a stale read is explained by a newer write, and by why no other order is l
       "alternatives": [
         {
           "title": "The read of 41 before the write of 42",
-          "why": "Process 3's write of 42 was over 431 ms before process 7's read of 41 began.",
+          "why": "Process 3's write of 42 finished 431 ms before process 7's read of 41 started.",
         },
         {
           "title": "The write of 42 before the write of 41",
-          "why": "Process 1's write of 41 was over 254 ms before process 3's write of 42 began.",
+          "why": "Process 1's write of 41 finished 254 ms before process 3's write of 42 started.",
         },
       ],
       "forced": [
@@ -40,19 +40,19 @@ test('a stale read is explained by a newer write, and by why no other order is l
           "after": 2,
           "before": 0,
           "rule": "real-time",
-          "why": "The write of 41 finished at 0.0020 s; the write of 42 began at 0.2555 s, 254 ms later.",
+          "why": "The write of 41 finished at 0.0020 s; the write of 42 started at 0.2555 s, 254 ms later.",
         },
         {
           "after": 4,
           "before": 2,
           "rule": "real-time",
-          "why": "The write of 42 finished at 0.2565 s; the read of 41 began at 0.6875 s, 431 ms later.",
+          "why": "The write of 42 finished at 0.2565 s; the read of 41 started at 0.6875 s, 431 ms later.",
         },
         {
           "after": 4,
           "before": 0,
           "rule": "reads-from",
-          "why": "Only the write of 41, invoked at 0.0010 s, puts 41 there; the read of 41 saw it by 0.6885 s.",
+          "why": "Only the write of 41, invoked at 0.0010 s, can have produced 41; the read of 41 saw it by 0.6885 s.",
         },
       ],
       "impossible": 4,
@@ -71,7 +71,7 @@ test('a stale read is explained by a newer write, and by why no other order is l
         "operation": 4,
         "why": "the value is 42 here, and the read saw 41",
       },
-      "sentence": "Process 7 read 41 from key 17 at node n1, 431 ms after process 3 had been told that 42 was written.",
+      "sentence": "Process 7 read 41 from key 17 at node n1, 431 ms after process 3's write of 42 was acknowledged.",
       "verified": true,
     }
   `);
@@ -81,7 +81,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
   [
     'a lost write',
     new Script().does(1, 'write', 7, null).does(4, 'read', null, null, 'n1'),
-    'Process 4 read null from key 17 at node n1, although process 1 had been told 1 ms before that 7 was written, and nothing that could put null back was ever invoked.',
+    "Process 4 read null from key 17 at node n1, although process 1's write of 7 was acknowledged 1 ms earlier, and no operation that could restore null was ever invoked.",
   ],
   [
     'a value from nowhere',
@@ -91,12 +91,12 @@ const sentences: readonly (readonly [string, Script, string])[] = [
   [
     'a value of a write that failed',
     new Script().invoke(2, 'write', 9).fail(2, 'write').does(4, 'read', null, 9),
-    "Process 4 read 9 from key 17, although process 2's write of 9 surely failed and nothing else ever wrote 9.",
+    "Process 4 read 9 from key 17, although process 2's write of 9 definitely failed and nothing else ever wrote 9.",
   ],
   [
     'a value from the future',
     new Script().does(4, 'read', null, 9).wait(1_234).does(2, 'write', 9, null),
-    "Process 4 read 9 from key 17, 1.23 s before process 2's write of 9 began.",
+    "Process 4 read 9 from key 17, 1.23 s before process 2's write of 9 started.",
   ],
   [
     'a lost update',
@@ -106,7 +106,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .invoke(3, 'cas', [1, 3])
       .ok(2, 'cas', swapped)
       .ok(3, 'cas', swapped),
-    'Process 2 and process 3 both swapped 1 on key 17, for 2 and for 3, although 1 was written only once.',
+    'Process 2 and process 3 both ran a successful cas from 1 on key 17 (to 2 and to 3), although 1 was written only once.',
   ],
   [
     'a value that goes and comes back',
@@ -118,7 +118,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .does(5, 'read', null, 1)
       .ok(1, 'write')
       .ok(2, 'write'),
-    "Process 3's read of 1 was over before process 4's read of 2 began, and process 4's read of 2 was over before process 5's read of 1 began; so 1 and 2 would each have to come wholly before the other.",
+    "Process 3's read of 1 finished before process 4's read of 2 started, and process 4's read of 2 finished before process 5's read of 1 started; so 1 would have to be both older and newer than 2.",
   ],
   [
     'a refused cas that saw an old value',
@@ -126,12 +126,12 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .does(1, 'write', 1, null)
       .does(2, 'write', 2, null)
       .does(2, 'cas', [9, 4], { swapped: false, current: 1 }),
-    'Process 2 was refused a cas from 9 on key 17 and told that the value was 1, 1 ms after it had been told that 2 was written.',
+    'Process 2 had its cas from 9 to 4 refused on key 17 and found the value 1, 1 ms after its own write of 2 was acknowledged.',
   ],
   [
     'a cas that was refused without cause',
     new Script().does(1, 'write', 1, null).does(2, 'cas', [1, 4], { swapped: false }),
-    'Process 2 was refused a cas from 1 on key 17, 1 ms after process 1 had been told that 1 was written, and nothing that could change it was invoked since.',
+    "Process 2 had its cas from 1 to 4 refused on key 17, 1 ms after process 1's write of 1 was acknowledged, and no operation that could change the value was invoked after that.",
   ],
   [
     'values that are not unique',
@@ -141,7 +141,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .does(1, 'write', 1, null)
       .does(1, 'write', 2, null)
       .does(4, 'read', null, 1),
-    'Process 4 read 1 from key 17, 1 ms after process 1 had been told that 2 was written, with nothing that could make it 1 in progress since.',
+    "Process 4 read 1 from key 17, 1 ms after process 1's write of 2 was acknowledged, and no operation that could restore 1 was in progress after that.",
   ],
   [
     'a violation without a specific explanation',
@@ -156,7 +156,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
       .does(4, 'read', null, 1)
       .ok(1, 'write')
       .ok(2, 'write'),
-    'No order of these 7 operations on key 17 explains what they saw: after 6 of them the value is 2, and then process 4 cannot have read 1 from key 17.',
+    'No order of these 7 operations on key 17 explains their results: after 6 of them the value is 2, so process 4 cannot have read 1 from key 17.',
   ],
 ];
 
@@ -179,7 +179,7 @@ test('a stale read among 400 operations is explained with three', () => {
 
   expect(counterexample.operations).toHaveLength(3);
   expect(counterexample.sentence).toMatch(
-    /^Process \d+ read \d+ from key k, [\d.]+ ms after process \d+ had been told that \d+ was written\.$/,
+    /^Process \d+ read \d+ from key k, [\d.]+ ms after process \d+'s write of \d+ was acknowledged\.$/,
   );
   expect(counterexample.verified).toBe(true);
 });
@@ -219,7 +219,7 @@ test('a text that became shorter is explained at once, although many appends hav
     valid: false,
     counterexample: {
       sentence:
-        'Process 1 got "x<7><6><5><4><3><2><1>" on key a, 1 ms after it had got "x<7><6><5><4><3><2><1><0>", and no put can have come in between.',
+        'Process 1 got "x<7><6><5><4><3><2><1>" on key a, 1 ms after it had got "x<7><6><5><4><3><2><1><0>", and no put can have taken effect in between.',
       operations: [{ f: 'get' }, { f: 'get' }],
       verified: true,
     },
@@ -227,7 +227,7 @@ test('a text that became shorter is explained at once, although many appends hav
 });
 
 test('operations that return after the point of failure may have any result', () => {
-  // The read of 9 overlaps the failing read, and its write began only after that, so it is irrelevant.
+  // The read of 9 overlaps the failing read, and its write started only after that, so it is irrelevant.
   const script = new Script().does(1, 'write', 1, null).does(1, 'write', 2, null).invoke(2, 'read').invoke(3, 'read');
   script.ok(2, 'read', 1).invoke(4, 'write', 9).ok(3, 'read', 9).ok(4, 'write');
 
@@ -247,12 +247,12 @@ test.each<[Parameters<typeof checkSync>[1]['model'], Script, string]>([
   [
     'put-if-absent',
     new Script('a').does(0, 'insert', 1, { inserted: false, current: '0' }),
-    'Process 0 was refused an insert of 1 at key a and told that the value was "0", but nothing ever tried to write "0" there.',
+    'Process 0 had its insert of 1 refused at key a and found the value "0", but nothing ever tried to write "0" there.',
   ],
   [
     'put-if-absent',
     new Script('a').does(0, 'insert', 1, { inserted: true }).does(1, 'insert', 2, { inserted: true }),
-    'Process 1 inserted 2 at key a, although process 0 had been told 1 ms before that 1 was inserted, and nothing that could put null back was ever invoked.',
+    "Process 1 inserted 2 at key a, although process 0's insert of 1 was acknowledged 1 ms earlier, and no operation that could restore null was ever invoked.",
   ],
   [
     'set',
@@ -262,7 +262,7 @@ test.each<[Parameters<typeof checkSync>[1]['model'], Script, string]>([
   [
     'append-string',
     new Script('a').does(0, 'get', null, 'x'),
-    'Nothing explains what the only operation on key a saw: at the beginning the text is "", and process 0 cannot have got "x" on key a.',
+    'Nothing explains the result of the only operation on key a: initially the text is "", so process 0 cannot have got "x" on key a.',
   ],
 ])('%s: operations are described in the terms of the data type (%#)', (dataType, script, sentence) => {
   const { verdict } = checkSync(script.events, { model: dataType });

@@ -7,7 +7,7 @@ import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey } from '../history/value.ts';
 import { attemptedValue, observedValue, producedValue, refusal } from '../data-types/register-values.ts';
 import type { Evidence } from './evidence.ts';
-import { deed, gap, knowledge, never, whose } from './phrases.ts';
+import { deed, gap, precedent, never, whose } from './phrases.ts';
 
 export type ExplanationKind =
   | 'thin-air'
@@ -65,14 +65,14 @@ function unfounded(evidence: Evidence, _: readonly Operation[], subject: Operati
     const early = gap(subject.completedAt, first.invokedAt, 'before');
     return {
       kind: 'read-from-the-future',
-      sentence: `${who}, ${early} ${whose(first)} began.`,
+      sentence: `${who}, ${early} ${whose(first)} started.`,
       ...(isOrigin(first) ? { later: first } : {}),
     };
   }
   const attempts = evidence.idleAttempts(seen).filter((attempt) => attempt !== subject);
   const failed = attempts.find(({ called }) => called <= subject.returned);
   if (failed !== undefined) {
-    const fate = failed.type === 'fail' ? `${whose(failed)} surely failed` : refusalOf(failed);
+    const fate = failed.type === 'fail' ? `${whose(failed)} definitely failed` : refusalOf(failed);
     const sentence = `${who}, although ${fate} and nothing else ever wrote ${shown}.`;
     return { kind: 'failed-write-seen', sentence };
   }
@@ -102,13 +102,13 @@ function lostUpdate(evidence: Evidence, operations: readonly Operation[], subjec
   if (rival === undefined) return undefined;
   const named = subject.key === null ? '' : ` on key ${showKey(subject.key)}`;
   const shown = showValue(from);
-  const once = evidence.isInitial(from) ? `was the value at the beginning only` : `was written only once`;
+  const once = evidence.isInitial(from) ? `was the initial value and was never written` : `was written only once`;
   const [one, other] = [made(rival), made(subject)];
   const who =
     rival.process === subject.process
-      ? `Process ${rival.process} twice swapped`
-      : `Process ${rival.process} and process ${subject.process} both swapped`;
-  const sentence = `${who} ${shown}${named}, for ${one} and for ${other}, although ${shown} ${once}.`;
+      ? `Process ${rival.process} twice ran a successful cas from`
+      : `Process ${rival.process} and process ${subject.process} both ran a successful cas from`;
+  const sentence = `${who} ${shown}${named} (to ${one} and to ${other}), although ${shown} ${once}.`;
   return { kind: 'lost-update', sentence };
 }
 
@@ -135,19 +135,18 @@ function stale(evidence: Evidence, operations: readonly Operation[], subject: Op
     .toSorted((one, other) => rank(one) - rank(other) || one.returned - other.returned);
   if (witness === undefined) return undefined;
   const who = `Process ${subject.process} ${deed(subject)}`;
-  const knower = witness.process === subject.process ? 'it' : `process ${witness.process}`;
   if (!evidence.isInitial(seen) || evidence.makers(seen).length > 0) {
     const later = gap(witness.completedAt, subject.invokedAt, 'after');
-    const newer = rank(witness) === 1 ? `, which came after ${showValue(seen)}` : '';
-    const sentence = `${who}, ${later} ${knower} ${knowledge(witness)}${newer}${noReturn(evidence, seen, witness, subject)}.`;
+    const newer = rank(witness) === 1 ? `, which is newer than ${showValue(seen)}` : '';
+    const sentence = `${who}, ${later} ${precedent(witness, subject)}${newer}${noReturn(evidence, seen, witness, subject)}.`;
     return { kind: 'stale', sentence };
   }
-  const earlier = gap(witness.completedAt, subject.invokedAt, 'before');
+  const earlier = gap(witness.completedAt, subject.invokedAt, 'earlier');
   const shown = showValue(seen);
   const nothing = evidence.idleAttempts(seen).some((attempt) => attempt !== subject)
-    ? `nothing that could have put ${shown} back took effect`
-    : `nothing ${attemptsItself(subject, seen) ? 'else ' : ''}that could put ${shown} back was ever invoked`;
-  const sentence = `${who}, although ${knower} ${knowledge(witness, ` ${earlier}`)}, and ${nothing}.`;
+    ? `no operation that could restore ${shown} took effect`
+    : `no ${attemptsItself(subject, seen) ? 'other ' : ''}operation that could restore ${shown} was ever invoked`;
+  const sentence = `${who}, although ${precedent(witness, subject)} ${earlier}, and ${nothing}.`;
   return { kind: 'lost-write', sentence };
 }
 
@@ -155,7 +154,8 @@ function stale(evidence: Evidence, operations: readonly Operation[], subject: Op
 function noReturn(evidence: Evidence, seen: Value, witness: Operation, subject: Operation): string {
   if (evidence.isUnique(seen)) return '';
   const shown = showValue(seen);
-  if (evidence.isAtRest(seen, witness, subject)) return `, with nothing that could make it ${shown} in progress since`;
+  if (evidence.isAtRest(seen, witness, subject))
+    return `, and no operation that could restore ${shown} was in progress after that`;
   return evidence.isUniqueFor(seen, subject) ? `, and ${shown} had been written only once by then` : '';
 }
 
@@ -186,7 +186,7 @@ function wronglyRefused(
   if (refused === undefined || from === undefined) return undefined;
   const who = `Process ${subject.process} ${deed(subject)}`;
   if (refused.current !== undefined && sameValue(refused.current, from)) {
-    return { kind: 'wrongly-refused', sentence: `${who}, which is what the cas expected.` };
+    return { kind: 'wrongly-refused', sentence: `${who}, which is the value that the cas expected.` };
   }
   const maker = operations.find(
     (other) =>
@@ -196,12 +196,11 @@ function wronglyRefused(
       evidence.lastsFrom(other, subject),
   );
   if (maker === undefined) return undefined;
-  const knower = maker.process === subject.process ? 'it' : `process ${maker.process}`;
   const later = gap(maker.completedAt, subject.invokedAt, 'after');
   const nothing = evidence.wasAttackedFrom(maker, subject)
-    ? 'nothing that could have changed it took effect since'
-    : 'nothing that could change it was invoked since';
-  const sentence = `${who}, ${later} ${knower} ${knowledge(maker)}, and ${nothing}.`;
+    ? 'no operation that could change the value took effect after that'
+    : 'no operation that could change the value was invoked after that';
+  const sentence = `${who}, ${later} ${precedent(maker, subject)}, and ${nothing}.`;
   return { kind: 'wrongly-refused', sentence };
 }
 
@@ -220,7 +219,7 @@ function seenThoughRefused(
   if (witness === undefined) return undefined;
   const others = [...evidence.makers(value), ...evidence.idleAttempts(value)].filter((other) => other !== subject);
   if (others.some(({ called }) => called <= witness.returned)) return undefined;
-  const sentence = `Process ${subject.process} ${deed(subject)}, although process ${witness.process} ${knowledge(witness)} by then, which nothing else had tried to write.`;
+  const sentence = `Process ${subject.process} ${deed(subject)}, although ${precedent(witness)} by then, and no other operation had tried to write ${showValue(value)}.`;
   return { kind: 'seen-though-refused', sentence };
 }
 
@@ -238,9 +237,9 @@ function flicker(evidence: Evidence, operations: readonly Operation[], subject: 
       const back = about(other).find((operation) => operation.returned < subject.called);
       if (forth === undefined || back === undefined) continue;
       const [a, b] = [showValue(mine), showValue(other)];
-      const first = `${capital(whose(forth.before))} was over before ${whose(forth.after)} began`;
-      const second = `${whose(back)} was over before ${whose(subject)} began`;
-      const sentence = `${first}, and ${second}; so ${a} and ${b} would each have to come wholly before the other.`;
+      const first = `${capital(whose(forth.before))} finished before ${whose(forth.after)} started`;
+      const second = `${whose(back)} finished before ${whose(subject)} started`;
+      const sentence = `${first}, and ${second}; so ${a} would have to be both older and newer than ${b}.`;
       return { kind: 'flicker', sentence };
     }
   }

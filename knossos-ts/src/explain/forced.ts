@@ -38,7 +38,7 @@ function* realTime(operations: readonly Operation[], words: Words | undefined): 
     for (const after of operations) {
       // For later calls, the order follows from the operation that returned first.
       if (before.returned >= after.called || firstReturn < after.called) continue;
-      const why = `${capital(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} began at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
+      const why = `${capital(name(before))} finished at ${instant(before.completedAt)}; ${name(after)} started at ${instant(after.invokedAt)}${later(after.invokedAt - before.completedAt)}.`;
       yield { before: before.id, after: after.id, rule: 'real-time', why };
     }
   }
@@ -54,7 +54,7 @@ function* readsFrom(evidence: Evidence, operations: readonly Operation[]): Gener
     if (maker === undefined || others.length > 0 || maker === after || !operations.includes(maker)) continue;
     const source = observedValue(maker);
     if (source !== undefined && sameValue(source, seen)) continue;
-    const why = `Only the ${noun(maker)}, invoked at ${instant(maker.invokedAt)}, puts ${showValue(seen)} there; the ${noun(after)} saw it by ${instant(after.completedAt)}.`;
+    const why = `Only the ${noun(maker)}, invoked at ${instant(maker.invokedAt)}, can have produced ${showValue(seen)}; the ${noun(after)} saw it by ${instant(after.completedAt)}.`;
     yield { before: maker.id, after: after.id, rule: 'reads-from', why };
   }
 }

@@ -50,7 +50,7 @@ function withEffectOf(
   return place === -1 ? order : order.slice(0, place);
 }
 
-export const noWay = 'every way to let it happen ends here';
+export const noWay = 'no legal order includes it';
 
 /** Why `accused` cannot happen after these operations. */
 export function whyRefused(dataType: DataType<unknown>, order: readonly Operation[], accused: Operation): string {

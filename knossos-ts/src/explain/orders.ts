@@ -97,7 +97,7 @@ const rank = ({ operations, refused }: LegalOrder, accused: Operation): number =
 export function endingAt(accused: Operation, order: LegalOrder, words?: Words): LegalOrder {
   const place = order.operations.indexOf(accused);
   if (place === -1) return order;
-  const why = `after it, ${whose(order.refused, words)} does not fit: ${order.why}`;
+  const why = `after it, ${whose(order.refused, words)} is impossible: ${order.why}`;
   return { operations: order.operations.slice(0, place), refused: accused, why };
 }
 

@@ -50,8 +50,9 @@ export function deed(operation: Operation, words?: Words): string {
   if (f === 'read') return `read ${showValue(output)}${named && ` from ${named}`}${at}`;
   if (f === 'write' || f === 'delete') {
     const refused = refusal(operation);
-    const what = f === 'write' ? `a write of ${showValue(input)}` : 'a delete';
-    if (refused !== undefined) return `was refused ${what}${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
+    const what = f === 'write' ? `write of ${showValue(input)}` : 'delete';
+    if (refused !== undefined)
+      return `had its ${what} refused${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
   }
   if (f === 'write') return `wrote ${showValue(input)}${named && ` to ${named}`}${at}`;
   if (isInsert(operation)) return insertDeed(operation, named && ` at ${named}`, at);
@@ -60,18 +61,18 @@ export function deed(operation: Operation, words?: Words): string {
   const refused = refusal(operation);
   const [from, to] = [showPart(input, 0), showPart(input, 1)];
   if (refused === undefined) return `swapped ${from} for ${to}${named && ` on ${named}`}${at}`;
-  return `was refused a cas from ${from}${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
+  return `had its cas from ${from} to ${to} refused${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
 }
 
 function insertDeed(operation: Operation, on: string, at: string): string {
   const refused = refusal(operation);
   const shown = showValue(operation.input);
   if (refused === undefined) return `inserted ${shown}${on}${at}`;
-  return `was refused an insert of ${shown}${on}${at}${currentValueIn(refused)}`;
+  return `had its insert of ${shown} refused${on}${at}${currentValueIn(refused)}`;
 }
 
 const currentValueIn = ({ current }: Refusal): string =>
-  current === undefined ? '' : ` and told that the value was ${showValue(current)}`;
+  current === undefined ? '' : ` and found the value ${showValue(current)}`;
 
 /** For registers only. A custom data type without `words` may have an insert with other results. */
 const isInsert = ({ f, type, output }: Operation): boolean =>
@@ -84,24 +85,17 @@ export const place = ({ key, node }: Operation): string =>
   `${key === null ? '' : ` on key ${showKey(key)}`}${node === undefined ? '' : ` at node ${node}`}`;
 
 /**
- * What the process knew after the operation returned. Follows "process 3": `had been told that 42 was written`. `when`:
- * ` 431 ms before`.
+ * Returns a clause that describes the result of an earlier operation: `process 3's write of 42 was acknowledged`. If
+ * `subject` belongs to the same process, the clause uses a pronoun: `it had read 42`.
  */
-export function knowledge(operation: Operation, when = ''): string {
-  const { f, input, output } = operation;
-  if (f === 'read') return `had read ${showValue(output)}${when}`;
-  if (f === 'write') return `had been told${when} that ${showValue(input)} was written`;
-  if (isInsert(operation) && refusal(operation) === undefined) {
-    return `had been told${when} that ${showValue(input)} was inserted`;
-  }
-  if (f === 'delete' && input === null) return `had been told${when} that the value was deleted`;
-  const refused = refusal(operation);
-  if (refused?.current !== undefined) {
-    return `had been told${when} by a refused ${f} that the value was ${showValue(refused.current)}`;
-  }
-  return isList(input)
-    ? `had been told${when} that its cas swapped ${showPart(input, 0)} for ${showPart(input, 1)}`
-    : `had completed ${f}${when}`;
+export function precedent(operation: Operation, subject?: Operation): string {
+  const { f, process, output } = operation;
+  const isOwn = process === subject?.process;
+  if (f === 'read') return `${isOwn ? 'it' : `process ${process}`} had read ${showValue(output)}`;
+  const owner = isOwn ? 'its own' : `process ${process}'s`;
+  const current = refusal(operation)?.current;
+  if (current !== undefined) return `${owner} refused ${f} had found the value ${showValue(current)}`;
+  return `${owner} ${noun(operation)} was acknowledged`;
 }
 
 /** Follows "nothing": `ever added 5 there`; `had added 5 there by then` if an operation tried it later. */

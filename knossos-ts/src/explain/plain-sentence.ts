@@ -23,18 +23,18 @@ export function plainSentence(
   // The state of an object with parts is described by its changes, so there is nothing to say about the initial one.
   const hasParts = dataType.partsOf !== undefined;
   if (operations.length === 1) {
-    const alone = `Nothing explains what the only operation${named} saw`;
+    const alone = `Nothing explains the result of the only operation${named}`;
     if (order === undefined || hasParts) return `${alone}: ${who} cannot have ${perfect(impossible, words)}.`;
     const held = dataType.describe(dataType.init);
-    return `${alone}: at the beginning the ${state} is ${held}, and ${who} cannot have ${perfect(impossible, words)}.`;
+    return `${alone}: initially the ${state} is ${held}, so ${who} cannot have ${perfect(impossible, words)}.`;
   }
-  const none = `No order of ${these}${counted(operations.length, 'operation')}${named} explains what they saw`;
+  const none = `No order of ${these}${counted(operations.length, 'operation')}${named} explains their results`;
   if (order === undefined) return `${none} by the time ${who} ${deed(impossible, words)}.`;
   const left = stepsOf(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
   if (hasParts && left === dataType.describe(dataType.init))
     return `${none}: ${who} cannot have ${perfect(impossible, words)}.`;
-  const when = order.length === 0 ? 'at the beginning' : `after ${count(order.length)} of them`;
-  return `${none}: ${when} the ${state} is ${left}, and then ${who} cannot have ${perfect(impossible, words)}.`;
+  const when = order.length === 0 ? 'initially' : `after ${count(order.length)} of them`;
+  return `${none}: ${when} the ${state} is ${left}, so ${who} cannot have ${perfect(impossible, words)}.`;
 }
 
 /** The words of `deed` after "cannot have". Only two verbs change. */

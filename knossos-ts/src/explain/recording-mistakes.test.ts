@@ -12,7 +12,7 @@ function explained(dataType: DataTypeName, script: Script): { readonly sentence:
 
 test.each([
   ['register', new Script().does(1, 'write', 4, null).does(2, 'read', null, '4'), 'number 4'],
-  ['register', new Script().does(1, 'write', '4', null).does(2, 'read', null, 4), 'text "4"'],
+  ['register', new Script().does(1, 'write', '4', null).does(2, 'read', null, 4), 'string "4"'],
   ['cas-register', new Script().does(1, 'write', 4, null).does(2, 'cas', ['4', 5], { swapped: true }), 'number 4'],
   ['set', new Script().does(1, 'add', 4, null).does(2, 'read', null, ['4']), 'number 4'],
   ['fifo-queue', new Script().does(1, 'enqueue', 4, null).does(2, 'dequeue', null, '4'), 'number 4'],
@@ -26,7 +26,7 @@ test.each([
   'a %s that returns another type of value gets a hint about the written value (%#)',
   (model, script, written) => {
     expect(explained(model, script)).toEqual({
-      sentence: expect.stringMatching(new RegExp(`; what was written is the ${written}\\.$`)),
+      sentence: expect.stringMatching(new RegExp(`; the written value is the ${written}\\.$`)),
       initial: undefined,
     });
   },
@@ -67,11 +67,11 @@ test.each([
   const script = new Script().invoke(1, f, 9).fail(1, f).does(2, look, null, seen);
   const analysis = checkSync(script.events, { model });
   expect(analysis.verdict).toMatchObject({ valid: false, counterexample: { failed: 0 } });
-  expect(analysisText(analysis, { model })).toContain('it may have happened: record it as info, not fail.');
+  expect(analysisText(analysis, { model })).toContain('it may have taken effect: record it as info, not fail.');
 });
 
 test.each([2, null])('a counter whose add of %j returns the previous count gets a hint', (amount) => {
   const { sentence } = explained('counter', new Script().does(1, 'add', amount, 0).does(2, 'read', null, amount ?? 1));
-  expect(sentence).toMatch(/ 0; if an add returns the count before it, record the one after it\.$/);
-  expect(explained('counter', new Script().does(1, 'add', 2, 5)).sentence).not.toContain('record the one after it');
+  expect(sentence).toMatch(/ 0; if an add returns the previous count, record the new count instead\.$/);
+  expect(explained('counter', new Script().does(1, 'add', 2, 5)).sentence).not.toContain('record the new count');
 });

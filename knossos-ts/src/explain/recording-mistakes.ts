@@ -21,7 +21,7 @@ export function withRecordingHint(
 ): Counterexample {
   const accused = found.operations.find(({ id }) => id === found.impossible);
   if (accused !== undefined && returnsPreviousCount(accused)) {
-    const hint = '; if an add returns the count before it, record the one after it.';
+    const hint = '; if an add returns the previous count, record the new count instead.';
     return { ...found, sentence: found.sentence.replace(/\.$/, hint) };
   }
   const suspect =
@@ -34,7 +34,7 @@ export function withRecordingHint(
   const { twin, failed, isFromTheBeginning } = inquiry;
   if (failed !== undefined) return { ...found, failed };
   if (twin !== undefined) {
-    const sentence = found.sentence.replace(/\.$/, `; what was written is the ${kindOf(twin)} ${showValue(twin)}.`);
+    const sentence = found.sentence.replace(/\.$/, `; the written value is the ${kindOf(twin)} ${showValue(twin)}.`);
     return { ...found, sentence };
   }
   if (!isFromTheBeginning) return found;
@@ -106,4 +106,4 @@ const looksLike = (one: Value, other: Value): boolean =>
   typeof one !== 'object' && typeof other !== 'object' && typeof one !== typeof other && String(one) === String(other);
 
 const kindOf = (value: Value): string =>
-  typeof value === 'string' ? 'text' : typeof value === 'boolean' ? 'truth value' : 'number';
+  typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'boolean' : 'number';

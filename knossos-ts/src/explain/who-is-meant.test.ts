@@ -59,13 +59,13 @@ test('transactions are named by their process', () => {
 
   expect([found?.sentence, ...(found?.alternatives.map(({ title }) => title) ?? [])]).toMatchInlineSnapshot(`
     [
-      "No order of these 3 operations on key ["x", "y"] explains what they saw: process 0 cannot have read 4 from x, read 4 from y.",
+      "No order of these 3 operations on key ["x", "y"] explains their results: process 0 cannot have read 4 from x, read 4 from y.",
       "First process 1's transaction",
       "First process 2's transaction",
       "First process 1's transaction and process 2's transaction",
       "First process 2's transaction and process 1's transaction",
-      "Process 1's transaction late, or never",
-      "Process 2's transaction late, or never",
+      "Process 1's transaction taking effect later, or never",
+      "Process 2's transaction taking effect later, or never",
     ]
   `);
 });

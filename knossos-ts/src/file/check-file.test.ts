@@ -93,7 +93,7 @@ test('a key that does not fit into memory is unknown, and the others are judged'
   expect(keys.map((one) => one.verdict.valid)).toEqual(['unknown', true]);
   expect(verdict).toMatchObject({ valid: 'unknown', reason: 'memory' });
   expect(verdict.valid === 'unknown' && verdict.detail).toContain(
-    'its 399 operations do not fit into memory; give Node more of it (node --max-old-space-size=8192)',
+    'its 399 operations do not fit in memory; raise the heap limit (node --max-old-space-size=8192)',
   );
 });
 
@@ -154,7 +154,7 @@ test('an explicit time budget counts from the start, and an abort stops reading'
   const late = await checkFile(path, { model, bytesAtOnce: 1_000, budget: { milliseconds: 0 } });
   const ended = await checkFile(path, { model, signal: aborted });
 
-  const summary = 'undecided: stopped while the file was read, after 2,000 events';
+  const summary = 'undecided: stopped while reading the file, after 2,000 events';
   expect(late).toMatchObject({ summary, verdict: { valid: 'unknown', reason: 'time', detail: summary } });
   expect(ended).toMatchObject({ summary, verdict: { valid: 'unknown', reason: 'aborted', detail: summary } });
 });

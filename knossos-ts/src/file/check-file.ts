@@ -72,7 +72,7 @@ async function checkPlain(path: string, options: CheckFileOptions, begun: number
 
 function refuseInitial(model: FileModel, { initial = null }: CheckFileOptions): void {
   const problem = initialProblem(model, initial);
-  if (problem !== undefined) throw new HistoryError(`--init does not fit the model ${model}: ${problem}`);
+  if (problem !== undefined) throw new HistoryError(`invalid --init for the model ${model}: ${problem}`);
 }
 
 /** An invariant is checked while the file is read. Without a named model all are, since the last read may tell which. */
@@ -172,7 +172,7 @@ async function checkParted(open: () => Reading, task: LargeTask): Promise<Judged
 }
 
 function unread({ events }: Taken, reason: UnknownReason): Analysis {
-  const summary = `undecided: stopped while the file was read, after ${count(events)} events`;
+  const summary = `undecided: stopped while reading the file, after ${count(events)} events`;
   return { verdict: { valid: 'unknown', reason, detail: summary }, keys: [], summary, tied: 0, milliseconds: 0 };
 }
 

@@ -151,7 +151,7 @@ export const checkModelsStream = (
 ): Promise<ModelsFileAnalysis> => withCopy(input, (path) => checkModelsFile(path, options));
 
 function unread(options: ModelsOptions, { events }: Taken, reason: UnknownReason): ModelsAnalysis {
-  const detail = `stopped while the file was read, after ${count(events)} events`;
+  const detail = `stopped while reading the file, after ${count(events)} events`;
   const verdict = { valid: 'unknown', reason, detail } as const;
   const verdicts = new Map([...wantedBy(options)].map((model) => [model, verdict] as const));
   const levels = new Map(levelsWantedBy(options).map((level) => [level, verdict] as const));

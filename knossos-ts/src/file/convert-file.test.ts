@@ -29,6 +29,6 @@ test('lines are written in the order of their indices', async () => {
   const [first = '', ...others] = lines;
   expect(await converted([...others, first])).toBe(text);
   await expect(converted([...lines, first], 0)).rejects.toThrow(
-    'Line 2001: expected an index above 1999, found 0; indices must increase. What comes before was written already; sort the lines first',
+    'Line 2001: expected an index above 1999, found 0; indices must increase. The earlier events have already been written; sort the lines and convert the file again',
   );
 });

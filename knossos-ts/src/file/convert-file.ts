@@ -83,6 +83,6 @@ function inSomeOrder({ by, disorder, open }: OrderedFile, lines: () => Reading, 
 
 const tooLate = ({ message, line }: BrokenRule): HistoryError =>
   new HistoryError(
-    `${message}. What comes before was written already; sort the lines first`,
+    `${message}. The earlier events have already been written; sort the lines and convert the file again`,
     line === undefined ? {} : { line },
   );

@@ -21,7 +21,7 @@ export function detectionDoubt(found: Counterexample, detected: Detected): strin
   const offending = operations.find(({ id }) => id === impossible);
   const others = operations.filter((one) => one !== offending && one.type !== 'fail');
   const why = offending && otherSemantics(offending, others, detected);
-  return why && `${why}. The model was only detected; to require it, use --model ${model}`;
+  return why && `${why}. The model was detected automatically; to enforce it, use --model ${model}`;
 }
 
 /** Only a violation of the weakest isolation level is certain. */
@@ -32,7 +32,7 @@ function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): str
     anomaly === undefined
       ? 'That rules out strict-serializable'
       : `That is ${anomaly.name}, which rules out ${anomaly.level}`;
-  return `${what}, but the store may promise less. Use --model ${model} to require strict serializability, --models LEVEL for another isolation level, or --models all to see which ones hold`;
+  return `${what}, but the store may guarantee only a weaker level. Use --model ${model} to require strict serializability, --models LEVEL for another isolation level, or --models all to see which ones hold`;
 }
 
 function otherSemantics(offending: Operation, others: readonly Operation[], detected: Detected): string | undefined {

@@ -112,12 +112,12 @@ describe('a file that is not a history is identified, with advice', () => {
     [
       'gzip that breaks off',
       gzipSync(lines).subarray(0, -20),
-      'expected a whole gzip file, found one that breaks off; copy it again, or judge what is left of it: gunzip -c FILE | knossos-ts check - ...',
+      'the gzip file is truncated; copy it again, or check the readable part with: gunzip -c FILE | knossos-ts check - ...',
     ],
     [
       'gzip of nothing but zeros',
       gzipSync(Buffer.alloc(2 ** 26 + 1)),
-      'expected at most 64 MiB in this gzip file, found more (the limit is 250 times its size); unpack it with gunzip and give the history',
+      'this gzip file expands to more than 64 MiB (the limit is 250 times its size); decompress it with gunzip and check the result',
     ],
     [
       'a tar archive in gzip',

@@ -59,16 +59,16 @@ function atMost(limit: number, excess: () => Error): Transform {
 }
 
 const tooLarge = (limit: number): string =>
-  `expected at most ${Math.floor(limit / 2 ** 20)} MiB in this gzip file, found more ` +
-  `(the limit is ${mostGrowth} times its size); unpack it with gunzip and give the history`;
+  `this gzip file expands to more than ${Math.floor(limit / 2 ** 20)} MiB ` +
+  `(the limit is ${mostGrowth} times its size); decompress it with gunzip and check the result`;
 
 function explained(error: unknown): unknown {
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
   if (code === 'Z_BUF_ERROR') {
     return new HistoryError(
-      'expected a whole gzip file, found one that breaks off; copy it again, or judge what is left of it: gunzip -c FILE | knossos-ts check - ...',
+      'the gzip file is truncated; copy it again, or check the readable part with: gunzip -c FILE | knossos-ts check - ...',
     );
   }
   if (code !== 'Z_DATA_ERROR') return error;
-  return new HistoryError('expected a gzip file, found damaged data in it; copy it again');
+  return new HistoryError('the gzip file is corrupt; copy it again');
 }

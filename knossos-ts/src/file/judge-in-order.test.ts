@@ -73,7 +73,7 @@ test('a violation in the order of the times alone is unknown, since clocks may d
     {
       valid: 'unknown',
       reason: 'error',
-      detail: expect.stringContaining('the clocks of clients may differ') as string,
+      detail: expect.stringContaining('client clocks may differ') as string,
     },
   ]);
   const models = await checkModelsFile(path, { models: 'all' });

@@ -105,9 +105,9 @@ async function judgeByLines<Answer>(
 }
 
 const onlyByTime =
-  'violated in the order of the times, but not in that of the lines, and the clocks of clients may differ; if one clock gave all times, sort the lines by them or add an index';
+  'violated in timestamp order but not in line order, and client clocks may differ; if all timestamps come from one clock, sort the lines by time or add an index';
 const onlyByLines =
-  'the times of a process go back, so that neither they nor the lines say what was first; add an index';
+  'the timestamps of a process go backward, so the order of the events is unknown; add an index to each event';
 
 async function unlessBroken<Answer>(judge: () => Promise<Answer>): Promise<Answer | BrokenRule> {
   try {

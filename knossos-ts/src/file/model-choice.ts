@@ -70,12 +70,12 @@ export class ModelChoice {
       // Writes and cas make it a register. The check itself judges nothing after an operation that it does not know.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
       const isCertain = detected.fit === 'exact' || isRegister;
-      const why = `The model was only detected; if the store is meant to satisfy it, use --model ${model}`;
+      const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
       const facts = { model, hasInsertResults: this.#detector.hasInsertResults };
       return { ...doubted(analysis, (found) => (isCertain ? detectionDoubt(found, facts) : why)), model, detected };
     }
     if (this.#detector.unknownTo(model).length === 0) return { ...analysis, model };
-    const judged = isRelated ? analysis : doubted(analysis, () => `The operations are not those of ${model}`);
+    const judged = isRelated ? analysis : doubted(analysis, () => `The operations do not match the model ${model}`);
     const hasAdvice = judged.verdict.valid === 'unknown' && detected.fit !== 'partial';
     return { ...judged, model, ...(hasAdvice ? { suggested: detected.model } : {}) };
   }

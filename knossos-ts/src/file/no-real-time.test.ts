@@ -24,7 +24,7 @@ describe.each([
   test('is serializable', async () => {
     const { code, err } = await check(text, '--models', 'strong-session-serializable');
 
-    expect(err).toContain('Note: this history has no real time');
+    expect(err).toContain('Note: this history has no real-time order');
     expect(err).not.toContain('--ties');
     expect(code).toBe(0);
   });
@@ -39,8 +39,8 @@ describe.each([
   ])('with %s, is advised to name a level without real time: %s', async (flags, isAdvised) => {
     const { err } = await check(text, ...flags.split(' '));
 
-    expect(err).toContain('Note: this history has no real time');
-    expect(err.includes('Name a level')).toBe(isAdvised);
+    expect(err).toContain('Note: this history has no real-time order');
+    expect(err.includes('Choose a level')).toBe(isAdvised);
   });
 
   test.each(['concurrent', 'ordered'] as const)(

@@ -11,9 +11,9 @@ type Counts = Pick<FileAnalysis, 'operations' | 'succeeded' | 'hasObservation'>;
 /** Undefined if the history could have shown a violation. */
 export function whyNothing({ operations, succeeded, hasObservation }: Counts): string | undefined {
   if (succeeded === 0)
-    return `nothing was judged: ${operations === 0 ? 'there is no operation in this history' : 'no operation succeeded'}`;
+    return `nothing was checked: ${operations === 0 ? 'the history has no operations' : 'no operation succeeded'}`;
   if (hasObservation !== false) return undefined;
-  return 'nothing was judged: no read succeeded after the updates, so a lost update would not have been noticed';
+  return 'nothing was checked: no read succeeded after the updates, so a lost update would not have been noticed';
 }
 
 export function unlessUntested<A extends Analysis & Counts>(analysis: A): A {

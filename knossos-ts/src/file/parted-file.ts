@@ -218,7 +218,7 @@ const tooLarge = ({ key, operations }: Group): KeyVerdict => ({
   verdict: {
     valid: 'unknown',
     reason: 'memory',
-    detail: `its ${count(operations)} operations do not fit into memory; give Node more of it (node --max-old-space-size=8192)`,
+    detail: `its ${count(operations)} operations do not fit in memory; raise the heap limit (node --max-old-space-size=8192)`,
   },
 });
 
@@ -243,6 +243,6 @@ async function judge(
     if (keys.length > 0) return keys;
   }
   // The time ran out before the part was read.
-  const verdict = { valid: 'unknown', reason: stopped ?? 'time', detail: 'not begun' } as const;
+  const verdict = { valid: 'unknown', reason: stopped ?? 'time', detail: 'not started' } as const;
   return part.groups.map(({ key, operations }) => ({ key, operations, verdict }));
 }

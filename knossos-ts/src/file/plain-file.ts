@@ -32,7 +32,9 @@ async function plainFile<T>(path: string, work: (path: string) => T | Promise<T>
 function historyIn(folder: string): string {
   const name = names.find((one) => existsSync(join(folder, one)));
   if (name !== undefined) return join(folder, name);
-  const hint = existsSync(join(folder, 'latest')) ? `give ${join(folder, 'latest')}` : 'give the history file itself';
+  const hint = existsSync(join(folder, 'latest'))
+    ? `specify ${join(folder, 'latest')}`
+    : 'specify the history file itself';
   throw new HistoryError(
     `expected a history, found a folder without history.edn, history.jsonl or history.txt; ${hint}`,
   );

@@ -45,7 +45,11 @@ test('a missing history is not reported as a problem with temporary files, even 
 
 test.each([
   ['ENOSPC', { syscall: 'write' }, /^No space left for temporary files in \/t\. Free some space, /],
-  ['EROFS', { syscall: 'mkdtemp', path: '/t/knossos-temporary-XXXXXX' }, /^\/t is read-only, /],
+  [
+    'EROFS',
+    { syscall: 'mkdtemp', path: '/t/knossos-temporary-XXXXXX' },
+    /^Cannot write temporary files: \/t is read-only\. /,
+  ],
   ['EMFILE', { syscall: 'open', path: '/elsewhere' }, /^This process has reached its limit of open files\. /],
 ])('%s is reported with advice', async (code, details, message) => {
   const error = Object.assign(new Error('of the system'), { code, ...details });

@@ -24,10 +24,10 @@ const noSpace = (folder: string): string => `No space left for temporary files i
 
 const sentences: { readonly [code: string]: (folder: string) => string } = {
   ENOENT: (folder) => `The folder ${folder} for temporary files, or a file in it, does not exist. Create it, ${other}`,
-  ENOTDIR: (folder) => `${folder} is not a folder for temporary files. Set TMPDIR to one.`,
+  ENOTDIR: (folder) => `${folder} is not a folder, so it cannot hold temporary files. Set TMPDIR to a folder.`,
   ENOSPC: noSpace,
   EDQUOT: (folder) => `The disk quota for temporary files in ${folder} is used up. Free some space, ${other}`,
-  EROFS: (folder) => `${folder} is read-only, and temporary files are needed. Set TMPDIR to another folder.`,
+  EROFS: (folder) => `Cannot write temporary files: ${folder} is read-only. Set TMPDIR to another folder.`,
   EACCES: noPermission,
   EPERM: noPermission,
   EMFILE: () => 'This process has reached its limit of open files. Raise the hard limit ("ulimit -Hn" shows it).',

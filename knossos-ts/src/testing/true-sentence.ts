@@ -17,7 +17,7 @@ interface Context {
   readonly value: string;
   readonly history: readonly Operation[];
   readonly subject: Operation;
-  /** The operation that "had been told" or "had read" something before. */
+  /** The earlier operation that the sentence cites. */
   readonly knower: Operation | undefined;
 }
 
@@ -50,19 +50,19 @@ const claims: readonly Claim[] = [
     holds: (about) => attempts(about).length > 0 && attempts(about).every((other) => !until(about, other)),
   },
   {
-    words: /nothing (?:else )?that could put (.*) back was ever invoked/,
+    words: /no (?:other )?operation that could restore (.*) was ever invoked/,
     holds: (about) => attempts(about).length === 0,
   },
   {
-    words: /nothing that could have put (.*) back took effect/,
+    words: /no operation that could restore (.*) took effect/,
     holds: (about) => makers(about).length === 0 && attempts(about).length > 0,
   },
   {
-    words: /(?:surely failed|was refused) and nothing else ever wrote (.*)\.$/,
+    words: /(?:definitely failed|was refused) and nothing else ever wrote (.*)\.$/,
     holds: (about) => makers(about).length === 0 && attempts(about).length > 0,
   },
   {
-    words: /with nothing that could make it (.*) in progress since/,
+    words: /and no operation that could restore (.*) was in progress after that/,
     holds: (about) =>
       makers(about).every((maker) => !until(about, maker) || maker.returned <= (about.knower?.returned ?? -Infinity)),
   },
@@ -75,11 +75,11 @@ const claims: readonly Claim[] = [
     holds: (about) => makers(about).length === 1 && about.value !== 'null',
   },
   {
-    words: /although (.*) was the value at the beginning only\.$/,
+    words: /although (.*) was the initial value and was never written\.$/,
     holds: (about) => makers(about).length === 0 && about.value === 'null',
   },
   {
-    words: /was refused a cas from .*nothing (that could change it was invoked) since/,
+    words: /had its cas from .*no operation (that could change the value was invoked) after that/,
     holds: (about) =>
       about.history.every(
         (other) =>
@@ -87,7 +87,7 @@ const claims: readonly Claim[] = [
       ),
   },
   {
-    words: /was refused a cas from .*nothing (that could have changed it took effect) since/,
+    words: /had its cas from .*no operation (that could change the value took effect) after that/,
     holds: (about) =>
       about.history.every(
         (other) =>
@@ -107,7 +107,7 @@ const claims: readonly Claim[] = [
 export function mustBeTrue(sentence: string, history: readonly Operation[]): number {
   const subject = history.find(({ process }) => sentence.startsWith(`Process ${process} `));
   if (subject === undefined) return 0;
-  const knower = history.find(({ process }) => new RegExp(`\\bprocess ${process} had `).test(sentence));
+  const knower = history.find(({ process }) => new RegExp(`\\bprocess ${process}(?: had |'s )`).test(sentence));
   let checked = 0;
   for (const { words, holds } of claims) {
     const value = words.exec(sentence)?.[1];

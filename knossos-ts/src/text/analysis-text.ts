@@ -47,7 +47,7 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
       sentence,
       ...anomalyText(counterexample),
       '',
-      `The counterexample has ${count(operations.length)} operations: --output json lists them.`,
+      `The counterexample has ${count(operations.length)} operations. Use --output json to list them.`,
       '',
     ];
   }
@@ -60,8 +60,10 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
   const reasons = [
     ...(haveTimes(operations) ? some(forced.map(({ why }) => why)) : []),
     ...some(alternatives.map(({ title, why }) => `${title}? ${why}`)),
-    `The longest legal order: ${legal.length === 0 ? 'none' : listed(legal)}. Then ${label(rejected.operation)} does not fit: ${rejected.why}.`,
-    verified ? 'A second, independent method finds no legal order either.' : 'Too large to be proved a second time.',
+    `Longest legal order: ${legal.length === 0 ? 'none' : listed(legal)}. Then ${label(rejected.operation)} is impossible: ${rejected.why}.`,
+    verified
+      ? 'An independent check confirms that there is no legal order.'
+      : 'The counterexample is too large for an independent check.',
   ];
   return [...picturedText(counterexample, width), ...reasons.map((reason) => `- ${reason}`), ''];
 }
@@ -79,7 +81,7 @@ const picturedText = (counterexample: Counterexample, width: number): string[] =
 const anomalyText = ({ anomaly }: Counterexample): string[] =>
   anomaly === undefined
     ? []
-    : [`Anomaly: ${anomaly.name}, which rules out ${anomaly.level}. --models all shows the levels that hold.`];
+    : [`Anomaly: ${anomaly.name}, which rules out ${anomaly.level}. Use --models all to see which levels hold.`];
 
 /** Hints at recording errors that would explain the violation. */
 const recordingHints = ({ initial, failed }: Counterexample): string[] => [
@@ -87,12 +89,12 @@ const recordingHints = ({ initial, failed }: Counterexample): string[] => [
   ...(failed === undefined
     ? []
     : [
-        'If that one only got no answer (a timeout, a lost connection), it may have happened: record it as info, not fail.',
+        'If the failed operation only timed out or lost its connection, it may have taken effect: record it as info, not fail.',
       ]),
 ];
 
 const beginning = (initial: Value): string =>
-  `If the object began with ${showValue(initial)}, nothing is wrong here: say so with ${initFlag(initial)}.`;
+  `If the initial value was ${showValue(initial)}, nothing is wrong here: specify it with ${initFlag(initial)}.`;
 
 /** The option of the command line, with its value if that is short enough to type. */
 export function initFlag(initial: Value): string {
@@ -125,7 +127,7 @@ function keyLines(keys: readonly KeyVerdict[]): string[] {
     return `key ${showKey(key)} (${counted(operations, 'operation')}) ${what}`;
   });
   const rest = open.length - shown.length;
-  return [...shown, ...(rest > 0 ? [`and ${counted(rest, 'key')} more`] : []), ''];
+  return [...shown, ...(rest > 0 ? [`and ${counted(rest, 'more key')}`] : []), ''];
 }
 
 const detail = (verdict: KeyVerdict['verdict']): string => (verdict.valid === 'unknown' ? verdict.detail : '');
@@ -134,7 +136,7 @@ function witnessLines(keys: readonly KeyVerdict[]): string[] {
   return keys.flatMap(({ key, verdict }) => {
     if (verdict.valid !== true || verdict.witness === undefined) return [];
     const where = key === null ? '' : ` of key ${showKey(key)}`;
-    return [`A legal order${where}, by the indices of the invocations: ${verdict.witness.join(' ')}`];
+    return [`A legal order${where} (invocation indices): ${verdict.witness.join(' ')}`];
   });
 }
 
@@ -144,12 +146,12 @@ function decidedBy(analysis: Analysis | FileAnalysis): string {
   for (const { engine } of keys) if (engine !== undefined) engines.set(engine, (engines.get(engine) ?? 0) + 1);
   const names = [...engines].map(([name, times]) => (keys.length > 1 ? `${name} (${counted(times, 'key')})` : name));
   const by = names.length === 0 ? '' : `Decided by ${listed(names)}. `;
-  if (!('readMilliseconds' in analysis)) return `${by}${seconds(milliseconds)} in all.`;
+  if (!('readMilliseconds' in analysis)) return `${by}Total time: ${seconds(milliseconds)}.`;
   const { operations, succeeded = operations, format, readMilliseconds, parts } = analysis;
   const ok = succeeded === operations ? '' : `, ${count(succeeded)} of them ok`;
   const inParts = parts > 1 ? ` in ${parts} parts` : '';
   const judging = seconds(milliseconds - readMilliseconds);
-  return `${by}${counted(operations, 'operation')}${ok} (${format}) read in ${seconds(readMilliseconds)} and judged${inParts} in ${judging}.`;
+  return `${by}${counted(operations, 'operation')}${ok} (${format}) read in ${seconds(readMilliseconds)} and checked${inParts} in ${judging}.`;
 }
 
 export const seconds = (milliseconds: number): string =>

@@ -10,7 +10,7 @@ import { usesRealTime } from '../transactions/isolation/levels.ts';
 export const orderWarning = ({ disorder }: Pick<FileAnalysis, 'disorder'>): string | undefined =>
   disorder === undefined
     ? undefined
-    : `Warning: the lines are not in the order of their times. ${disorder}. Without an index, the order of the times is used. A violation in that order alone counts as unknown, since the clocks of clients may differ.`;
+    : `Warning: the lines are not sorted by timestamp. ${disorder}. The events have no index, so they were checked in timestamp order. A violation that appears only in that order is reported as unknown, because client clocks may differ.`;
 
 export const ignoredFieldsWarning = (names: readonly string[]): string =>
   `Warning: unknown fields were ignored: ${abridged(names, showValue)}. If one of them holds the outcome or the result of an operation, rename it to "status" or "result".`;
@@ -23,7 +23,7 @@ export function realTimeNote({ verdicts, levels }: Requested): string {
   const needsAdvice =
     levels === undefined ? (verdicts?.has('linearizable') ?? true) : [...levels.keys()].every(usesRealTime);
   const advice = needsAdvice
-    ? ' Name a level that does not need it, such as --models strong-session-serializable.'
+    ? ' Choose a level that does not need it, such as --models strong-session-serializable.'
     : '';
-  return `Note: this history has no real time, so linearizability and strict serializability cannot be proven.${advice} Transaction #2 is the first in the file, #4 the second, and so on.`;
+  return `Note: this history has no real-time order, so linearizability and strict serializability cannot be proven.${advice} Transaction #2 is the first in the file, #4 the second, and so on.`;
 }

@@ -17,7 +17,7 @@ export function isolationText(analysis: IsolationAnalysis, whyUndecided: string 
   const why = whyUndecided === undefined ? '' : `: ${whyUndecided}`;
   if (holds.length + breaks.length === 0) return [`Isolation: no level could be decided${why}.`];
   return [
-    `Isolation: the strongest levels that hold are ${listedOrNone(holds)}. The weakest that are ruled out: ${listedOrNone(breaks)}.`,
+    `Isolation: ${holds.length === 0 ? 'no level is known to hold' : `the strongest levels that hold are ${listed(holds)}`}. Weakest levels ruled out: ${listedOrNone(breaks)}.`,
     ...(undecided === undefined ? [] : [`- Undecided: ${listed(undecided)}${why === '' ? '' : ` (${whyUndecided})`}.`]),
     ...reasonsIn(analysis).flatMap(anomalyText),
   ];
@@ -41,10 +41,10 @@ function anomalyText({ anomaly, level, sentence, cycle, otherwise }: LevelCounte
   if (anomaly === undefined) return [`- ${level} is ruled out: ${sentence}`];
   // The sentence of `no-order` says more than its steps.
   if (cycle.length === 0 || anomaly === 'no-order') return [`- ${anomaly} rules out ${level}: ${sentence}`];
-  const transactions = 'transactions, by the indices of their invocations, form a cycle';
+  const transactions = 'transactions (numbered by invocation index) form a cycle';
   if (otherwise === undefined) return [`- ${anomaly} rules out ${level}. These ${transactions}:`, ...stepsText(cycle)];
   return [
-    `- ${anomaly} rules out ${level}. In either order of two writers, these ${transactions}:`,
+    `- ${anomaly} rules out ${level}. Whichever of two writers comes first, these ${transactions}:`,
     ...stepsText(cycle),
     '  In the other order:',
     ...stepsText(otherwise),

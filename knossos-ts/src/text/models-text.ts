@@ -23,7 +23,7 @@ export function modelsText(analysis: ModelsFileAnalysis): string {
   return [
     ...(ofLevels === undefined ? [] : [...ofLevels, '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
-    `${counted(operations, 'operation')} (${format}) read in ${seconds(readMilliseconds)} and judged in ${seconds(milliseconds - readMilliseconds)}.`,
+    `${counted(operations, 'operation')} (${format}) read in ${seconds(readMilliseconds)} and checked in ${seconds(milliseconds - readMilliseconds)}.`,
   ]
     .map(printable)
     .join('\n');
@@ -40,12 +40,10 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
   const rows = [...verdicts].filter(([, verdict]) => verdict !== notForTransactions);
   const skipped = verdicts.size - rows.length;
   return [
-    `The strongest that hold: ${listedOrNone(holds)}. The weakest that are broken: ${listedOrNone(breaks)}.`,
+    `Strongest models that hold: ${listedOrNone(holds)}. Weakest broken models: ${listedOrNone(breaks)}.`,
     '',
     ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${said(verdict)}`),
-    ...(skipped > 0
-      ? [`  unknown: ${counted(skipped, 'model')} of single operations, and these are transactions`]
-      : []),
+    ...(skipped > 0 ? [`  unknown: ${counted(skipped, 'model')} that cannot be applied to transactions`] : []),
     ...broken,
   ];
 }
@@ -66,7 +64,9 @@ function counterexampleText({ model, sentence, cycle, verified }: ModelCounterex
     `${model}: ${sentence}`,
     ...steps,
     ...(left > 0 ? [`- and ${counted(left, 'more step')} (--output json lists them)`] : []),
-    verified ? '- A second, independent method agrees.' : '- Too large to be proved a second time.',
+    verified
+      ? '- An independent check confirms the violation.'
+      : '- The counterexample is too large for an independent check.',
   ];
 }
 

@@ -25,7 +25,7 @@ export function readingNotes(analysis: Known, holds: boolean, ties?: TieRule): r
   const { detected, suggested, ignoredResults, initialRead } = analysis;
   return [
     detected === undefined || operations === 0 ? undefined : detectionNote(detected),
-    suggested && `Note: the operations fit --model ${suggested}. Without --model, it is detected.`,
+    suggested && `Note: the operations match --model ${suggested}. Omit --model to detect the model automatically.`,
     initialRead && initialNote(initialRead),
     holds && ignoredResults !== undefined ? ignoredNote(ignoredResults) : undefined,
     torn === undefined ? undefined : tornWarning(torn),
@@ -41,7 +41,7 @@ export function readingNotes(analysis: Known, holds: boolean, ties?: TieRule): r
 function detectionNote({ model, functions, fit }: Detection): string {
   const names = functions.length > 10 ? abridged(functions, showKey) : listed(functions.map(showKey));
   if (fit === 'partial')
-    return `No model fits the operations (${names}); the closest is ${model}. Choose one with --model.`;
+    return `No model matches the operations (${names}); the closest is ${model}. Choose one with --model.`;
   const rule = isInvariant(model) ? `: ${invariants[model].rule}` : '';
   const other = functions.includes('txn') ? 'To require an isolation level, use --models LEVEL.' : otherChoices[model];
   return `Detected --model ${model} from the operations (${names})${rule}.${other === undefined ? '' : ` ${other}`}`;
@@ -52,18 +52,17 @@ const otherChoices: { readonly [model in FileModel]?: string } = {
   'unordered-queue': 'To check the order as well, use --model fifo-queue.',
   'eventual-set': 'To check linearizability, use --model set.',
   'eventual-counter': 'To check linearizability, use --model counter.',
-  bank: 'To rule out negative balances as well, name the model.',
+  bank: 'To rule out negative balances as well, use --model bank.',
 };
 
 function initialNote({ process, key, value }: NonNullable<Known['initialRead']>): string {
   const [from, what] = key === null ? ['', 'the object'] : [` from key ${showKey(key)}`, 'every key'];
-  return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, say so with ${initFlag(value)}.`;
+  return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, specify it with ${initFlag(value)}.`;
 }
 
 function ignoredNote({ count, first: { operation, f, result } }: NonNullable<Known['ignoredResults']>): string {
   const advice = f === 'write' ? ' If a write returns the previous value, record it as a cas from that value.' : '';
-  return `Warning: the results of ${counted(count, 'update')} were not judged; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
+  return `Warning: ${counted(count, 'update result')} ${count === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
 }
 
-export const tornWarning = (torn: string): string =>
-  `Warning: the end of the history is torn and was dropped. ${torn}.`;
+export const tornWarning = (torn: string): string => `Warning: the last event is truncated and was ignored. ${torn}.`;

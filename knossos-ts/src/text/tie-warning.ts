@@ -12,5 +12,5 @@ export function tieWarning(
   ties: TieRule = 'concurrent',
 ): string | undefined {
   if (ties === 'ordered' || tied <= events * negligible) return undefined;
-  return `Warning: ${count(tied)} of ${count(events)} events share their time with another and count as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise times.`;
+  return `Warning: ${count(tied)} of ${count(events)} events share a timestamp with another event and are treated as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise timestamps.`;
 }

@@ -1,5 +1,5 @@
 /** Explains proofs that fit no common explanation, because cas or unknown outcomes connect the observations. */
-import { deed, gap, knowledge, whose } from '../../explain/phrases.ts';
+import { deed, gap, precedent, whose } from '../../explain/phrases.ts';
 import { count, listed } from '../../explain/words.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { showKey, showValue } from '../../history/value.ts';
@@ -72,9 +72,8 @@ function outOfOrder({ operations }: Accusation, late: Operation, high: Operation
     chain.length === 0
       ? ''
       : `, by way of ${listed(chain.slice(0, 3).map((one) => whose(one)))}${chain.length > 3 ? ` and ${count(chain.length - 3)} more` : ''}`;
-  const knower = high.process === late.process ? 'it' : `process ${high.process}`;
   const later = gap(high.completedAt, late.invokedAt, 'after');
-  return `Process ${late.process} ${deed(late)}, ${later} ${knower} ${knowledge(high)}, which can only have come later${steps}.`;
+  return `Process ${late.process} ${deed(late)}, ${later} ${precedent(high, late)}, which can only have come later${steps}.`;
 }
 
 type Ends = readonly [early: Operation | undefined, late: Operation];
@@ -88,7 +87,7 @@ function overlap(accusation: Accusation, [a, lateA]: Ends, [b, lateB]: Ends): st
   return `${capital(over(a, lateB))}, and ${over(b, lateA)}; so ${both}${on(accusation)}, with what was made from them, would each have to come wholly before the other.`;
 }
 
-const over = (early: Operation, late: Operation): string => `${whose(early)} was over before ${whose(late)} began`;
+const over = (early: Operation, late: Operation): string => `${whose(early)} finished before ${whose(late)} started`;
 
 const on = ({ accused: { key } }: Accusation): string => (key === null ? '' : ` on key ${showKey(key)}`);
 

@@ -47,7 +47,7 @@ test('a stale read at the end of a long chain of cas is explained by nearby oper
   expect(verified).toBe(true);
   expect(order.map(({ state }) => state)).toEqual(['998', '999']);
   expect(sentence).toMatchInlineSnapshot(
-    `"Process 9 read 998 from key 17, 3 ms after process 3 had been told that its cas swapped 998 for 999."`,
+    `"Process 9 read 998 from key 17, 3 ms after process 3's cas from 998 to 999 was acknowledged."`,
   );
 });
 
@@ -62,7 +62,7 @@ test('a proof that is too long to try all orders is verified by its rules', () =
 
   expect(operations.length).toBe(33);
   expect(verified).toBe(true);
-  expect(sentence).toBe('Process 3 read 0 from key 17, 1 ms after process 2 had read 30, which came after 0.');
+  expect(sentence).toBe('Process 3 read 0 from key 17, 1 ms after process 2 had read 30, which is newer than 0.');
   expect(rejected.why.length + alternatives.length).toBeGreaterThan(0);
 });
 

@@ -37,7 +37,7 @@ export function counterFlaw(
     const least = sum(initial, sum(called.down(subject.returned), over.up(subject.called)));
     if (seen <= most && seen >= least) continue;
     const bound = seen > most ? `cannot have been more than ${most}` : `cannot have been less than ${least}`;
-    const sentence = `Process ${subject.process} ${deed(subject, words)}, although the count ${bound} then.`;
+    const sentence = `Process ${subject.process} ${deed(subject, words)}, although the count ${bound} at that time.`;
     const others = adds.filter((one) => one !== subject && one.called <= subject.returned);
     return { sentence, operations: [...needed(others, subject, seen > most), subject], subject };
   }

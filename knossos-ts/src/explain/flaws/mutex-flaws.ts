@@ -41,7 +41,7 @@ function unprepared(
   const begun = others.reduce((earliest, { called }) => Math.min(earliest, called), Infinity);
   const subject = some.find((one) => isOk(one) && one.returned < begun);
   if (subject === undefined) return undefined;
-  const why = initial === 'held' ? 'it was held and no release had begun by then' : 'no acquire had begun by then';
+  const why = initial === 'held' ? 'it was held and no release had started by then' : 'no acquire had started by then';
   return {
     sentence: `Process ${subject.process} ${deed(subject, words)}, although ${why}.`,
     operations: [subject],
@@ -68,7 +68,7 @@ function twice(
       continue;
     const later = gap(before.completedAt, subject.invokedAt, 'after');
     const who = before.process === subject.process ? 'it' : `process ${before.process}`;
-    const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${who} had ${did}, and no ${needed} can have come in between.`;
+    const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${who} had ${did}, and no ${needed} can have taken effect in between.`;
     return { sentence, operations: [before, subject], subject };
   }
   return undefined;

@@ -22,7 +22,7 @@ export function ownedLockFlaw(history: readonly Operation[], words: Words, suspe
     if (holder !== undefined && areTogether && suspected(subject)) {
       const later = gap(holder.completedAt, subject.completedAt, 'after');
       const who = `process ${holder.process} had ${words.deed(holder, '')}`;
-      const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${who}, and nobody can have released it by then.`;
+      const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${who}, and no release can have taken effect by then.`;
       return { sentence, operations: [holder, subject], subject };
     }
     if (longest === undefined || hold.until > longest.until) longest = hold;

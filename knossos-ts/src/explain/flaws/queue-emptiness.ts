@@ -50,7 +50,7 @@ function neverEmpty(subject: Operation, cover: readonly Passage[], untaken: read
     const also =
       last === undefined
         ? ''
-        : `; nobody returned ${seen.length > 0 ? shownValues(unseen) : unseen.length > 1 ? 'any of them' : 'it'}, and ${atMost(takers)} may have taken one in time`;
+        : `; no dequeue returned ${seen.length > 0 ? shownValues(unseen) : unseen.length > 1 ? 'any of them' : 'it'}, and ${atMost(takers)} can have removed a value in time`;
     // The dequeue of the last value, too, began only when another value was in the queue, or never.
     const operations = [
       ...[...seen, ...unseen].flatMap(({ enqueue, dequeue }) => [...operationsOf(enqueue), ...operationsOf(dequeue)]),
@@ -61,7 +61,7 @@ function neverEmpty(subject: Operation, cover: readonly Passage[], untaken: read
       ? seen.map(({ dequeue }) => dequeue)
       : [];
     return {
-      sentence: `${who}, although at no moment while it ran can it have been empty: ${shownValues(values)} ${values.length > 1 ? 'were' : 'was'} in it${also}.`,
+      sentence: `${who}, although the queue was never empty during that call: it contained ${shownValues(values)}${also}.`,
       operations: [...new Set(operations)].filter((one) => one.called <= subject.returned || late.includes(one)),
       subject,
     };
@@ -71,8 +71,8 @@ function neverEmpty(subject: Operation, cover: readonly Passage[], untaken: read
   const value = showValue(inside.value);
   const since =
     inside.enqueue === undefined
-      ? `although ${value} was in it from the beginning and`
-      : `${gap(inside.enqueue.completedAt, subject.invokedAt, 'after')} ${whose(inside.enqueue, queueWords)} was over, although ${value}`;
+      ? `although ${value} was in the initial queue and`
+      : `${gap(inside.enqueue.completedAt, subject.invokedAt, 'after')} ${whose(inside.enqueue, queueWords)} finished, although ${value}`;
   return {
     sentence: `${who}, ${since} ${still}.`,
     operations: [...operationsOf(inside.enqueue), subject, ...operationsOf(out)],

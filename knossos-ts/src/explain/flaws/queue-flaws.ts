@@ -97,9 +97,9 @@ function outOfNothing(
   const idle = failed.find(({ called }) => called <= subject.returned);
   const why =
     early !== undefined
-      ? `, ${gap(subject.completedAt, early.invokedAt, 'before')} ${whose(early, queueWords)} began`
+      ? `, ${gap(subject.completedAt, early.invokedAt, 'before')} ${whose(early, queueWords)} started`
       : idle !== undefined
-        ? `, although ${whose(idle, queueWords)} surely failed and nothing else ever enqueued ${showValue(value)} there`
+        ? `, although ${whose(idle, queueWords)} definitely failed and nothing else ever enqueued ${showValue(value)} there`
         : `, but nothing ${never('enqueued', value, failed)}`;
   return { sentence: `${who}${why}.`, operations: early === undefined ? [subject] : [subject, early], subject };
 }
@@ -154,20 +154,20 @@ function overtaking(slow: Passage, fast: Passage, untaken: readonly Passage[]): 
     const values = shownValues(untaken.slice(0, slow.rank + 1));
     const before =
       in2 === undefined
-        ? `${values} were all in front of ${other} at the beginning`
-        : `${values} were all in the queue before ${whose(in2, queueWords)} began`;
-    const sentence = `${accusation}${before}, but nobody returned any of them, and ${atMost(takers)} may have taken one by the time ${other} was out.`;
+        ? `${values} were all ahead of ${other} in the initial queue`
+        : `${values} were all in the queue before ${whose(in2, queueWords)} started`;
+    const sentence = `${accusation}${before}, but no dequeue returned any of them, and ${atMost(takers)} can have removed one before ${other} was dequeued.`;
     const enqueues = untaken.slice(0, slow.rank + 1).flatMap(({ enqueue }) => enqueue ?? []);
     return { sentence, operations: [...enqueues, ...takers, ...operationsOf(in2), subject], subject };
   }
   const out = slow.rank < 0 ? slow.dequeue : undefined;
   const before =
     in2 === undefined
-      ? `${one} was in front of ${other} at the beginning`
+      ? `${one} was ahead of ${other} in the initial queue`
       : slow.enqueue === undefined
-        ? `${one} was in the queue from the beginning`
-        : `${whose(slow.enqueue, queueWords)} was over before ${whose(in2, queueWords)} began`;
-  const still = out === undefined ? `${one} ${absence(slow)}` : `${one} came out only after ${other} was out`;
+        ? `${one} was in the initial queue`
+        : `${whose(slow.enqueue, queueWords)} finished before ${whose(in2, queueWords)} started`;
+  const still = out === undefined ? `${one} ${absence(slow)}` : `${one} was dequeued only after ${other}`;
   return {
     sentence: `${accusation}${before}, but ${still}.`,
     operations: [...operationsOf(slow.enqueue), ...operationsOf(in2), subject, ...operationsOf(out)],

@@ -2,7 +2,7 @@
 import type { Operation } from '../../history/operation.ts';
 import { showValue } from '../../history/value.ts';
 import type { Passage } from '../../data-types/queue-passages.ts';
-import { count, listed } from '../words.ts';
+import { count, counted, listed } from '../words.ts';
 
 export const operationsOf = (operation: Operation | undefined): readonly Operation[] =>
   operation === undefined ? [] : [operation];
@@ -20,9 +20,7 @@ export const shownValues = (values: readonly Passage[]): string =>
   values.length > mostShown ? `${count(values.length)} values` : listed(values.map(({ value }) => showValue(value)));
 
 export const atMost = ({ length }: readonly Operation[]): string =>
-  length === 0
-    ? 'no dequeue of unknown outcome'
-    : `no more than ${count(length)} ${length === 1 ? 'dequeue' : 'dequeues'} of unknown outcome`;
+  length === 0 ? 'no indeterminate dequeue' : `at most ${counted(length, 'indeterminate dequeue')}`;
 
 /** For the first value that nobody returned. */
 export const absence = ({ dequeue }: Passage): string =>

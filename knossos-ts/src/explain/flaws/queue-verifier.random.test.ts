@@ -104,7 +104,7 @@ test('a proof names only values that were in the queue, and shows the dequeue of
   if (verdict.valid !== false) throw new Error(`It is ${verdict.valid}`);
   const { sentence, operations, verified } = verdict.counterexample;
   expect(sentence).toMatchInlineSnapshot(
-    `"Process 3 found the queue empty on key 17, although at no moment while it ran can it have been empty: 13 and 6 were in it; nobody returned 6, and no dequeue of unknown outcome may have taken one in time."`,
+    `"Process 3 found the queue empty on key 17, although the queue was never empty during that call: it contained 13 and 6; no dequeue returned 6, and no indeterminate dequeue can have removed a value in time."`,
   );
   expect(operations.map(({ id }) => id)).toEqual([0, 2, 3, 5, 10]);
   expect(verified).toBe(true);

@@ -64,7 +64,7 @@ function without(some: readonly Operation[], all: readonly Operation[]): readonl
 function repeated(subject: Operation, words: Words): Flaw {
   const shown = showValue(seenTwice(subject) ?? null);
   const seen = deed({ ...subject, output: null }, words).replace('{}', showValue(subject.output));
-  const sentence = `Process ${subject.process} ${seen}, which shows ${shown} more than once; a set holds each element once.`;
+  const sentence = `Process ${subject.process} ${seen}, which contains ${shown} more than once; a set holds each element once.`;
   return { sentence, operations: [subject], subject };
 }
 
@@ -93,9 +93,9 @@ function outOfNothing(
   const idle = failed.find(({ called }) => called <= subject.returned);
   const why =
     early !== undefined
-      ? `, ${gap(subject.completedAt, early.invokedAt, 'before')} ${whose(early, words)} began`
+      ? `, ${gap(subject.completedAt, early.invokedAt, 'before')} ${whose(early, words)} started`
       : idle !== undefined
-        ? `, although ${whose(idle, words)} surely failed and nothing else ever added ${showValue(value)} there`
+        ? `, although ${whose(idle, words)} definitely failed and nothing else ever added ${showValue(value)} there`
         : `, but nothing ${subject.f === 'add' ? 'else ' : ''}${never('added', value, failed)}`;
   const sentence = `Process ${subject.process} ${deed(subject, words)}${why}.`;
   return { sentence, operations: early === undefined ? [subject] : [subject, early], subject };
@@ -117,8 +117,10 @@ function missing(
     const shown = showValue(value);
     const who = `Process ${subject.process} ${deed(subject, words)}${subject.f === 'read' ? ` without ${shown}` : ''}`;
     const later = gap(knower.completedAt, subject.invokedAt, 'after');
-    const knew = wasAdded ? `had been told that ${shown} was added` : `had seen ${shown} there`;
-    const sentence = `${who}, ${later} process ${knower.process} ${knew}, and nothing that could remove it had been invoked by then.`;
+    const earlier = wasAdded
+      ? `process ${knower.process}'s add of ${shown} was acknowledged`
+      : `process ${knower.process} had seen ${shown} there`;
+    const sentence = `${who}, ${later} ${earlier}, and no operation that could remove it had been invoked by then.`;
     const makers = wasAdded
       ? []
       : adds.filter((add) => add.called <= knower.returned && add !== subject && add !== knower);

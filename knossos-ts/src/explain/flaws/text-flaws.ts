@@ -27,8 +27,8 @@ export function textFlaw(history: readonly Operation[], words: Words, suspected:
     const knowledge =
       lost === undefined
         ? `${knower} had ${words.deed(longer, '')}`
-        : `process ${lost.process} had been told that ${JSON.stringify(textOf(lost.input))} was appended`;
-    const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${knowledge}, and no put can have come in between.`;
+        : `process ${lost.process}'s append of ${JSON.stringify(textOf(lost.input))} was acknowledged`;
+    const sentence = `Process ${subject.process} ${deed(subject, words)}, ${later} ${knowledge}, and no put can have taken effect in between.`;
     return { sentence, operations: [longer, subject], subject };
   }
   return undefined;
