@@ -1,7 +1,10 @@
-/** Reads a script of the pages, which the build makes a single file of. */
+/** Reads the bundled script of a page. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** `beside`: its address beside the compiled module. The sources, which tests run, use that of the last build. */
-export const bundleText = (beside: URL): string =>
-  readFileSync(fileURLToPath(beside).replace(/(?<!\/dist)(\/reports\/[^/]+\/[^/]+)$/, '/dist$1'), 'utf8').trimEnd();
+/**
+ * Returns the bundle at `url`, which is next to the compiled module. Tests run from the sources and get the bundle of
+ * the last build.
+ */
+export const bundleText = (url: URL): string =>
+  readFileSync(fileURLToPath(url).replace(/(?<!\/dist)(\/reports\/[^/]+\/[^/]+)$/, '/dist$1'), 'utf8').trimEnd();

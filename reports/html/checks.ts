@@ -1,6 +1,4 @@
-/**
- * Coverage that was not met, and why operations did not succeed. Each section is left out if it is empty.
- */
+/** The sections on unmet coverage and on operation errors. Each is omitted if it is empty. */
 import { formatCount } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type Content, html } from './markup.ts';
@@ -17,7 +15,7 @@ export function coverageSection(run: RunReport): Content {
     <div class="section-head">
       <div>
         <h2 id="coverage-title">Coverage</h2>
-        <p>What a run must have shown before its verdict counts. A run that tested nothing proves nothing.</p>
+        <p>A run must meet these requirements for its verdict to count. Otherwise it is inconclusive.</p>
       </div>
     </div>
     <ul class="card list">
@@ -40,10 +38,10 @@ export function errorsSection(run: RunReport): Content {
   return html`<section id="errors" aria-labelledby="errors-title">
     <div class="section-head">
       <div>
-        <h2 id="errors-title">Errors of operations</h2>
+        <h2 id="errors-title">Operation errors</h2>
         <p>
-          Why operations failed, or have an unknown outcome (info). Faults cause some of them; a reason that is frequent
-          without any fault points to the client or the store.
+          Errors of failed and indeterminate (info) operations. Some are expected during faults. An error that is
+          frequent without faults suggests a problem in the client or the store.
         </p>
       </div>
     </div>

@@ -1,22 +1,22 @@
 /**
- * The frame of a page: one file that needs nothing else. Its policy allows the one script and the one stylesheet that it
- * carries, by their hashes, and no request at all; so even a value that slipped through the escaping (markup.ts) could not
- * run or call home.
+ * The HTML skeleton shared by all pages. A page is one self-contained file. Its Content Security Policy allows only the
+ * embedded script and stylesheet, by hash, and no external requests, so a value that slipped past the escaping in
+ * markup.ts could neither run nor send data anywhere.
  */
 import { createHash } from 'node:crypto';
 import { type Content, type Markup, html, scriptElement, styleElement } from './markup.ts';
 
 export interface PageParts {
   readonly title: string;
-  /** The class of the body. */
+  /** The CSS class of the body element. */
   readonly kind: string;
   readonly stylesheet: string;
   readonly script: string;
-  /** Whether the script asks the server that the page came from. */
+  /** Whether the script may send requests to the server that served the page. */
   readonly isServed?: boolean;
-  /** The first link, for those who use a keyboard. */
+  /** The text of the skip link for keyboard users. */
   readonly skip: string;
-  /** Beside the name of harness. */
+  /** The breadcrumb next to the logo. */
   readonly crumb: string;
   readonly parts: readonly (readonly [id: string, title: string])[];
   readonly main: Markup;
@@ -45,14 +45,12 @@ export function documentText(page: PageParts): string {
           <div class="wrap">
             <a class="brand" href="#main">${logo}harness</a>
             <span class="crumb">${page.crumb}</span>
-            <nav aria-label="Parts of the page">
-              ${page.parts.map(([id, title]) => html`<a href="#${id}">${title}</a>`)}
-            </nav>
+            <nav aria-label="Sections">${page.parts.map(([id, title]) => html`<a href="#${id}">${title}</a>`)}</nav>
           </div>
         </header>
         <main id="main" class="wrap">${page.main}</main>
         <footer class="wrap">${page.footer}</footer>
-        <div id="hint" role="tooltip" hidden></div>
+        <div id="tooltip" role="tooltip" hidden></div>
         ${scriptElement(page.script)}
       </body>
     </html> `;

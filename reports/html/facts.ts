@@ -1,4 +1,4 @@
-/** The run in numbers: what was tested, for how long, and how much of it succeeded. */
+/** Key figures of a run: the system tested, the duration, and the operation counts. */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { duration } from '../wording.ts';
@@ -14,11 +14,11 @@ export function facts(run: RunReport): Markup {
   return html`<dl class="facts">
     ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
-    ${fact('Duration', duration(durations.run * 1e9), `set-up ${duration(durations.setup * 1e9)} · checked in ${duration(durations.check * 1e9)}`)}
+    ${fact('Duration', duration(durations.run * 1e9), `setup ${duration(durations.setup * 1e9)} · checked in ${duration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
-    ${fact('Ok during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations ok`)}
-    ${fact('Coverage', `${met} of ${coverage.length} met`, 'what a run must show before it counts')}
+    ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}
+    ${fact('Coverage', `${met} of ${coverage.length} met`, 'requirements for a conclusive run')}
     ${fact('Leader changes', leaderChanges === null ? '–' : formatCount(leaderChanges), trace === null ? '' : `trace ${trace.hash.slice(0, 12)} of ${pluralize(trace.events, 'event')}`)}
   </dl>`;
 }

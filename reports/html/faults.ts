@@ -1,4 +1,4 @@
-/** The faults that were injected, the proof of each, and the operations that succeeded meanwhile. */
+/** The table of injected faults, with the confirmation of each and the availability while it was active. */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { duration } from '../wording.ts';
@@ -16,9 +16,9 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
         <th scope="col">Fault</th>
         <th scope="col">Targets</th>
         <th scope="col">When</th>
-        <th scope="col">Proof of effect</th>
+        <th scope="col">Confirmation</th>
         <th scope="col">Healed</th>
-        <th scope="col">Served meanwhile</th>
+        <th scope="col">Availability</th>
       </tr>
     </thead>
     <tbody>
@@ -26,17 +26,17 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
     </tbody>
   </table>`;
   const asked =
-    plan.nemeses.length === 0 ? 'The run had no nemesis.' : `The nemesis ${plan.nemeses.join(', ')} did nothing.`;
+    plan.nemeses.length === 0 ? 'The run had no nemesis.' : `The nemesis ${plan.nemeses.join(', ')} never acted.`;
   return html`<section id="faults" aria-labelledby="faults-title">
     <div class="section-head">
       <div>
         <h2 id="faults-title">Faults</h2>
         <p>
-          ${all.length === 0 ? 'No fault was injected.' : 'Each fault was probed while it was active and again after healing. A fault without proof makes the run inconclusive.'}
+          ${all.length === 0 ? 'No fault was injected.' : 'Each fault was probed while it was active and again after healing. An unconfirmed fault makes the run inconclusive.'}
         </p>
       </div>
     </div>
-    <div class="card">${all.length === 0 ? html`<p class="nothing">${asked}</p>` : table}</div>
+    <div class="card">${all.length === 0 ? html`<p class="empty">${asked}</p>` : table}</div>
     ${all.length > rows.length && html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`}
   </section>`;
 }
@@ -49,9 +49,9 @@ function row({ nemesis, variant, kind, targets, begunAt, endedAt, proof, healed,
     </td>
     <td data-label="Targets"><span class="mono">${targets}</span></td>
     <td data-label="When">${when(begunAt, endedAt)}</td>
-    <td data-label="Proof of effect">${proved(proof)}</td>
+    <td data-label="Confirmation">${proved(proof)}</td>
     <td data-label="Healed">${proved(healed)}</td>
-    <td data-label="Served meanwhile">
+    <td data-label="Availability">
       ${meanwhile.served === undefined ? servedBefore(meanwhile) : servedOf(meanwhile.served, meanwhile.writes)}
     </td>
   </tr>`;
@@ -61,20 +61,23 @@ type Counted = Pick<FaultReport, 'during' | 'writes'>;
 
 type Served = NonNullable<FaultReport['served']>;
 
-/** What completed during the fault, how long clients waited meanwhile, and how soon the store took writes again. */
+/**
+ * Renders the operations that completed during a fault, the time that clients waited, and the time to the first write
+ * after healing.
+ */
 function servedOf({ reads, writes, waited }: Served, { againAfter }: Counted['writes']): Markup {
   const again =
-    againAfter === null ? 'No write took effect after healing.' : `First write ${duration(againAfter)} after healing.`;
+    againAfter === null ? 'No write succeeded after healing.' : `First write ${duration(againAfter)} after healing.`;
   const lines = [
     { ...reads, what: 'reads' },
     { ...writes, what: 'writes' },
   ].filter(({ all }) => all > 0);
-  if (lines.length === 0) return html`<div class="sub">No operation began.</div>`;
+  if (lines.length === 0) return html`<div class="sub">No operations completed.</div>`;
   return html`${lines.map(({ ok, all, what }) => html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`)}
-    <div class="sub">Clients waited ${duration(waited)} in all. ${writes.all > 0 && again}</div>`;
+    <div class="sub">Clients waited ${duration(waited)} in total. ${writes.all > 0 && again}</div>`;
 }
 
-/** The same of an older report, which counts what began during the fault. */
+/** Renders availability for older reports, which count the operations that started during a fault. */
 function servedBefore({ during, writes }: Counted): Markup {
   const total = during.ok + during.fail + during.info;
   return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}
@@ -82,10 +85,10 @@ function servedBefore({ during, writes }: Counted): Markup {
     ${writes.all > 0 && html`<div class="sub">${writesMeanwhile(writes)}</div>`}`;
 }
 
-/** How many writes succeeded during the fault, and how soon the first one did after healing. */
+/** Describes how many writes succeeded during a fault, and when the first one succeeded after healing. */
 function writesMeanwhile({ ok, all, againAfter }: FaultReport['writes']): string {
-  const again = againAfter === null ? 'never again' : `again ${duration(againAfter)} after healing`;
-  return `${formatCount(ok)} of ${pluralize(all, 'write')} done, ${again}`;
+  const again = againAfter === null ? 'none after healing' : `next write ${duration(againAfter)} after healing`;
+  return `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded, ${again}`;
 }
 
 const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2);
@@ -93,11 +96,11 @@ const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2
 const when = (from: number, to: number | null): Markup =>
   to === null
     ? html`from ${inSeconds(from)} s
-        <div class="sub">to the end</div>`
+        <div class="sub">until the end</div>`
     : html`${inSeconds(from)} – ${inSeconds(to)} s
         <div class="sub">${duration(to - from)}</div>`;
 
 const proved = ({ held, text }: FaultReport['proof']): Markup =>
   html`<span class="proof ${held ? 'ok' : 'open'}"
-    >${mark(held ? 'ok' : 'open')}<span>${!held && html`<b>not proved: </b>`}${text}</span></span
+    >${mark(held ? 'ok' : 'open')}<span>${!held && html`<b>not confirmed: </b>`}${text}</span></span
   >`;

@@ -1,4 +1,4 @@
-/** The first screen: what was promised, what was kept, and the one command that repeats it. */
+/** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
 import { type Judged, type Verdict, reasonsOf, verdictOf } from '../verdict.ts';
@@ -39,15 +39,15 @@ export function head(run: RunReport): Markup {
     <h1 id="headline">${run.outcome.headline}</h1>
     <p class="lede">${incident?.sentence ?? sentences(reasons)}</p>
     ${incident === undefined ? calmCircumstances(run) : circumstances(incident, run)}
-    <div class="command card" role="group" aria-label="The command that repeats this run">
-      <span>Repeat this run</span><code>${unbroken(run.command)}</code
+    <div class="command card" role="group" aria-label="Command to reproduce this run">
+      <span>Reproduce this run</span><code>${unbroken(run.command)}</code
       ><button class="button noprint" type="button" data-copy>Copy</button>
     </div>
     ${ladder(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
   </section>`;
 }
 
-/** Browsers would break a line after the dashes of a flag. */
+/** Wraps each flag in a span, because browsers would otherwise break the line after its dashes. */
 const unbroken = (command: string): Content =>
   command
     .split(/(?<= )(--[a-z-]{1,30})(?= |$)/)
@@ -55,19 +55,19 @@ const unbroken = (command: string): Content =>
 
 const sentences = (reasons: readonly string[]): Content => reasons.slice(0, 8).map((reason) => html`${reason} `);
 
-/** The claimed models, and which one held instead. All others are further down the page. */
+/** Lists the claimed models and the strongest other models that held. The models section has the full list. */
 function ladder(run: RunReport): Content {
   const { models, consistency } = run;
   const claimed = models.filter((model) => model.claimed);
   const holds = consistency?.holds ?? models.filter(({ valid }) => valid === true).map(({ model }) => model);
   const others = holds.filter((model) => !claimed.some((one) => one.model === model));
   if (models.length === 0) return null;
-  return html`<ul class="ladder" aria-label="Consistency models that were claimed">
+  return html`<ul class="claims" aria-label="Claimed consistency models">
     ${claimed.map((model) => rung(model, run))}
     ${
       others.length > 0 &&
-      html`<li class="rung ok">
-        ${mark('ok')}<span>Strongest that held: <b>${others.join(', ')}</b></span>
+      html`<li class="claim ok">
+        ${mark('ok')}<span>Strongest satisfied: <b>${others.join(', ')}</b></span>
       </li>`
     }
   </ul>`;
@@ -75,7 +75,7 @@ function ladder(run: RunReport): Content {
 
 function rung(model: ModelReport, run: RunReport): Markup {
   const [tone, word] = standing(model, run);
-  return html`<li class="rung ${tone}">
+  return html`<li class="claim ${tone}">
     ${mark(tone)}<span
       ><b>${modelTitle(model.model)}</b> <span class="word">${word}</span> <small>${model.summary}</small></span
     >
@@ -85,7 +85,7 @@ function rung(model: ModelReport, run: RunReport): Markup {
 function standing(model: ModelReport, run: RunReport): readonly [Tone, string] {
   const { judged, valid } = model;
   const claim = `${standingOf(model, run)}, `;
-  if (valid === true) return ['ok', `${claim}held`];
+  if (valid === true) return ['ok', `${claim}satisfied`];
   if (valid === 'unknown') return ['open', `${claim}unknown`];
   return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `${claim}violated`];
 }

@@ -4,7 +4,7 @@ import { signsStyle } from './style/signs.ts';
 
 const kinds = ['partition', 'kill', 'pause', 'clock', 'packets', 'disk', 'membership'];
 
-/** What the style sheet says of a selector, without spaces. */
+/** Returns the CSS declarations of a selector, without whitespace. */
 const ruleOf = (selector: string): string =>
   new RegExp(`(?<![\\w.-])${selector.replaceAll('.', String.raw`\.`)} \\{([^}]*)\\}`)
     .exec(signsStyle)?.[1]
@@ -15,7 +15,7 @@ test('every kind of fault has its own class, and unknown kinds share one', () =>
   expect(faultClass('meteor')).toBe('k-other');
 });
 
-test('every kind of fault has a colour, and no two swatches look the same', () => {
+test('every kind of fault has a color and a distinct swatch', () => {
   const looks = kinds.map((kind) => [ruleOf(`.k-${kind}`), ruleOf(`.swatch.k-${kind}`)].join(' '));
   for (const look of looks) expect(look).toMatch(/^--c:var\(--[\w-]+\);/);
   expect(new Set(looks).size).toBe(kinds.length);

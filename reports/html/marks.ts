@@ -1,9 +1,9 @@
-/** The icons of the page. Each tone has its own shape, so that no meaning depends on colour alone. */
+/** Icons, meters and color classes. Each tone has its own shape, so that no meaning depends on color alone. */
 import { type Markup, html } from './markup.ts';
 
 /**
- * `found` is a planted bug that was found: a broken promise, but no alarm. `quiet` is for models that were not claimed,
- * `note` for what is neither good nor bad.
+ * The style of an icon. `found` is a detected planted bug, which is a violation but an expected one. `quiet` is for
+ * unclaimed models, and `note` is neutral.
  */
 export type Tone = 'ok' | 'bad' | 'found' | 'open' | 'finding' | 'quiet' | 'note';
 
@@ -18,16 +18,16 @@ const shapes: { readonly [tone in Tone]: Markup } = {
   finding: html`<path d="M5 1.6v4.2M5 8.3v.1" />`,
 };
 
-/** Decoration: the word beside it says the same. */
+/** Renders an icon. It is hidden from screen readers, because the adjacent text has the same meaning. */
 export const mark = (tone: Tone): Markup =>
   html`<span class="mark ${tone}" aria-hidden="true"><svg viewBox="0 0 10 10">${shapes[tone]}</svg></span>`;
 
 const swatches: ReadonlySet<string> = new Set(['partition', 'kill', 'pause', 'clock', 'packets', 'disk', 'membership']);
 
-/** The class that gives a fault of this kind its colour and its pattern. */
+/** Returns the CSS class that sets the color and pattern of a kind of fault. */
 export const faultClass = (kind: string): string => `k-${swatches.has(kind) ? kind : 'other'}`;
 
 const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
-/** The class that gives a function its colour. */
+/** Returns the CSS class that sets the color of an operation type. */
 export const functionClass = (f: string): string => `t-${functions.has(f) ? f : 'other'}`;

@@ -3,30 +3,30 @@ import { attacks } from '../testing/hostile.ts';
 import { dataElement, escapeText, html, scriptElement, styleElement } from './markup.ts';
 
 describe('html', () => {
-  test('escapes every text that is put into it, in elements and in attributes', () => {
+  test('escapes interpolated text in elements and in attributes', () => {
     const attack = `<b title="x" id='y'>&\``;
     expect(html`<i title="${attack}">${attack}</i>`.toString()).toBe(
       '<i title="&lt;b title=&quot;x&quot; id=&#39;y&#39;&gt;&amp;&#96;">&lt;b title=&quot;x&quot; id=&#39;y&#39;&gt;&amp;&#96;</i>',
     );
   });
 
-  test('keeps what it made itself, joins lists, and leaves null and false out', () => {
+  test('keeps nested markup, joins lists, and omits null and false', () => {
     const items = ['a', '<'].map((item) => html`<b>${item}</b>`);
     expect(html`<i>${items}${null}${false}${0}</i>`.toString()).toBe('<i><b>a</b><b>&lt;</b>0</i>');
   });
 
-  test('cuts long texts and says so', () => {
+  test('truncates long text and notes the omitted length', () => {
     const text = escapeText('<'.repeat(1_000_000));
     expect(text.endsWith('… (998,000 characters more)')).toBe(true);
     expect(text.length).toBeLessThan(10_000);
   });
 
-  test('keeps lines, and shows other invisible characters', () => {
+  test('keeps newlines and tabs, and escapes other invisible characters', () => {
     expect(escapeText('a\n\tb\u2028c\u202ed\u0000')).toBe('a\n\tb\\u2028c\\u202ed\\u0000');
   });
 });
 
-test('data cannot end its script element, and is read back as it was', () => {
+test('embedded data cannot close its script element, and round-trips', () => {
   const [, opening, data, closing] =
     /^(<script .*?>)(.*)(<\/script>)$/s.exec(dataElement('data-x', attacks).toString()) ?? [];
   expect([opening, closing]).toEqual(['<script type="application/json" data-x>', '</script>']);
@@ -35,12 +35,12 @@ test('data cannot end its script element, and is read back as it was', () => {
 });
 
 describe('an asset', () => {
-  test('is embedded as it is, so that its hash holds', () => {
+  test('is embedded unchanged, so that its hash matches', () => {
     expect(scriptElement('1 < 2 && "a"').toString()).toBe('<script>1 < 2 && "a"</script>');
     expect(styleElement('a > b {}').toString()).toBe('<style>a > b {}</style>');
   });
 
-  test('that would end its element early is refused', () => {
-    expect(() => scriptElement('const a = "</script>"')).toThrow('An embedded asset would end its element early');
+  test('is rejected if it would close its element', () => {
+    expect(() => scriptElement('const a = "</script>"')).toThrow('An embedded asset would close its element early');
   });
 });

@@ -1,13 +1,13 @@
 /**
- * The only place where text becomes HTML. The tag `html` escapes everything that is put into it, except markup that
- * `html` made, so that nobody can forget to escape. Long texts are cut, which limits the size of the page for any
- * values that a system under test returns. The only other ways to make markup are those for our own stylesheet and
- * script and for JSON data.
+ * The only place where text becomes HTML. The `html` tag escapes every interpolated value except markup that it
+ * created, so escaping cannot be forgotten. Long text is truncated, which bounds the page size whatever values a system
+ * under test returns. The only other sources of markup are the functions below for the stylesheet, the script and
+ * embedded data.
  */
 import { printable } from 'knossos-ts';
 import { clip } from '../wording.ts';
 
-/** A piece of HTML that is safe to put into an element or a double-quoted attribute, as `html` made it. */
+/** HTML created by `html`, which is safe inside an element or a double-quoted attribute. */
 export class Markup {
   readonly #text: string;
 
@@ -33,7 +33,7 @@ const entities: { readonly [character: string]: string } = {
   '`': '&#96;',
 };
 
-/** Keeps line ends and tabs, shows all other invisible characters as code points. */
+/** Escapes text for HTML. Newlines and tabs are kept, and other invisible characters are shown as code points. */
 export const escapeText = (text: string): string =>
   clip(text, longestText)
     .split(/([\n\t])/)
@@ -41,7 +41,9 @@ export const escapeText = (text: string): string =>
     .join('')
     .replace(/[&<>"'`]/g, (character) => entities[character] as string);
 
-/** `null` and `false` leave no trace, lists are joined. Attribute values have to stand in double quotes. */
+/**
+ * The template tag for HTML. It omits `null` and `false` and joins lists. Attribute values must be in double quotes.
+ */
 export function html(strings: TemplateStringsArray, ...contents: readonly Content[]): Markup {
   return new Markup(strings.reduce((text, string, index) => text + textOf(contents[index - 1] ?? null) + string));
 }
@@ -53,18 +55,21 @@ function textOf(content: Content): string {
   return content instanceof Markup ? content.toString() : content.map(textOf).join('');
 }
 
-/** The stylesheet of the page: a constant of this package, never a value of a run. Nothing is added to it, so that its hash holds. */
+/**
+ * Embeds a stylesheet unchanged, so that its hash matches. It must be a constant of this package, never data from a
+ * run.
+ */
 export const styleElement = (stylesheet: string): Markup => new Markup(`<style>${asset(stylesheet)}</style>`);
 
-/** The script of the page; as for the stylesheet. */
+/** Embeds a script, under the same rules as `styleElement`. */
 export const scriptElement = (script: string): Markup => new Markup(`<script>${asset(script)}</script>`);
 
 function asset(text: string): string {
-  if (/<\/|<!--|<script/i.test(text)) throw new Error('An embedded asset would end its element early');
+  if (/<\/|<!--|<script/i.test(text)) throw new Error('An embedded asset would close its element early');
   return text;
 }
 
-/** Data for the page script, found by its attribute. */
+/** Embeds JSON for the page script, which finds it by `attribute`. */
 export function dataElement(attribute: string, data: unknown): Markup {
   const text = JSON.stringify(data, (_, part: unknown) => (typeof part === 'string' ? clip(part, longestText) : part));
   const escaped = text.replace(
@@ -74,8 +79,8 @@ export function dataElement(attribute: string, data: unknown): Markup {
   return new Markup(`<script type="application/json" ${attribute}>${escaped}</script>`);
 }
 
-/** Packed data for the page script, in base64, which needs no escaping and is never cut. */
+/** Embeds base64 data for the page script. It needs no escaping and is never truncated. */
 export function packedElement(attribute: string, base64: string): Markup {
-  if (!/^[\w+/=]*$/.test(base64)) throw new Error('Packed data is not in base64');
+  if (!/^[\w+/=]*$/.test(base64)) throw new Error('Packed data is not valid base64');
   return new Markup(`<script type="text/plain" ${attribute}>${base64}</script>`);
 }

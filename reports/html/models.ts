@@ -1,4 +1,4 @@
-/** Every consistency model with its verdict. Below, how stale reads were and whether the replicas came to agree. */
+/** The models section: the verdict of each consistency model, followed by staleness and convergence. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
@@ -8,7 +8,7 @@ import { type Content, type Markup, html } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 import { meter } from './meter.ts';
 
-/** False if only the claims were checked: the head of the page already shows them. */
+/** Returns false if only the claimed models were checked, since the top of the page already shows them. */
 export const hasModels = ({ consistency }: RunReport): boolean => consistency !== undefined;
 
 export function modelsSection(run: RunReport): Content {
@@ -35,21 +35,24 @@ export function modelsSection(run: RunReport): Content {
 }
 
 function introduction({ consistency }: RunReport): string {
-  if (consistency === undefined) return 'Only what was claimed was checked.';
+  if (consistency === undefined) return 'Only the claimed models were checked.';
   const { holds, breaks } = consistency;
-  const strongest = `The strongest that hold: ${holds.join(', ') || 'none'}.`;
-  return breaks.length === 0 ? strongest : `${strongest} The weakest that are broken: ${breaks.join(', ')}.`;
+  const strongest = `Strongest satisfied: ${holds.join(', ') || 'none'}.`;
+  return breaks.length === 0 ? strongest : `${strongest} Weakest violated: ${breaks.join(', ')}.`;
 }
 
 function entry(report: ModelReport, run: RunReport): Markup {
   const { model, claimed, judged, valid, summary, refutation, impliedBy } = report;
   const [tone, word]: readonly [Tone, string] =
     valid === true
-      ? ['ok', 'held']
+      ? ['ok', 'satisfied']
       : valid === 'unknown'
         ? ['open', 'unknown']
-        : [claimed && judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', claimed ? 'violated' : 'not kept'];
-  // What incidents explain is not said again.
+        : [
+            claimed && judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet',
+            claimed ? 'violated' : 'not satisfied',
+          ];
+  // Skip the example if an incident or a weaker model already explains the violation.
   const isTold = impliedBy !== undefined || incidentsOf(run).some(({ models }) => models.includes(model));
   const example = isTold ? undefined : refutation?.sentence;
   const standing = claimed ? `, ${standingOf(report, run)}` : '';
@@ -64,7 +67,7 @@ function entry(report: ModelReport, run: RunReport): Markup {
 
 const line = (text: Content): Markup => html`<span class="why">${text}</span>`;
 
-/** The number of stale reads in each bin. Bins below the first one that is shown are added to it. */
+/** Renders a histogram of stale reads. Bins below `min` are merged into the first bin shown. */
 function bars({ histogram }: Distribution, least: number, named: (from: number, upTo: number) => string): Markup[] {
   const stale = histogram.filter(({ upTo }) => upTo > 0);
   const all = stale.reduce((sum, bin) => sum + bin.count, 0);
@@ -86,17 +89,17 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   const all: Numbers[] = [];
   if (staleness !== undefined) {
     const { reads, stale, undecided, writes, age, delta } = staleness;
-    const unclear = undecided === 0 ? '' : ` Of ${pluralize(undecided, 'more read')} nobody knows what they saw.`;
+    const unclear = undecided === 0 ? '' : ` Staleness is unknown for ${pluralize(undecided, 'more read')}.`;
     all.push([
-      `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} behind`,
+      `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale`,
       `Writes missed: p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}. ` +
-        `For how long: p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}. ${deltaText(delta)}${unclear}`,
+        `Age: p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}. ${deltaText(delta)}${unclear}`,
       stale === 0
         ? null
         : [
-            line(html`<b>Stale reads by the writes that they missed</b>`),
+            line(html`<b>Stale reads by number of missed writes</b>`),
             bars(writes, 1, missed),
-            line(html`<b>Stale reads by how long the first of those had been complete</b>`),
+            line(html`<b>Stale reads by age of the oldest missed write</b>`),
             bars(age, 2 ** 20, (from, upTo) =>
               from === 0 ? `up to ${duration(upTo)}` : `${duration(from)} to ${duration(upTo)}`,
             ),
@@ -105,10 +108,10 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
   }
   if (convergence !== undefined) {
     const { agreed, keys, nodes, after, lost } = convergence;
-    const when = after === null ? '' : ` ${duration(after)} after healing, at the latest.`;
+    const when = after === null ? '' : ` Replicas converged within ${duration(after)} of healing.`;
     all.push([
-      `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} the same at all ${pluralize(nodes, 'node')}`,
-      `${pluralize(lost, 'acknowledged write')} lost without a successor.${when}`,
+      `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} identical on all ${pluralize(nodes, 'node')}`,
+      `${pluralize(lost, 'acknowledged write')} lost.${when}`,
     ]);
   }
   return all;

@@ -12,19 +12,19 @@ const section = ({ run, history }: Fixture, room?: Room): StrictElement =>
 const having = (root: StrictElement, attribute: string): readonly StrictElement[] =>
   elements(root).filter(({ attributes }) => attributes.has(attribute));
 
-test('the section carries every operation, and says where else they are', async () => {
+test('the section embeds every operation and links to the history', async () => {
   const { run, history } = valid();
   const root = section({ run, history });
   const [data] = having(root, 'data-run');
   const { operations } = await unpack(data!.text);
   expect(operations.length).toBe(25);
-  expect(textOf(root)).toContain('All 25 operations in the order of their invocation.');
-  const [instead] = having(root, 'data-instead');
-  expect(textOf(instead!)).toContain('This browser does not list the operations');
+  expect(textOf(root)).toContain('25 operations in invocation order.');
+  const [instead] = having(root, 'data-fallback');
+  expect(textOf(instead!)).toContain('This browser cannot show the list');
   expect(having(instead!, 'href').map(textOf)).toEqual(['history.jsonl']);
 });
 
-test('a run without operations says so, and has no list', () => {
+test('a run without operations shows a message instead of a list', () => {
   const root = section({ run: calm().run, history: [] });
   expect(textOf(root)).toMatchInlineSnapshot(
     `"Operations There is nothing to list. The clients invoked no operation."`,
@@ -32,14 +32,14 @@ test('a run without operations says so, and has no list', () => {
   expect(having(root, 'data-run')).toEqual([]);
 });
 
-test('a history that was not kept is not pointed at', () => {
+test('a history that was not saved is not linked', () => {
   const { run, history } = valid();
   const root = section({ run: { ...run, files: [] }, history });
-  expect(textOf(root)).toContain('The history of this run was not kept.');
+  expect(textOf(root)).toContain('The history of this run was not saved.');
   expect(having(root, 'href')).toEqual([]);
 });
 
-test('where there is no room for all operations, the page says how many are shown, and whether those that matter are', () => {
+test('if not all operations fit, the page reports how many are shown and whether all notable ones are included', () => {
   const { run, history } = valid();
   const introduction = (operations: number): string =>
     textOf(having(section({ run, history }, { characters: 1e6, operations }), 'data-introduction')[0]!);

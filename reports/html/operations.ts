@@ -1,4 +1,4 @@
-/** The list of all operations. The page script fills it from the packed operations that the section carries. */
+/** The operations section. The page script fills the list from the packed operations that the section embeds. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
@@ -8,7 +8,7 @@ import { mostClients } from './client/operations/clients.ts';
 import { type Markup, html, packedElement } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 
-/** Keeps the page below 3 MB, and the list below the greatest height of an element in Firefox. */
+/** Keeps the page below 3 MB, and the list below the maximum element height of Firefox. */
 const roomInPage: Room = { characters: 2_300_000, operations: 600_000 };
 
 export function operationsSection(run: RunReport, all: WholeRun, room: Room = roomInPage): Markup {
@@ -22,37 +22,36 @@ export function operationsSection(run: RunReport, all: WholeRun, room: Room = ro
         <p data-introduction>${introduction(fitted, total, run.plan.concurrency)}</p>
       </div>
     </div>
-    ${total === 0 ? html`<p class="card nothing">The clients invoked no operation.</p>` : list(fitted.packed, run)}
+    ${total === 0 ? html`<p class="card empty">The clients invoked no operations.</p>` : list(fitted.packed, run)}
   </section>`;
 }
 
 function introduction({ shown, isComplete }: Fitted, total: number, concurrency: number): string {
   if (total === 0) return 'There is nothing to list.';
-  const lines = concurrency > mostClients ? '' : ' The lines show which clients were waiting at the same time.';
-  const order = `in the order of their invocation.${lines}`;
+  const lines = concurrency > mostClients ? '' : ' The vertical lines show which operations were concurrent.';
+  const order = `in invocation order.${lines}`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete
-    ? 'Every failed, open and stale operation and everything around incidents is kept.'
-    : 'There is not even room for all that failed, are open or stale.';
-  return `Shown: ${formatCount(shown)} of ${pluralize(total, 'operation')}, ${order} ${kept}`;
+    ? 'All failed, indeterminate and stale operations are included, as are all operations around incidents.'
+    : 'Some failed, indeterminate or stale operations did not fit.';
+  return `Showing ${formatCount(shown)} of ${pluralize(total, 'operation')}, ${order} ${kept}`;
 }
 
 function list(packed: string, run: RunReport): Markup {
   const { name, files } = run;
   const isKept = files.some(({ path }) => path === 'history.jsonl');
   const elsewhere = isKept
-    ? html`They are in <a href="history.jsonl">history.jsonl</a>, in the folder <span class="mono">${name}</span> of the
-        store.`
-    : 'The history of this run was not kept.';
-  return html`<p class="card nothing" data-instead>
-      This browser does not list the operations: that takes scripts and DecompressionStream. ${elsewhere}
+    ? html`See <a href="history.jsonl">history.jsonl</a> in the run folder <span class="mono">${name}</span>.`
+    : 'The history of this run was not saved.';
+  return html`<p class="card empty" data-fallback>
+      This browser cannot show the list, which needs JavaScript and DecompressionStream. ${elsewhere}
     </p>
-    <p class="card nothing onpaper">The list of the operations is left out on paper. ${elsewhere}</p>
+    <p class="card empty print-only">The list of operations is not printed. ${elsewhere}</p>
     <div class="card operations noprint" data-operations hidden>${filters} ${rows(run)} ${marks(run)}</div>
     ${packedElement('data-run', packed)}`;
 }
 
-const filters = html`<div class="filters" role="search" aria-label="Filter the operations">
+const filters = html`<div class="filters" role="search" aria-label="Filter operations">
   <input class="field" type="search" data-field="text" aria-label="Search" placeholder="Search key, value, error" />
   <select class="field" data-field="process" aria-label="Process">
     <option value="">All processes</option>
@@ -60,14 +59,14 @@ const filters = html`<div class="filters" role="search" aria-label="Filter the o
   <select class="field" data-field="key" aria-label="Key">
     <option value="">All keys</option>
   </select>
-  <span class="switch" role="group" aria-label="Function" data-group="f">
+  <span class="switch" role="group" aria-label="Operation type" data-group="f">
     <button type="button" value="">All</button>
   </span>
   <span class="switch" role="group" aria-label="Outcome" data-group="outcome">
     <button type="button" value="">Any</button>
     <button type="button" value="ok">ok</button>
     <button type="button" value="fail">failed</button>
-    <button type="button" value="info">open</button>
+    <button type="button" value="info">indeterminate</button>
     <button type="button" value="stale">stale</button>
     <button type="button" value="impossible">impossible</button>
   </span>
@@ -76,7 +75,7 @@ const filters = html`<div class="filters" role="search" aria-label="Filter the o
 
 const rows = ({ plan: { concurrency } }: RunReport): Markup => {
   const columns = [
-    'Time, s',
+    'Time (s)',
     `Clients 0–${concurrency - 1}`,
     'Process',
     'Node',
@@ -90,7 +89,7 @@ const rows = ({ plan: { concurrency } }: RunReport): Markup => {
         ${columns.map((title) => html`<span role="columnheader">${title}</span>`)}
       </div>
       <div class="space" role="rowgroup" data-rows></div>
-      <p class="none" data-nothing hidden>No operation matches.</p>
+      <p class="none" data-empty hidden>No matching operations.</p>
     </div>
     <p class="details" data-details></p>`;
 };
@@ -100,7 +99,10 @@ const broken = (isPromised: boolean): Tone => (isPromised ? 'bad' : 'quiet');
 const own = (tone: Tone, shape: Markup): Markup =>
   html`<span class="mark ${tone}" aria-hidden="true"><svg viewBox="0 0 10 10">${shape}</svg></span>`;
 
-/** Stale reads are a broken promise only where linearizability was promised. */
+/**
+ * Renders the outcome icons that the script copies into rows. Stale reads are red only if the system claims
+ * linearizability.
+ */
 function marks(run: RunReport): Markup {
   const impossible = broken(incidentsOf(run).some(({ promised }) => promised));
   const stale = broken(run.models.some(({ model, claimed }) => model === 'linearizable' && claimed));

@@ -1,18 +1,18 @@
-/** The longest legal order as cards to step through. Equal reads in a row are one step. */
+/** Turns the longest legal order into cards to step through. Consecutive identical reads are one step. */
 import { type Counterexample, type Operation, printable } from 'knossos-ts';
 import { call, clip, shownKey } from '../wording.ts';
 import { functionClass } from './marks.ts';
 
 export interface OrderCard {
-  /** The ids of the operations that this step places; of the impossible one in the last card. */
+  /** The ids of the operations in this step. The last card has the id of the rejected operation. */
   readonly operations: readonly number[];
   readonly who: string;
   readonly what: string;
   readonly state: string;
   readonly colour: string;
-  /** One sentence for this step. */
+  /** A sentence that describes this step. */
   readonly description: string;
-  /** How many operations come before the first card and are not shown. */
+  /** The number of operations omitted before the first card. */
   readonly skipped: number;
 }
 
@@ -43,7 +43,7 @@ export function orderCards(counterexample: Counterexample): readonly OrderCard[]
       what: several ? `${what} ×${operations.length}` : what,
       state: `state ${clip(printable(state), 40)}`,
       colour: functionClass(first.f),
-      description: `${several ? `${operations.length} times` : `Process ${first.process}:`} ${what}. Then key ${key} holds ${clip(printable(state), 80)}.`,
+      description: `${several ? `${operations.length} times` : `Process ${first.process}:`} ${what}. Key ${key} is now ${clip(printable(state), 80)}.`,
       skipped,
     });
   }
@@ -74,10 +74,10 @@ function lastCard(
   return {
     operations: [rejected.operation],
     who: operation === undefined ? '✗' : `✗ process ${operation.process}`,
-    what: operation === undefined ? 'the next one' : call(operation, 24),
-    state: state === undefined ? 'no legal start' : `the state is ${clip(printable(state), 40)}`,
-    colour: 'dead',
-    description: `Stuck: ${clip(rejected.why, 400).replace(/[.]?$/, '.')}`,
+    what: operation === undefined ? 'next operation' : call(operation, 24),
+    state: state === undefined ? 'no legal first step' : `state ${clip(printable(state), 40)}`,
+    colour: 'rejected',
+    description: `Rejected: ${clip(rejected.why, 400).replace(/[.]?$/, '.')}`,
     skipped: 0,
   };
 }

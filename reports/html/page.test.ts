@@ -30,10 +30,10 @@ const pill = (root: StrictElement): readonly [string, string] => {
 };
 const rungs = (root: StrictElement): readonly string[] =>
   named(root, 'li')
-    .filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('rung '))
+    .filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('claim '))
     .map(textOf);
 
-describe('each outcome has its word, its tone and the sections that are not empty', () => {
+describe('each outcome has its label, its tone and its non-empty sections', () => {
   test.each([
     ['valid', valid, 'pill ok', 'Valid', ['verdict', 'plots', 'faults', 'operations', 'files']],
     ['violated', violated, 'pill bad', 'Invalid', ['verdict', 'incidents', 'plots', 'faults', 'operations', 'files']],
@@ -76,7 +76,7 @@ describe('each outcome has its word, its tone and the sections that are not empt
   });
 });
 
-test('the models are listed with their standing, and in one line what follows from others', () => {
+test('models are listed with their verdicts, and implied verdicts share one line', () => {
   const models = (fixture: Fixture): readonly string[] => {
     const [section] = named(read(fixture), 'section').filter(({ attributes }) => attributes.get('id') === 'models');
     return named(section!, 'li').map(textOf);
@@ -101,11 +101,11 @@ test('the models are listed with their standing, and in one line what follows fr
   );
 });
 
-describe('the first screen', () => {
+describe('the summary', () => {
   const order = (fixture: Fixture): readonly string[] =>
     named(read(fixture), 'section')[0]!.children.flatMap((child) => textOf(child).slice(0, 60));
 
-  test('says what happened, where, and because of which fault, before it gives the command and the models', () => {
+  test('shows the violation, its nodes and its faults before the command and the models', () => {
     expect(order(violated())).toMatchInlineSnapshot(`
       [
         "Invalid",
@@ -119,7 +119,7 @@ describe('the first screen', () => {
     `);
   });
 
-  test('has the same order where nothing happened', () => {
+  test('has the same order in a run without incidents', () => {
     expect(order(calm()).slice(1, 5)).toMatchInlineSnapshot(`
       [
         "Raft kept its promise: linearizable.",
@@ -131,19 +131,19 @@ describe('the first screen', () => {
   });
 });
 
-describe('the ladder', () => {
-  test('flags what was claimed, and the strongest model that held where the claim did not', () => {
+describe('the list of claims', () => {
+  test('shows the violated claim and the strongest satisfied model', () => {
     expect(rungs(read(violated()))).toEqual([
       'Linearizable claimed, violated 21 of 51 keys violated',
-      'Strongest that held: sequential',
+      'Strongest satisfied: sequential',
     ]);
   });
 
-  test('does not flag the strongest that held where every claim held', () => {
-    expect(rungs(read(valid()))).toEqual(['Linearizable claimed, held 51 of 51 keys proven']);
+  test('shows no other model if every claim is satisfied', () => {
+    expect(rungs(read(valid()))).toEqual(['Linearizable claimed, satisfied 51 of 51 keys proven']);
   });
 
-  test('is red for a broken promise only: not for a planted bug, nor for what was not judged', () => {
+  test('is red only for a violated claim, not for a planted bug or an unjudged model', () => {
     const { run, history } = violated();
     const model = run.models[0]!;
     const red = (models: typeof run.models): number =>
@@ -155,7 +155,7 @@ describe('the ladder', () => {
 });
 
 describe('the faults', () => {
-  test('come with proof, healing, and what clients got meanwhile', () => {
+  test('are listed with confirmation, healing and availability', () => {
     expect(
       named(read(valid()), 'tr')
         .slice(1)
@@ -169,23 +169,23 @@ describe('the faults', () => {
     `);
   });
 
-  test('of an older report count what began meanwhile', () => {
+  test('of an older report count the operations that started during the fault', () => {
     const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
-    expect(first).toMatch(/ 97\.0 % 1,533 of 1,580 ok 310 of 355 writes done, again 12\.4 ms after healing$/);
+    expect(first).toMatch(/ 97\.0 % 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
     expect(second).toMatchInlineSnapshot(
       `"kill minority n2 n5 from 33.12 s to the end no probe answered within 2 s not proved: the run ended before it was healed not proved: 85.0 % 702 of 826 ok 98 of 220 writes done, never again"`,
     );
   });
 
-  test('are said to be absent where there were none', () => {
+  test('are replaced by a message if there were none', () => {
     const root = read(calm());
     expect(named(root, 'table')).toEqual([]);
     expect(textOf(root)).toContain('No fault was injected.');
   });
 });
 
-describe('the page stands alone', () => {
-  test.each(Object.entries(fixtures))('%s: it refers to nothing but itself and the files beside it', (_, make) => {
+describe('the page is self-contained', () => {
+  test.each(Object.entries(fixtures))('%s: it links only to itself and to files in its folder', (_, make) => {
     for (const { attributes } of elements(read(make()))) {
       for (const name of ['src', 'href', 'action', 'srcset', 'xlink:href']) {
         expect(attributes.get(name) ?? '#').toMatch(/^(?:#[\w-]*|data:,|[\w-]+(?:[./][\w-]+)*)$/);
@@ -194,7 +194,7 @@ describe('the page stands alone', () => {
     }
   });
 
-  test('its policy allows the script and the stylesheet that it carries, and no request', () => {
+  test('its policy allows the embedded script and stylesheet, and no requests', () => {
     const root = read(violated());
     const policy = named(root, 'meta')
       .find(({ attributes }) => attributes.has('http-equiv'))!
@@ -212,7 +212,7 @@ describe('the page stands alone', () => {
 describe('hostile values', () => {
   const text = page(hostile().run, hostile().history);
 
-  test('stay values: the page has our elements and attributes only', () => {
+  test('create no elements or attributes', () => {
     const root = parseStrictly(text);
     const names = new Set(elements(root).map(({ name }) => name));
     const usual = new Set(Object.values(fixtures).flatMap((make) => elements(read(make())).map(({ name }) => name)));
@@ -224,9 +224,9 @@ describe('hostile values', () => {
     expect(named(root, 'script').filter(({ attributes }) => !attributes.has('type'))).toHaveLength(1);
   });
 
-  test('are shown as they are', () => {
+  test('are shown verbatim', () => {
     const root = parseStrictly(text);
-    expect(textOf(named(root, 'h1')[0]!)).toMatch(/Raft promised linearizable and did not keep it\.$/);
+    expect(textOf(named(root, 'h1')[0]!)).toMatch(/Raft violated linearizability\.$/);
     const whole = textOf(root);
     for (const attack of attacks.slice(0, 5)) expect(whole).toContain(attack);
   });
@@ -247,12 +247,12 @@ describe('hostile values', () => {
     expect(links.filter((href) => !href.startsWith('#'))).toEqual(['nodes/n1/node.log']);
   });
 
-  test('cannot make the page big', () => {
+  test('cannot inflate the page', () => {
     expect(text.length).toBeLessThan(900_000);
   });
 });
 
-test('a long run does not make a long page', () => {
+test('the page size is bounded for a long run', () => {
   const { run, history } = violated();
   const model = run.models[0]!;
   const many = <T>(items: readonly T[], times: number): T[] => Array.from({ length: times }, () => items).flat();

@@ -1,4 +1,4 @@
-/** index.html: one file that needs nothing else and makes no requests (document.ts). */
+/** Renders index.html, the self-contained page of a run. See document.ts for its security policy. */
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type RunOperations, runOperations } from '../operations/run-operations.ts';
@@ -32,7 +32,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     main: html`${head(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
     ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run)}
     ${operationsSection(run, all)} ${files(run)}`,
-    footer: html`This page is one file and needs no network.
+    footer: html`This page is self-contained and works offline.
       <span
         >harness ${run.versions.harness} · report schema ${run.schema} · <span class="mono">${run.name}</span></span
       >`,
@@ -58,11 +58,11 @@ const mostFiles = 40;
 const files = ({ files: all }: RunReport): Markup | false =>
   all.length > 0 &&
   html`<section id="files" aria-labelledby="files-title">
-    <h2 id="files-title">Files of this run</h2>
+    <h2 id="files-title">Files</h2>
     <ul class="files">
       ${all.slice(0, mostFiles).map(({ path, summary }) => html`<li>${isInFolder(path) ? html`<a href="${path}">${path}</a>` : html`<span class="mono">${path}</span>`}<small>${summary}</small></li>`)}
     </ul>
   </section>`;
 
-/** A plain path below the folder of the run: no scheme, no host, no way up. */
+/** Whether a path is a plain relative path inside the run folder, with no scheme, host or `..`. */
 const isInFolder = (path: string): boolean => /^[\w+-][\w.+-]*(?:\/[\w+-][\w.+-]*)*$/.test(path);

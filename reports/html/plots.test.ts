@@ -13,7 +13,7 @@ const texts = (root: StrictElement, name: string): readonly string[] =>
     .filter((element) => element.name === name)
     .map(textOf);
 
-test('each plot has a title and its main finding as text, and the menu has every incident and fault', () => {
+test('each plot has a title and a caption, and the menu lists every incident and fault', () => {
   const root = section(violated());
   expect(texts(root, 'figcaption')).toMatchInlineSnapshot(`
     [
@@ -32,7 +32,7 @@ test('each plot has a title and its main finding as text, and the menu has every
   ]);
 });
 
-test('the page script gets what the operations do not say, with the counts of all that ended', () => {
+test('the outline has the incidents, the end time and the counts of all completed operations', () => {
   const [data] = elements(section(violated())).filter(({ attributes }) => attributes.has('data-outline'));
   const outline = JSON.parse(data!.text) as Outline;
   expect(outline).toMatchObject({ end: 53.171, promisesFreshReads: true, total: 25 });
@@ -40,7 +40,7 @@ test('the page script gets what the operations do not say, with the counts of al
   expect(outline.summary?.ended.flat(2).reduce((sum, count) => sum + count)).toBe(24);
 });
 
-test('where the page cannot draw, it leads to the files', () => {
+test('the fallback text links to the PNG files', () => {
   const { run, history } = violated();
   const files = [...run.files, { path: 'rate.png', summary: '' }];
   expect(texts(section({ run: { ...run, files }, history }), 'a')).toEqual(['rate.png']);

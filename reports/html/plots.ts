@@ -1,4 +1,4 @@
-/** The whole run over time. The page script draws the plots from the operations that the page carries for its list. */
+/** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
 import { latencyFinding, quantilesFinding, rateFinding } from '../plots/findings.ts';
@@ -22,10 +22,10 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
   return html`<section id="plots" aria-labelledby="plots-title">
     <div class="section-head">
       <div>
-        <h2 id="plots-title">The run over time</h2>
+        <h2 id="plots-title">Latency and throughput</h2>
         <p>
-          Colour names the function, shape the outcome.
-          <span class="noprint">Drag across the plots to zoom, and choose a mark to see its operation.</span>
+          Color shows the operation type; shape shows the outcome.
+          <span class="noprint">Drag across the plots to zoom, and click a point to see its operation.</span>
         </p>
       </div>
     </div>
@@ -36,17 +36,17 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
         data-track
         tabindex="0"
         role="group"
-        aria-label="Plots. The arrow keys move them, plus and minus zoom, Escape shows the whole run."
+        aria-label="Plots. Use the arrow keys to pan, plus and minus to zoom, and Escape to reset."
       >
         ${figure('latency', 'Latency', latencyFinding(plotted))}
         ${figure('quantiles', 'Latency quantiles of successful operations', quantilesFinding(plotted))}
-        ${figure('rate', 'Operations per second, and the share that was served', rateFinding(plotted, run.faults))}
+        ${figure('rate', 'Throughput and availability', rateFinding(plotted, run.faults))}
         <span class="cross" data-cross hidden></span><span class="ring" data-ring hidden></span
         ><span class="selection" data-selection hidden></span>
       </div>
-      <p class="details" data-reading></p>
+      <p class="details" data-status></p>
     </div>
-    <p class="card nothing" data-no-plots>${instead(run)}</p>
+    <p class="card empty" data-no-plots>${instead(run)}</p>
     ${dataElement('data-outline', outline)}
   </section>`;
 }
@@ -60,7 +60,7 @@ const figure = (name: string, title: string, finding: string): Markup =>
     <div class="plot ${name}"><canvas role="img" aria-label="${title}"></canvas></div>
   </figure>`;
 
-/** A longer menu is of no use. */
+/** Limits each group of the zoom menu to a usable length. */
 const mostOptions = 200;
 
 const options = (all: readonly (TimeSpan & { readonly name: string })[]): readonly Markup[] =>
@@ -78,12 +78,12 @@ function controls({ incidents, faults, end }: PlottedRun): Markup {
       ${incidents.length > 0 && html`<optgroup label="Incidents">${options(incidents)}</optgroup>`}
       ${faults.length > 0 && html`<optgroup label="Faults">${options(active)}</optgroup>`}
     </select>
-    <button class="button" type="button" data-whole aria-disabled="true">Whole run</button>
+    <button class="button" type="button" data-whole aria-disabled="true">Reset zoom</button>
   </div>`;
 }
 
 function instead({ files }: RunReport): Markup {
   const drawn = files.filter(({ path }) => path.endsWith('.png'));
-  return html`This browser does not draw the plots: that takes scripts and
-  DecompressionStream.${drawn.length > 0 && html` They are also in ${drawn.map(({ path }) => html`<a href="${path}">${path}</a> `)}.`}`;
+  return html`This browser cannot draw the plots, which need JavaScript and
+  DecompressionStream.${drawn.length > 0 && html` See ${drawn.map(({ path }) => html`<a href="${path}">${path}</a> `)}.`}`;
 }

@@ -3,7 +3,7 @@ import { page } from './page.ts';
 
 export const htmlReport: Reporter = {
   name: 'html',
-  summary: 'index.html: the verdict, what went wrong, the faults and all operations, in one file that needs no network',
+  summary: 'index.html: a self-contained page with the verdict, violations, faults and all operations',
   async write(run, history, files) {
     await files.write('index.html', page(run, history));
   },

@@ -6,29 +6,29 @@ import { sentenceParts } from './sentence.ts';
 
 const counterexample = staleReadCounterexample();
 
-/** Tokens as `value@process`. */
+/** Returns the tokens as `value@process`. */
 const tokens = (sentence: string, of: Counterexample = counterexample): readonly string[] =>
   sentenceParts(sentence, of).flatMap((part) =>
     typeof part === 'string' ? [] : [`${part.text}@${part.operation.process}`],
   );
 
-test('values are found, each with the operation of the process that was named last', () => {
+test('each value links to an operation of the process that was mentioned last', () => {
   expect(tokens(counterexample.sentence)).toEqual(['41@7', '42@3']);
   expect(tokens('Process 1 wrote 41, process 3 wrote 42, and process 7 read 41.')).toEqual(['41@1', '42@3', '41@7']);
 });
 
-test('numbers that are no values stay words', () => {
+test('numbers that are not values stay plain text', () => {
   expect(tokens('Key 41, node 41, process 41 and 41 ms, 41 operations, 41.5 and n41 are no values.')).toEqual([]);
 });
 
-test('the parts, joined, are the sentence', () => {
+test('joining the parts restores the sentence', () => {
   for (const sentence of [counterexample.sentence, '', '41', '41 42', 'no value at all']) {
     const parts = sentenceParts(sentence, counterexample);
     expect(parts.map((part) => (typeof part === 'string' ? part : part.text)).join('')).toBe(sentence);
   }
 });
 
-test('the null of an empty read and the value that a refused cas found are values too', () => {
+test('the null of an empty read and the current value of a failed cas count as values', () => {
   const { operations } = writtenHistory([
     { process: 4, f: 'read', key: '1', output: null, from: 1, to: 2 },
     { process: 5, f: 'cas', key: '1', input: [3, 4], output: { swapped: false, current: 7 }, from: 3, to: 4 },
@@ -41,7 +41,7 @@ test('the null of an empty read and the value that a refused cas found are value
   ]);
 });
 
-test('a value that looks like a pattern is only a value', () => {
+test('a value that looks like a regular expression is matched literally', () => {
   const { operations } = writtenHistory([{ process: 4, f: 'write', key: '1', input: '(.*)[$^', from: 1, to: 2 }]);
   expect(tokens('Process 4 wrote "(.*)[$^" there.', { ...counterexample, operations })).toEqual(['"(.*)[$^"@4']);
 });

@@ -1,13 +1,13 @@
 /**
- * Finds the values in a sentence of the checker, so that the page can set them as tokens and point to the operation
- * that each belongs to. The sentence stays the checker's own, word for word.
+ * Finds the values in a checker's explanation, so that the page can highlight them and link each to its operation. The
+ * text itself is not changed.
  */
 import { type Counterexample, type Operation, type Value, printable } from 'knossos-ts';
 import { shown } from '../wording.ts';
 
 export type SentencePart = string | { readonly text: string; readonly operation: Operation };
 
-/** The parts, joined, are the sentence. */
+/** Splits a sentence into plain text and values. Joining the parts restores the sentence. */
 export function sentenceParts(sentence: string, counterexample: Counterexample): readonly SentencePart[] {
   const said = printable(sentence);
   const parts: SentencePart[] = [];
@@ -25,13 +25,13 @@ export function sentenceParts(sentence: string, counterexample: Counterexample):
 
 const longest = 80;
 
-/** The values that a sentence may mention for an operation. */
+/** Returns the values of an operation that a sentence may mention. */
 const valuesOf = ({ f, input, output }: Operation): readonly string[] =>
   (f === 'cas' && Array.isArray(input) ? [...(input as readonly Value[]), currentOf(output)] : [input, output])
     .filter((value) => value !== null && typeof value !== 'object')
     .map((value) => shown(value, longest));
 
-/** The value that a cas found when it did not swap. */
+/** Returns the current value that a failed cas observed. */
 const currentOf = (output: Value): Value =>
   typeof output === 'object' && output !== null && 'current' in output ? (output.current ?? null) : null;
 
@@ -51,7 +51,10 @@ function* occurrences(
   for (const match of said.matchAll(value)) yield { index: match.index, text: match[0] };
 }
 
-/** The operation of the process that was named last, if it has the value; else the one that wrote it. */
+/**
+ * Finds the operation that a value refers to: one of the process mentioned last if it has the value, otherwise the
+ * write of that value.
+ */
 function meant(before: string, text: string, { operations, impossible }: Counterexample): Operation | undefined {
   const named = [...before.matchAll(/process (\d+)/gi)].at(-1)?.[1];
   const having = operations.filter((one) => valuesOf(one).includes(text) || (text === 'null' && one.output === null));

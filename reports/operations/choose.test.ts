@@ -3,7 +3,7 @@ import { type WrittenOperation, writtenHistory } from '../testing/written-histor
 import { chooseOperations } from './choose.ts';
 import { type OperationColumns, columnsOf } from './columns.ts';
 
-/** Reads at each full second, of which some failed. */
+/** Returns one read per second. The reads at the indexes in `failed` fail. */
 const reads = (count: number, failed: readonly number[]): readonly WrittenOperation[] =>
   Array.from({ length: count }, (_, at) => ({
     process: 1,
@@ -20,7 +20,7 @@ const columns = (count: number, failed: readonly number[], impossible: readonly 
   return columnsOf(operations, marks);
 };
 
-test('what failed, is marked or lies in a window stays, and so do its neighbours', () => {
+test('keeps failed and marked operations, operations in a window, and their neighbors', () => {
   const run = columns(1000, [500], [700]);
   const windows = [{ from: 99.5, to: 102.5 }];
 
@@ -32,7 +32,7 @@ test('what failed, is marked or lies in a window stays, and so do its neighbours
   for (const index of [99, 100, 101, 102, 103, 499, 500, 501, 699, 700, 701]) expect(indexes).toContain(index);
 });
 
-test('half of the rest is spread over the run', () => {
+test('spreads half of the remaining budget over the run', () => {
   const { indexes } = chooseOperations(columns(4001, [0]), [], 401);
   const within = (from: number, to: number): number => indexes.filter((index) => index >= from && index < to).length;
   expect(within(0, 201)).toBe(201);
@@ -40,7 +40,7 @@ test('half of the rest is spread over the run', () => {
   expect(parts.every((count) => count >= 39 && count <= 41)).toBe(true);
 });
 
-test('where even those that matter are too many, the impossible ones stay and the others get fewer everywhere', () => {
+test('if there are too many notable operations, keeps the impossible ones and samples the rest evenly', () => {
   const all = Array.from({ length: 1000 }, (_, at) => at);
   const { indexes, isComplete } = chooseOperations(columns(1000, all, [997, 998, 999]), [], 103);
   expect(isComplete).toBe(false);
@@ -50,7 +50,7 @@ test('where even those that matter are too many, the impossible ones stay and th
   }
 });
 
-test('a run in which nothing matters is thinned evenly', () => {
+test('samples a run without notable operations evenly', () => {
   const { indexes, isComplete } = chooseOperations(columns(1000, []), [], 100);
   expect(isComplete).toBe(true);
   expect(indexes.filter((index) => index < 500).length).toBe(50);

@@ -1,24 +1,25 @@
-/** Chooses the operations that stay in a report if there are too many for it. */
+/** Chooses the operations to include in a report that cannot hold all of them. */
 import { type OperationColumns, flags, outcomes } from './columns.ts';
 import { firstFrom } from './first-from.ts';
 import { indexesWhere } from './indexes-where.ts';
 
-/** Seconds since the run began. */
+/** An interval in seconds since the start of the run. */
 export interface Window {
   readonly from: number;
   readonly to: number;
 }
 
 export interface Kept {
-  /** By invocation. */
+  /** The indexes of the chosen operations, in invocation order. */
   readonly indexes: Uint32Array;
-  /** Whether all are there that failed, are open or marked, or lie in a window. */
+  /** Whether all notable operations were chosen. */
   readonly isComplete: boolean;
 }
 
 /**
- * Chooses `count` operations: the impossible ones, then those that failed, are open or marked or lie in a window. Half of
- * the room that is left goes to the nearest neighbours of those, and the other half is spread over the run.
+ * Chooses `count` operations. Impossible operations come first, then the other notable ones: failed, indeterminate,
+ * marked, or inside a window. Half of the remaining budget goes to their nearest neighbors, and the other half is
+ * spread evenly over the run.
  */
 export function chooseOperations(columns: OperationColumns, windows: readonly Window[], count: number): Kept {
   const { length, marked } = columns;
@@ -42,7 +43,7 @@ export function chooseOperations(columns: OperationColumns, windows: readonly Wi
   return { indexes: indexesWhere(length, (index) => taken[index] === 1), isComplete };
 }
 
-/** 1 for each operation that failed, is open or marked, or lies in a window. */
+/** Returns 1 for each notable operation and 0 for all others. */
 function importance({ invoked, type, marked }: OperationColumns, windows: readonly Window[]): Uint8Array {
   const ok = outcomes.indexOf('ok');
   const matters = type.map((outcome, index) => Number(outcome !== ok || marked[index] !== 0));
@@ -52,7 +53,7 @@ function importance({ invoked, type, marked }: OperationColumns, windows: readon
   return matters;
 }
 
-/** The operations that are nearest to those that matter, without those that are taken already. */
+/** Returns up to `count` operations that are not yet taken and are closest in time to a notable operation. */
 function nearest(
   { length, invoked }: OperationColumns,
   matters: Uint8Array,
@@ -78,7 +79,10 @@ function nearest(
   return found;
 }
 
-/** Visits each operation with the seconds to the nearest that matters; Infinity if there is none. */
+/**
+ * Calls `visit` for each operation with its distance in seconds to the nearest notable operation, or Infinity if there
+ * is none.
+ */
 function eachDistance(
   invoked: Float64Array,
   matters: Uint8Array,

@@ -1,32 +1,32 @@
 /**
- * The operations of a run in columns, for lists and plots of many operations. The page gets the same columns out of its
- * data, so that code that reads them runs in Node and in the browser.
+ * A columnar representation of the operations of a run, for large lists and plots. The page unpacks its data into the
+ * same columns, so code that reads them runs both in Node and in the browser.
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
 import { call, clip, shown, shownKey } from '../wording.ts';
 
-/** One entry for each operation in every column, by invocation. */
+/** Each column has one entry per operation, in invocation order. */
 export interface OperationColumns {
   readonly length: number;
   /** The index of the invocation in the history. */
   readonly id: Float64Array;
-  /** Seconds since the run began. */
+  /** The invocation time, in seconds since the start of the run. */
   readonly invoked: Float64Array;
-  /** Seconds until the operation completed or was given up; Infinity if neither happened. */
+  /** Seconds until the operation completed or timed out, or Infinity if it did neither. */
   readonly latency: Float64Array;
   readonly process: Float64Array;
   readonly f: NamedColumn;
-  /** The name is the text that reports show; '' for null. Two keys may have the same one, for example 1 and "1". */
+  /** The keys as reports display them, with '' for null. Distinct keys, such as 1 and "1", may have the same name. */
   readonly key: NamedColumn;
-  /** The node that answered; '' if it is not known. */
+  /** The node that responded, or '' if it is unknown. */
   readonly node: NamedColumn;
-  /** Indexes of `outcomes`. */
+  /** The outcome, as an index into `outcomes`. */
   readonly type: Uint8Array;
-  /** The sum of the `flags` that apply. */
+  /** A bit mask of `flags`. */
   readonly marked: Uint8Array;
-  /** The operation with its result: `write 42`, `cas 3→4 found 7`. */
+  /** Formats the operation with its result: `write 42` or `cas 3→4 found 7`. */
   readonly text: (index: number) => string;
-  /** Why the operation failed or has an unknown outcome; '' if nothing is known about that. */
+  /** Returns the error of a failed or indeterminate operation, or '' if there is none. */
   readonly error: (index: number) => string;
 }
 
@@ -40,12 +40,13 @@ export const outcomes = ['ok', 'fail', 'info'] as const;
 
 export const flags = { impossible: 1, stale: 2 } as const;
 
-/** The ids of operations that a report marks. */
+/** The ids of the marked operations, per flag. */
 export type Marks = { readonly [flag in keyof typeof flags]: ReadonlySet<number> };
 
 /**
- * `operations`: by invocation, as returned by `pairOperations`. `errors`: by the id of the operation. Columns that the plots
- * do without are made when they are read, because a long run has no room for all of them.
+ * Converts operations to columns. `operations` must be in invocation order, as returned by `pairOperations`, and
+ * `errors` is keyed by operation id. Columns that the plots do not need are built on first access, to save memory in
+ * long runs.
  */
 export function columnsOf(
   operations: readonly Operation[],
@@ -100,14 +101,14 @@ export function columnsOf(
   };
 }
 
-/** In characters. A transaction has several values. */
+/** The maximum lengths in characters. A transaction gets more because it has several values. */
 const longestValue = 40;
 const longestTransaction = 300;
 
-/** The text that reports show for a function or a node. */
+/** Formats the name of an operation type or a node for display. */
 export const plainName = (name: string): string => clip(printable(name), 40);
 
-/** Makes the value when it is first wanted. */
+/** Returns a function that computes a value on its first call and caches it. */
 function onDemand<T>(make: () => T): () => T {
   let made: T | undefined;
   return () => (made ??= make());
@@ -132,7 +133,7 @@ const named = <T extends Value>(
     return naming.column;
   });
 
-/** Numbers names by their first appearance. */
+/** Builds a `NamedColumn`, numbering values in order of first appearance. */
 class Naming<T extends Value> {
   readonly #names: string[] = [];
   readonly #index: Uint32Array;

@@ -1,4 +1,6 @@
-/** The index of the first value that is at least `least`, by binary search; the length if there is none. */
+/**
+ * Returns the index of the first value that is at least `min`, or the length if there is none. It uses binary search.
+ */
 export function firstFrom(sorted: ArrayLike<number>, least: number): number {
   let low = 0;
   let high = sorted.length;

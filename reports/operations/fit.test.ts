@@ -30,14 +30,14 @@ const run: WholeRun = {
     ),
 };
 
-test('all operations are packed if there is room for them', () => {
+test('packs all operations if they fit', () => {
   expect(fit(run, [], { characters: 1e6, operations: 2000 })).toMatchObject({ shown: 2000, isComplete: true });
 });
 
 test.each([
   ['characters', { characters: 5000, operations: 2000 }],
   ['operations', { characters: 1e6, operations: 300 }],
-])('otherwise as many as fit by their %s, with the one that failed', async (_, room) => {
+])('otherwise packs as many as the limit on %s allows, including the failed one', async (_, room) => {
   const { packed, shown, isComplete } = fit(run, [], room);
   const { operations: read } = await unpack(packed);
   expect(packed.length).toBeLessThanOrEqual(room.characters);

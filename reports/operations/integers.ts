@@ -1,9 +1,10 @@
 /**
- * Columns of integers as bytes that compress well: all lowest bytes of a column, then all next ones and so on, so that
- * equal bytes are neighbours. Integers are safe up to half of Number.MAX_SAFE_INTEGER on both sides of 0.
+ * Encodes columns of integers as bytes that compress well. A column is written as all its lowest bytes, then all its
+ * next bytes, and so on, which puts equal bytes next to each other. The magnitude of an integer must not exceed half of
+ * Number.MAX_SAFE_INTEGER.
  */
 
-/** The layout of a column: how many integers, and how many bytes for each. */
+/** The layout of a column: the number of integers, and the bytes per integer. */
 export type Layout = readonly [count: number, width: number];
 
 export class IntegerWriter {
@@ -43,7 +44,7 @@ export class IntegerWriter {
   }
 }
 
-/** Returns the columns in the order in which they were added. */
+/** Reads the columns in the order in which they were added. */
 export class IntegerReader {
   readonly #layouts: readonly Layout[];
   readonly #bytes: Uint8Array;

@@ -1,10 +1,9 @@
-/** The operations of a run that its reports mark. */
 import { type Operation, staleReads } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
 import type { Marks } from './columns.ts';
 
-/** `operations`: all of the run, by invocation. */
+/** Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. */
 export const marksOf = (run: RunReport, operations: readonly Operation[]): Marks => ({
   impossible: new Set(
     incidentsOf(run).flatMap(({ evidence }) =>

@@ -16,7 +16,7 @@ const around: Omit<RunOperations, 'operations'> = {
 const texts = ({ length, text, error }: OperationColumns): readonly string[] =>
   Array.from({ length }, (_, index) => `${text(index)}; ${error(index)}`);
 
-test('an unpacked run is the one that was packed, but for its times, which are rounded', async () => {
+test('packing round-trips a run, except that times are rounded', async () => {
   const { operations } = writtenHistory([
     { process: 0, f: 'write', key: 'x', input: 17, from: 0.1234567, to: 0.1234592, node: 'n2' },
     { process: 1, f: 'cas', key: 'y', input: [3, 4], output: { swapped: false, current: 7 }, from: 0.2, to: 1.633333 },
@@ -44,7 +44,7 @@ test('an unpacked run is the one that was packed, but for its times, which are r
   });
 });
 
-test('any text survives, whatever it contains', async () => {
+test('packing round-trips arbitrary text', async () => {
   const values: readonly Value[] = [
     '007',
     '0',

@@ -1,6 +1,6 @@
 /**
- * Packs the operations of a run into a short text for the page, which `unpack.ts` reads. Times are rounded to 10
- * microseconds, and latencies to the three digits that reports show.
+ * Packs the operations of a run into a compact string for the page, which `unpack.ts` reads. Times are rounded to 10
+ * microseconds, and latencies to the three significant digits that reports show.
  */
 import { deflateSync } from 'node:zlib';
 import type { NamedColumn } from './columns.ts';
@@ -26,14 +26,17 @@ export function pack({ operations, ...rest }: RunOperations): string {
   const errors = writeTexts(all(error), key.index, integers);
   const { layouts, parts } = integers;
   const head: PackedHead = { ...rest, f: f.names, key: key.names, node: node.names, texts, errors, layouts };
-  // JSON contains no zero byte.
+  // A zero byte ends the header, since JSON never contains one.
   return deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\0`), ...parts])).toString('base64');
 }
 
 const differences = (values: Float64Array): Float64Array =>
   values.map((value, index) => value - (index === 0 ? 0 : (values[index - 1] as number)));
 
-/** Workloads use a few keys at a time and replace them, so the distance from the newest key before is small. */
+/**
+ * Encodes each key as its distance from the newest key so far. Workloads rotate through a few keys at a time, so the
+ * distances are small.
+ */
 function fromNewest({ index }: NamedColumn): Float64Array {
   let newest = -1;
   return Float64Array.from(index, (place) => {
@@ -43,7 +46,10 @@ function fromNewest({ index }: NamedColumn): Float64Array {
   });
 }
 
-/** The nanoseconds rounded to three digits, plus 1,024 for each zero behind these; -1 if it never ended. */
+/**
+ * Encodes a latency in nanoseconds as 1024 * exponent + three significant digits, or as -1 if the operation never
+ * completed.
+ */
 function threeDigits(seconds: number): number {
   if (seconds === Infinity) return -1;
   const nanoseconds = Math.round(seconds * 1e9);

@@ -13,7 +13,7 @@ const change = (at: number, node: string, role: string, leads: boolean): RoleCha
   leads,
 });
 
-test('the operations come with their errors, the faults and the leaders, in seconds', () => {
+test('includes errors, faults and leaders, with times in seconds', () => {
   const { events } = writtenHistory([
     { process: 1, f: 'write', key: 'x', input: 1, from: 1, to: 2, type: 'fail' },
     { process: 2, f: 'read', key: 'x', output: null, from: 1.5, to: 3 },

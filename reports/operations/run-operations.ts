@@ -1,4 +1,4 @@
-/** The operations of a run as its page shows them, with the faults and leaders of that time. */
+/** Collects the operations of a run for its page, together with the faults and leaders. */
 import { type HistoryEvent, type Operation, operationsIn, printable } from 'knossos-ts';
 import type { RoleChange } from '../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
@@ -8,20 +8,20 @@ import { marksOf } from './marks.ts';
 
 export interface RunOperations {
   readonly operations: OperationColumns;
-  /** Clients work in parallel; a client whose operation stays open continues as process + concurrency. */
+  /** The number of clients. After an indeterminate operation, a client continues as process + concurrency. */
   readonly concurrency: number;
-  /** By their beginning. */
+  /** The faults, sorted by start time. */
   readonly faults: readonly FaultSpan[];
-  /** By their beginning. Empty if the system names no leaders. */
+  /** The leaders, sorted by start time. Empty if the system reports none. */
   readonly leaders: readonly LeaderSpan[];
 }
 
 export interface WholeRun extends RunOperations {
-  /** The columns of some operations only. `indexes` are sorted. */
+  /** Returns the columns of a subset of the operations. `indexes` must be sorted. */
   readonly pick: (indexes: Uint32Array) => OperationColumns;
 }
 
-/** Seconds since the run began; `to` is null if it lasted until the end. */
+/** An interval in seconds since the start of the run. `to` is null if it lasted until the end. */
 interface Span {
   readonly from: number;
   readonly to: number | null;
@@ -29,14 +29,14 @@ interface Span {
 
 export interface FaultSpan extends Span {
   readonly kind: string;
-  /** `partition n1 | n2 n3`. */
+  /** A label such as `partition n1 | n2 n3`. */
   readonly name: string;
 }
 
-/** A node considered itself the primary. Several may do so at the same time. */
+/** An interval in which a node considered itself the leader. The intervals of different nodes may overlap. */
 export interface LeaderSpan extends Span {
   readonly node: string;
-  /** As the system calls it: `leader`, `head`. */
+  /** The system's name for the role, such as `leader` or `head`. */
   readonly role: string;
   readonly term: number | null;
 }
@@ -57,7 +57,7 @@ export function runOperations(run: RunReport, history: readonly HistoryEvent[]):
 const chosen = (operations: readonly Operation[], indexes: Uint32Array): readonly Operation[] =>
   Array.from(indexes, (index) => operations[index] as Operation);
 
-/** By the id of the operation. */
+/** Returns the error messages by operation id. */
 function errorsOf(history: readonly HistoryEvent[]): ReadonlyMap<number, string> {
   const errors = new Map<number, string>();
   const invocations = new Map<HistoryEvent['process'], number>();

@@ -1,17 +1,17 @@
 /**
- * Many similar texts as a few templates and their numbers: `write 42` is the template `write #` with 42. A number is
- * stored as the difference from the last one with the same topic, since most operations on a key see a value that was
- * seen just before.
+ * Encodes many similar strings as a few templates plus numbers: `write 42` is the template `write #` with 42. Each
+ * number is stored as the difference from the previous number with the same topic, because most operations on a key see
+ * a recent value.
  */
 import type { IntegerReader, IntegerWriter } from './integers.ts';
 
-/** Stands for a number. Printable texts do not contain it. */
+/** The placeholder for a number. Printable text never contains it. */
 const gap = '\0';
 
-/** Numbers that are the same after parsing and printing, and whose differences are safe. */
+/** Matches numbers that survive parsing and printing unchanged, and whose differences are safe integers. */
 const number = /(?<!\d)(?:0|[1-9]\d{0,14})(?!\d)/g;
 
-/** Returns the templates. `topics`: one for each text. */
+/** Writes the strings to `integers` and returns their templates. `topics` has one entry per string. */
 export function writeTexts(
   texts: readonly string[],
   topics: ArrayLike<number>,
@@ -37,7 +37,7 @@ export function writeTexts(
   return [...places.keys()];
 }
 
-/** Returns a function that composes the text of an index. */
+/** Returns a function that reconstructs the string at an index. */
 export function readTexts(
   templates: readonly string[],
   topics: ArrayLike<number>,
@@ -47,11 +47,11 @@ export function readTexts(
   const numbers = integers.take();
   const parts = templates.map((template) => template.split(gap));
   const last = new Map<number, number>();
-  const begins = new Uint32Array(used.length);
+  const starts = new Uint32Array(used.length);
   let at = 0;
   for (let index = 0; index < used.length; index++) {
     const template = used[index] as number;
-    begins[index] = at;
+    starts[index] = at;
     const topic = topics[index] as number;
     for (let left = (parts[template] as readonly string[]).length - 1; left > 0; left--, at++) {
       const value = (numbers[at] as number) + (last.get(topic) ?? 0);
@@ -61,7 +61,7 @@ export function readTexts(
   }
   return (index) => {
     const [first = '', ...rest] = parts[used[index] as number] as readonly string[];
-    const begin = begins[index] as number;
+    const begin = starts[index] as number;
     return rest.reduce((text, part, place) => `${text}${numbers[begin + place]}${part}`, first);
   };
 }

@@ -1,10 +1,10 @@
-/** Reads the text that `pack.ts` wrote. It runs in the page, so it uses only what browsers and Node share. */
+/** Reads the string that `pack.ts` writes. It runs in the page, so it uses only APIs that browsers and Node share. */
 import type { NamedColumn } from './columns.ts';
 import { IntegerReader, type Layout } from './integers.ts';
 import type { RunOperations } from './run-operations.ts';
 import { readTexts } from './texts.ts';
 
-/** What stands before the integers, as JSON. */
+/** The JSON header that precedes the integer columns. */
 export interface PackedHead extends Omit<RunOperations, 'operations'> {
   readonly f: readonly string[];
   readonly key: readonly string[];
@@ -14,7 +14,7 @@ export interface PackedHead extends Omit<RunOperations, 'operations'> {
   readonly layouts: readonly Layout[];
 }
 
-/** The resolution of times. */
+/** The resolution of invocation times. */
 export const unitsPerSecond = 1e5;
 
 export async function unpack(text: string): Promise<RunOperations> {
@@ -54,7 +54,7 @@ const named = (names: readonly string[], index: Float64Array): NamedColumn => ({
   index: new Uint32Array(index),
 });
 
-/** Base64, without the copies that the page would need for a shorter way. */
+/** Decodes base64 with a plain loop, which avoids the copies that shorter idioms make. */
 function decoded(text: string): Uint8Array<ArrayBuffer> {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);
@@ -69,7 +69,7 @@ async function inflated(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(all);
 }
 
-/** Undoes `differences`, in place. */
+/** Reverses `differences`, in place. */
 function sums(values: Float64Array): Float64Array {
   for (let index = 1; index < values.length; index++) {
     values[index] = (values[index] as number) + (values[index - 1] as number);
@@ -77,7 +77,7 @@ function sums(values: Float64Array): Float64Array {
   return values;
 }
 
-/** Undoes the distances from the newest key before, in place. */
+/** Reverses the key encoding of `pack.ts`, in place. */
 function fromNewest(distances: Float64Array): Float64Array {
   let newest = -1;
   for (let index = 0; index < distances.length; index++) {
@@ -90,7 +90,7 @@ function fromNewest(distances: Float64Array): Float64Array {
 
 const powersOfTen = Array.from({ length: 20 }, (_, power) => 10 ** power);
 
-/** Undoes `threeDigits`. */
+/** Reverses `encodeLatency`. */
 function secondsOf(code: number): number {
   if (code < 0) return Infinity;
   const zeros = Math.floor(code / 1024);

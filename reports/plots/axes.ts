@@ -1,13 +1,16 @@
-/** The axes of the plots: time from left to right, the same in all of them, and latencies on a logarithmic scale. */
+/** The axes of the plots: a shared time axis and a logarithmic latency axis. */
 import type { Scale, ScaleOptions, Tick } from 'chart.js';
 import type { OperationColumns } from '../operations/columns.ts';
 import { type Look, colour, tickStyle } from './look.ts';
 import type { TimeSpan } from './plotted-run.ts';
 
-/** Room for the labels of the vertical axes, in pixels. The plots have the same, so that their times are aligned. */
+/**
+ * The width in pixels of the labels on the vertical axes. It is the same for all plots, so that their time axes line
+ * up.
+ */
 export const gutter = 58;
 
-/** `isLabelled`: only the lowest of several plots says the times. */
+/** Returns the time axis. Of several stacked plots, only the lowest sets `isLabelled`. */
 export const timeAxis = ({ from, to }: TimeSpan, look: Look, isLabelled: boolean): ScaleOptions<'linear'> => ({
   type: 'linear',
   position: 'bottom',
@@ -24,7 +27,7 @@ export const timeAxis = ({ from, to }: TimeSpan, look: Look, isLabelled: boolean
   },
 });
 
-/** `18.95 s`, with as many decimals as tell the ticks apart. */
+/** Formats a tick such as `18.95 s`, with enough decimals to distinguish adjacent ticks. */
 function secondsLabel(value: number, [first, second]: readonly Tick[]): string {
   const step = (second?.value ?? 1) - (first?.value ?? 0);
   return `${value.toFixed(Math.max(0, Math.ceil(-Math.log10(step) - 1e-6)))} s`;
@@ -35,7 +38,7 @@ export interface LatencyRange {
   readonly highest: number;
 }
 
-/** From the shortest to the longest latency, rounded outwards to 1, 2 or 5 times a power of ten. */
+/** Returns the range of all latencies, rounded outward to 1, 2 or 5 times a power of ten. */
 export function latencyRange({ latency }: OperationColumns): LatencyRange {
   let [lowest, highest] = [Infinity, 0];
   for (const seconds of latency) {
@@ -58,7 +61,7 @@ const roundSteps = Array.from({ length: 30 }, (_, index) => {
 export const latencyAxis = ({ lowest, highest }: LatencyRange, look: Look): ScaleOptions<'logarithmic'> => ({
   type: 'logarithmic',
   min: lowest,
-  // Marks of the longest latencies need some room above them.
+  // Leave space above the points with the highest latency.
   max: highest * 1.25,
   grid: { color: colour(look, 'hair'), tickLength: 0 },
   border: { display: false },
@@ -75,7 +78,7 @@ export function fitGutter(axis: Scale): void {
   axis.width = gutter;
 }
 
-/** `20 ms`. */
+/** Formats a latency tick, such as `20 ms`. */
 export function latencyLabel(seconds: number): string {
   if (seconds >= 1) return `${seconds} s`;
   return seconds >= 1e-3 ? `${Math.round(seconds * 1e3)} ms` : `${Math.round(seconds * 1e6)} µs`;

@@ -4,7 +4,7 @@ import { plotted, read, write } from './testing/plotted.ts';
 
 const grid = { columns: 10, rows: 3, lowest: 0.001, highest: 1 };
 
-test('of operations of the same kind on the same spot, one is drawn', () => {
+test('overlapping operations of the same kind are drawn once', () => {
   const run = plotted([
     read(1, 0.1, 0.102),
     read(2, 0.5, 0.509),
@@ -16,13 +16,13 @@ test('of operations of the same kind on the same spot, one is drawn', () => {
   expect([...distinctSpots(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2, 3, 4, 5]);
 });
 
-test('marked operations are all drawn, and only what is in view', () => {
+test('all marked operations in view are drawn', () => {
   const same = Array.from({ length: 6 }, (_, process) => read(process, 2 + process / 100, 2.05 + process / 100));
   const run = plotted([read(9, 0.1, 0.2), ...same], { impossible: [3], stale: [4, 5] });
   expect([...distinctSpots(run, { from: 1, to: 11 }, grid, 0)]).toEqual([1, 3, 4, 5]);
 });
 
-test('operations without an end, and those outside of the scale, are at its edges', () => {
+test('incomplete and out-of-range operations are clamped to the edges', () => {
   const run = plotted([
     read(1, 0.1, null, 'info'),
     read(2, 0.2, 8.2, 'info'),
@@ -32,7 +32,7 @@ test('operations without an end, and those outside of the scale, are at its edge
   expect([...distinctSpots(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2]);
 });
 
-test('around incidents all operations are drawn, and failures as long as they are few', () => {
+test('all operations near incidents are drawn, and all failures if there are few', () => {
   const same = (time: number): ReturnType<typeof read>[] =>
     [1, 2, 3].map((process) => read(process, time, time + 0.01));
   const failed = [4, 5].map((process) => read(process, 5, 5.01, 'fail'));

@@ -1,30 +1,31 @@
 /**
- * Thins out the operations of a latency plot without a visible change: where several of the same kind fall on the same
- * spot, one is drawn. Marked operations, failures and what happened around incidents are all drawn.
+ * Downsamples the latency plot without changing its appearance: of several operations of the same kind in the same grid
+ * cell, only one is drawn. Marked operations and operations near incidents are always drawn, as are failures unless
+ * there are too many.
  */
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import { firstFrom } from '../operations/first-from.ts';
 import type { PlottedRun, TimeSpan } from './plotted-run.ts';
 
-/** Spots that are as large as the marks of the plot. */
+/** A grid whose cells are the size of a point in the plot. */
 export interface Grid {
   readonly columns: number;
   readonly rows: number;
-  /** Seconds at the lower and at the upper edge, whose scale is logarithmic. */
+  /** The latencies at the bottom and top edges, in seconds. The scale is logarithmic. */
   readonly lowest: number;
   readonly highest: number;
 }
 
-/** So many are drawn one by one. */
+/** Up to this many operations are drawn without downsampling. */
 const fewOperations = 5000;
 
-/** Seconds before and after the end of an incident. */
+/** Operations within this many seconds of the end of an incident are always drawn. */
 const closeBy = 0.5;
 
-/** More functions than this share their spots. */
+/** Operation types beyond this number share grid cells with other types. */
 const mostFunctions = 16;
 
-/** Returns indexes of operations, by invocation. `few`: for tests. */
+/** Returns the indexes of the operations to draw, in invocation order. Tests may override the threshold `few`. */
 export function distinctSpots(
   { operations, incidents }: Pick<PlottedRun, 'operations' | 'incidents'>,
   { from, to }: TimeSpan,
@@ -51,7 +52,10 @@ export function distinctSpots(
   return found.subarray(0, count);
 }
 
-/** From `begin` to `end`, not 0 for marked operations, those around incidents, and those that failed if they are few. */
+/**
+ * Returns a flag for each operation in the index range. It is nonzero if the operation is marked, is near an incident,
+ * or is one of at most `few` unsuccessful operations.
+ */
 function importance(
   { invoked, type, marked }: OperationColumns,
   incidents: PlottedRun['incidents'],

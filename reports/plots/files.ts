@@ -1,4 +1,4 @@
-/** Draws the plots of a run as PNG files, each with its title and its main finding. */
+/** Renders the plots of a run as PNG files, each with a title and a caption. */
 import type { ChartConfiguration } from 'chart.js';
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
@@ -36,18 +36,18 @@ export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]):
     painter.draw(titled(plot, [`${title} · ${system} · ${workload} · seed ${seed}`, finding], view));
   yield {
     path: 'latency-raw.png',
-    summary: 'the latency of every operation',
+    summary: 'latency of every operation',
     content: draw(latencyPlot(run, view), 'Latency', latencyFinding(run)),
   };
   yield {
     path: 'latency-quantiles.png',
-    summary: 'quantiles of the latency',
+    summary: 'latency quantiles',
     content: draw(quantilesPlot(run, view), 'Latency quantiles', quantilesFinding(run)),
   };
   yield {
     path: 'rate.png',
-    summary: 'operations per second, and the share that was served',
-    content: draw(ratePlot(run, view), 'Rate and availability', rateFinding(run, report.faults)),
+    summary: 'throughput and availability',
+    content: draw(ratePlot(run, view), 'Throughput and availability', rateFinding(run, report.faults)),
   };
 }
 

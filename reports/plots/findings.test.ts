@@ -16,14 +16,14 @@ const operations = [
 const faults = [{ from: 4, to: 6, kind: 'partition', name: 'partition n1 | n2' }];
 const nothing = plotted([read(1, 1, 2, 'fail')]);
 
-test('latencies: the median of each function, and how many got no answer', () => {
+test('latency: the median per operation type, and the number of indeterminate operations', () => {
   expect(latencyFinding(plotted(operations))).toMatchInlineSnapshot(
     `"Half of the reads took 4.00 ms or less, half of the writes 10.0 ms; 1 operation got no answer."`,
   );
   expect(latencyFinding(nothing)).toBe('No operation succeeded.');
 });
 
-test('quantiles: calm times and times with faults are compared', () => {
+test('quantiles: compares periods with and without faults', () => {
   expect(quantilesFinding(plotted(operations, { faults }))).toMatchInlineSnapshot(
     `"99 % of the successful operations took 10.0 ms or less without faults, and 900 ms or less during them."`,
   );
@@ -36,14 +36,14 @@ test('quantiles: calm times and times with faults are compared', () => {
   expect(quantilesFinding(nothing)).toBe('No operation succeeded.');
 });
 
-test('rate: the worst faults for writes, and the longest time without any success', () => {
+test('rate: the worst kind of fault for writes, and the longest stall', () => {
   const share = (ok: number, all: number) => ({ ...partition, writes: { ok, all, againAfter: null } });
   const run = plotted(operations, { faults });
   expect(rateFinding(run, [share(30, 40), { ...share(60, 60), kind: 'kill' }, share(1, 60)])).toMatchInlineSnapshot(
     `"31.0 % of the writes succeeded during partitions. Clients waited up to 3.10 s without any success, from 5.90 s on."`,
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
-  expect(rateFinding(run, [{ ...share(40, 40), served }])).toMatch(/^10.0 % of the writes/);
+  expect(rateFinding(run, [{ ...share(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
   expect(rateFinding(run, [share(0, 3)])).toMatchInlineSnapshot(
     `"Clients waited up to 3.10 s without any success, from 5.90 s on."`,
   );
@@ -57,7 +57,7 @@ test('rate: the worst faults for writes, and the longest time without any succes
   expect(rateFinding(nothing, [])).toBe('No operation succeeded.');
 });
 
-test('looks at each operation only a few times, also if nobody waits between them', () => {
+test('reads each operation only a few times, even if clients are idle between operations', () => {
   const length = 2_000;
   let looks = 0;
   const latency = new Proxy(Array<number>(length).fill(0.001), { get: (all, at) => (looks++, Reflect.get(all, at)) });

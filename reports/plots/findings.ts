@@ -1,4 +1,4 @@
-/** What each plot shows, in one sentence. */
+/** The captions that summarize each plot. */
 import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
@@ -10,7 +10,9 @@ import { quantileOf } from './summary.ts';
 
 const [ok, info] = [outcomes.indexOf('ok'), outcomes.indexOf('info')] as const;
 
-/** `Half of the reads took 2.1 ms or less, half of the writes 3.4 ms; 58 operations got no answer.` */
+/**
+ * Returns a caption such as `Median latency: 2.10 ms for reads, 3.40 ms for writes. 58 operations were indeterminate.`
+ */
 export function latencyFinding({ operations }: PlottedRun): string {
   const halves = functionsOf(operations.f).flatMap(({ name, index }) => {
     const half = quantileOf(
@@ -19,52 +21,53 @@ export function latencyFinding({ operations }: PlottedRun): string {
     );
     return half === null ? [] : [[plural(name), duration(half * 1e9)] as const];
   });
-  const [first, ...others] = halves;
-  if (first === undefined) return 'No operation succeeded.';
-  const more = others.slice(0, 3).map(([name, time]) => `, half of the ${name} ${time}`);
-  let unanswered = 0;
-  for (const type of operations.type) if (type === info) unanswered++;
-  const end = unanswered === 0 ? '' : `; ${pluralize(unanswered, 'operation')} got no answer`;
-  return `Half of the ${first[0]} took ${first[1]} or less${more.join('')}${end}.`;
+  if (halves.length === 0) return 'No operation succeeded.';
+  const medians = halves.slice(0, 4).map(([name, time]) => `${time} for ${name}`);
+  let unknown = 0;
+  for (const type of operations.type) if (type === info) unknown++;
+  const end = unknown === 0 ? '' : ` ${pluralize(unknown, 'operation was', 'operations were')} indeterminate.`;
+  return `Median latency: ${medians.join(', ')}.${end}`;
 }
 
-/** `99 % of the successful operations took 5.0 ms or less without faults, and 3.3 s or less during them.` */
+/** Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` */
 export function quantilesFinding({ operations, faults }: PlottedRun): string {
   const isFaulty = during(faults);
-  const most = (wanted: boolean): string | null => {
+  const p99 = (wanted: boolean): string | null => {
     const part = successes(operations, (at) => isFaulty(operations.invoked[at] as number) === wanted);
     const time = quantileOf(part, 0.99);
-    return time === null ? null : `${duration(time * 1e9)} or less`;
+    return time === null ? null : duration(time * 1e9);
   };
-  const [calm, faulty] = [most(false), most(true)];
+  const [calm, faulty] = [p99(false), p99(true)];
   if (calm === null && faulty === null) return 'No operation succeeded.';
-  const begin = '99 % of the successful operations took';
-  if (faulty === null) return `${begin} ${calm}.`;
+  if (faulty === null) return `p99 latency: ${calm}.`;
   return calm === null
-    ? `${begin} ${faulty}, all of them during faults.`
-    : `${begin} ${calm} without faults, and ${faulty} during them.`;
+    ? `p99 latency: ${faulty}. All successful operations ran during faults.`
+    : `p99 latency: ${calm} without faults, ${faulty} during faults.`;
 }
 
-/** `31 % of the writes succeeded during partitions. Clients waited up to 3.4 s without any success, from 5.51 s on.` */
+/**
+ * Returns a caption such as `31.0 % of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
+ * 5.51 s.`
+ */
 export function rateFinding({ operations, end }: PlottedRun, faults: readonly FaultReport[]): string {
   const worst = worstKind(faults);
   const gap = longestGap(operations, end);
   if (gap === null) return 'No operation succeeded.';
-  const share = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of the writes succeeded ${worst.when}. `;
+  const share = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
   const { from, to } = gap;
   const length = duration((to - from) * 1e9);
   return to - from < shortPause
-    ? `${share}Successes were never more than ${length} apart.`
-    : `${share}Clients waited up to ${length} without any success, from ${moment(from * 1e9, 2)} on.`;
+    ? `${share}Clients never waited more than ${length} for the next success.`
+    : `${share}The longest stall lasted ${length}, starting at ${moment(from * 1e9, 2)}.`;
 }
 
-/** Seconds. */
+/** A gap of at least this many seconds counts as a stall. */
 const shortPause = 0.2;
 
 const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
 const plural = (f: string): string => plurals[f] ?? `${f} operations`;
 
-/** The latencies of the successful operations that are wanted, ascending. */
+/** Returns the sorted latencies of the successful operations that `isWanted` selects. */
 const successes = ({ type, latency }: OperationColumns, isWanted: (index: number) => boolean): Float64Array =>
   ascending(
     (index) => latency[index] as number,
@@ -72,7 +75,7 @@ const successes = ({ type, latency }: OperationColumns, isWanted: (index: number
     (index) => type[index] === ok && isWanted(index),
   );
 
-/** The numbers of some operations in ascending order. `filter` would make an object of each. */
+/** Returns the sorted values of the selected operations. It avoids `filter`, which would box every number. */
 function ascending(
   numberOf: (index: number) => number,
   length: number,
@@ -86,7 +89,7 @@ function ascending(
   return wanted;
 }
 
-/** Whether a fault was active at a time. Must be asked in ascending order. */
+/** Returns a function that reports whether a fault was active at a time. It must be called with ascending times. */
 function during(faults: readonly FaultSpan[]): (time: number) => boolean {
   let next = 0;
   let until = -Infinity;
@@ -102,13 +105,13 @@ const times: { readonly [kind: string]: string | undefined } = {
   partition: 'during partitions',
   kill: 'while nodes were killed',
   pause: 'while nodes were paused',
-  clock: 'while clocks were wrong',
-  packets: 'while packets were disturbed',
-  disk: 'while disks failed',
-  membership: 'during changes of the members',
+  clock: 'during clock faults',
+  packets: 'during packet faults',
+  disk: 'during disk faults',
+  membership: 'during membership changes',
 };
 
-/** Fewer writes say too little. */
+/** The minimum number of writes for a meaningful success rate. */
 const fewestWrites = 20;
 
 interface Worst {
@@ -117,20 +120,22 @@ interface Worst {
   readonly all: number;
 }
 
-/** The kind of fault during which the smallest share of the writes succeeded. */
+/** Returns the kind of fault with the lowest success rate for writes. */
 function worstKind(faults: readonly FaultReport[]): Worst | null {
   const kinds = [...new Set(faults.map(({ kind }) => kind))].map((kind): Worst => {
     const writes = faults
       .filter((fault) => fault.kind === kind)
       .map(({ served, writes: known }) => served?.writes ?? known);
     const sum = (of: 'ok' | 'all'): number => writes.reduce((total, one) => total + one[of], 0);
-    return { when: times[kind] ?? `during faults of the kind ${kind}`, ok: sum('ok'), all: sum('all') };
+    return { when: times[kind] ?? `during ${kind} faults`, ok: sum('ok'), all: sum('all') };
   });
   const known = kinds.filter(({ all }) => all >= fewestWrites);
   return known.toSorted((one, other) => one.ok / one.all - other.ok / other.all)[0] ?? null;
 }
 
-/** The longest time in which operations waited and none succeeded; null if none ever did. */
+/**
+ * Returns the longest interval in which operations were in flight and none succeeded, or null if none ever succeeded.
+ */
 function longestGap(operations: OperationColumns, end: number): { from: number; to: number } | null {
   const { invoked, latency, type } = operations;
   const ended = (index: number): number => (invoked[index] as number) + (latency[index] as number);
@@ -140,12 +145,12 @@ function longestGap(operations: OperationColumns, end: number): { from: number; 
   for (let index = 0; index < invoked.length; index++) lastEnd = Math.max(lastEnd, ended(index));
   let longest = { from: 0, to: 0 };
   let last = -Infinity;
-  // How many operations had begun at the last answer, and when the last of them ended.
+  // The number of operations invoked up to the previous success, and their latest completion time.
   let [begun, waitingUntil] = [0, -Infinity];
   for (let answer = 0; answer <= answers.length; answer++) {
     for (; (invoked[begun] ?? Infinity) <= last; begun++) waitingUntil = Math.max(waitingUntil, ended(begun));
     const to = answers[answer] ?? Math.min(lastEnd, end);
-    // Where nobody waits for an answer, the time begins with the next operation.
+    // If no operation is in flight, the gap starts at the next invocation.
     const from = waitingUntil > last ? last : Math.min(invoked[begun] ?? to, to);
     if (to - from > longest.to - longest.from) longest = { from, to };
     last = to;

@@ -1,4 +1,4 @@
-/** What the plots of a run have in common: the time axis, what was going on, the legend. */
+/** The parts shared by all plots: the time axis, the annotations and the legend. */
 import type { ChartConfiguration, ChartDataset, ChartOptions, LegendItem, ScaleOptions } from 'chart.js';
 import { timeAxis } from './axes.ts';
 import { type Look, colour, faultColour } from './look.ts';
@@ -6,14 +6,14 @@ import type { PlottedRun, TimeSpan } from './plotted-run.ts';
 import { rowsOf } from './surroundings.ts';
 import { rowHeight, rowsAxis, surroundingsPlugin } from './surroundings-plugin.ts';
 
-/** What is shown of a run, and how. */
+/** The time range and appearance of a plot. */
 export interface View extends TimeSpan {
   readonly look: Look;
-  /** Of the whole plot, in pixels. */
+  /** The width of the whole plot, in pixels. */
   readonly width: number;
-  /** Whether the names of faults, leaders and incidents stand above the plot. */
+  /** Whether faults, leaders and incidents are labeled above the plot. */
   readonly isNamed: boolean;
-  /** Whether the times stand below the plot. */
+  /** Whether the time axis is labeled. */
   readonly isTimed: boolean;
 }
 
@@ -29,7 +29,7 @@ export type LegendEntry = Pick<LegendItem, 'text' | 'pointStyle' | 'rotation' | 
   readonly fill?: string;
 };
 
-/** Around each plot, in pixels. */
+/** The margins around each plot, in pixels. */
 export const margins = { top: 4, right: 18, bottom: 4, left: 10 } as const;
 
 export type Plot = ChartConfiguration<'line'>;
@@ -67,7 +67,7 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
   return { type: 'line', data: { datasets: [...datasets] }, options, plugins: [surroundingsPlugin(run, look)] };
 }
 
-/** Above a long run, there is no room for the names of the faults. */
+/** Returns a legend entry per kind of fault, because a long run leaves no space for the labels above the plot. */
 const legendOfFaults = ({ faults }: PlottedRun, { isNamed, look }: View): readonly LegendEntry[] =>
   [...new Set(isNamed ? faults.map(({ kind }) => kind) : [])].map((kind) => {
     const own = colour(look, faultColour(kind));
@@ -83,7 +83,7 @@ const legendItem = ({ stroke, fill, ...entry }: LegendEntry, look: Look): Legend
   hidden: false,
 });
 
-/** An axis without marks. It only takes the room. */
+/** Returns an invisible axis that reserves space for the annotation rows. */
 const roomForRows = (run: PlottedRun, { from, to }: View): ScaleOptions<'linear'> => ({
   type: 'linear',
   axis: 'x',

@@ -1,4 +1,4 @@
-/** The latency of every operation. */
+/** The scatter plot of the latency of every operation. */
 import { flags, outcomes } from '../operations/columns.ts';
 import { latencyAxis, latencyRange } from './axes.ts';
 import { distinctSpots } from './distinct-spots.ts';
@@ -6,7 +6,7 @@ import { type Contents, type LegendEntry, type Plot, type View, plot } from './f
 import { type Look, colour, functionsOf, outcomeNames, outcomeShapes } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
 
-/** A mark in the plot. */
+/** A point in the plot. */
 export interface Spot {
   readonly x: number;
   readonly y: number;
@@ -14,7 +14,7 @@ export interface Spot {
   readonly operation: number;
 }
 
-/** The size of a mark in pixels. */
+/** The size of a point, in pixels. */
 const spotSize = 2.5;
 const rows = 100;
 
@@ -31,7 +31,7 @@ export function latencyPlot(run: PlottedRun, view: View): Plot {
     series.set(name, spots);
   }
   return plot(run, view, {
-    // The first is drawn last, on top of the others.
+    // chart.js draws the first dataset last, on top of the others.
     datasets: [...stylesOf(run, look)]
       .filter(([name]) => series.has(name))
       .map(([label, style]) => ({ label, data: series.get(label) ?? [], showLine: false, clip: 4, ...style })),
@@ -62,7 +62,7 @@ const markStyle = (fill: string, border: string): Style => ({
   borderWidth: 0.75,
 });
 
-/** The most remarkable first. */
+/** Returns the style of each series, most important first. */
 function stylesOf({ operations }: PlottedRun, look: Look): ReadonlyMap<string, Style> {
   const styles = new Map<string, Style>([
     [impossible, markStyle(colour(look, 'bad'), colour(look, 'card'))],

@@ -1,4 +1,4 @@
-/** Colours, shapes and type of the plots. Colour names the function, shape the outcome. */
+/** Colors, shapes and fonts of the plots. Color shows the operation type; shape shows the outcome. */
 import { type Colour, colours } from '../colours.ts';
 import type { OperationColumns, outcomes } from '../operations/columns.ts';
 
@@ -7,7 +7,7 @@ export interface Look {
   readonly font: string;
 }
 
-/** `alpha`: from 0 to 1. */
+/** Returns a theme color as a hex string. `alpha` ranges from 0 to 1. */
 export function colour({ theme }: Look, name: Colour, alpha = 1): string {
   const opacity = Math.round(alpha * 255);
   return `${colours[name][theme === 'light' ? 0 : 1]}${opacity.toString(16).padStart(2, '0')}`;
@@ -17,14 +17,14 @@ const ofFunctions = ['read', 'write', 'cas'] as const;
 
 export interface PlottedFunction {
   readonly name: string;
-  /** Its place among the names of the operations. */
+  /** The index into the names of the `f` column. */
   readonly index: number;
   readonly colour: Colour;
 }
 
 /**
- * The functions in the order of the legends. One without a colour of its own gets that of a function that the run does not
- * use.
+ * Returns the operation types in legend order. A type without its own color borrows the color of a type that the run
+ * does not use.
  */
 export function functionsOf({ names }: OperationColumns['f']): readonly PlottedFunction[] {
   const free = ofFunctions.filter((name) => !names.includes(name));
@@ -52,11 +52,11 @@ export const faultColour = (kind: string): Colour => ofFaults[kind] ?? 'ink-2';
 
 type Outcome = (typeof outcomes)[number];
 
-/** The words are those of the list of operations. */
+/** The labels of outcomes, as in the list of operations. */
 export const outcomeNames: { readonly [outcome in Outcome]: string } = {
   ok: 'ok',
   fail: 'failed',
-  info: 'no answer',
+  info: 'indeterminate',
 };
 
 export const outcomeShapes: { readonly [outcome in Outcome]: 'circle' | 'crossRot' | 'triangle' } = {
@@ -65,7 +65,7 @@ export const outcomeShapes: { readonly [outcome in Outcome]: 'circle' | 'crossRo
   info: 'triangle',
 };
 
-/** How a line that belongs to an outcome is dashed. */
+/** The dash pattern of the line for each outcome. */
 export const outcomeDashes: { readonly [outcome in Outcome]: readonly number[] } = {
   ok: [],
   fail: [5, 3],
@@ -74,7 +74,7 @@ export const outcomeDashes: { readonly [outcome in Outcome]: readonly number[] }
 
 const fontSize = 11;
 
-/** How the numbers beside an axis look. */
+/** Returns the style of axis labels. */
 export const tickStyle = (
   look: Look,
 ): { readonly color: string; readonly font: { readonly size: number; readonly family: string } } => ({
@@ -82,5 +82,5 @@ export const tickStyle = (
   font: { size: fontSize, family: look.font },
 });
 
-/** As a canvas wants it. */
+/** Returns the label font in the format of a canvas context. */
 export const smallFont = ({ font }: Look): string => `${fontSize}px ${font}`;

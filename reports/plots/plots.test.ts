@@ -24,7 +24,7 @@ const operations = [
 ];
 
 describe('the latency plot', () => {
-  test('has a mark for each operation: colour names the function, shape the outcome, red what is impossible', () => {
+  test('has a point per operation: color shows the type, shape the outcome, and red an impossible operation', () => {
     const { data } = latencyPlot(plotted(operations, { impossible: [4] }), wholeRun);
     const [red, blue, ochre] = [colours.bad[0], colours.read[0], colours.write[0]];
     const seen = data.datasets.map(({ data: points, ...style }) => {
@@ -42,21 +42,21 @@ describe('the latency plot', () => {
     expect(data.datasets[0]).toMatchObject({ backgroundColor: `${red}ff` });
   });
 
-  test('shows stale reads as impossible only where the system promised that there are none', () => {
+  test('shows stale reads as impossible only if the system claims linearizability', () => {
     const stale = { stale: [1] };
     expect(legend(latencyPlot(plotted(operations, stale), wholeRun))).toEqual([
       'read',
       'write',
       'failed',
-      'no answer',
+      'indeterminate',
       'impossible',
     ]);
     const allowed = latencyPlot(plotted(operations, { ...stale, promisesFreshReads: false }), wholeRun);
-    expect(legend(allowed)).toEqual(['read', 'write', 'failed', 'no answer', 'stale']);
+    expect(legend(allowed)).toEqual(['read', 'write', 'failed', 'indeterminate', 'stale']);
     expect(Object.keys(series(allowed))).toContain('stale');
   });
 
-  test('shows a part of the run on the same scale of latencies', () => {
+  test('keeps the latency scale when zoomed in', () => {
     const run = plotted(operations);
     const part = latencyPlot(run, { ...wholeRun, from: 1.5, to: 2.5 });
     expect(series(part)).toEqual({ '1 0': [{ x: 2, y: 0.02, operation: 1 }] });
@@ -65,20 +65,20 @@ describe('the latency plot', () => {
   });
 });
 
-test('the quantiles have a line each, which keeps its value for the whole part of the time', () => {
+test('each quantile has a line that is constant within a bucket', () => {
   const level = (y: number): object[] => [
     { x: 0, y },
     { x: 10, y },
   ];
   expect(series(quantilesPlot(plotted(operations), wholeRun))).toEqual({
-    '50 %': level(0.002),
-    '95 %': level(0.02),
-    '99 %': level(0.02),
-    longest: level(0.02),
+    p50: level(0.002),
+    p95: level(0.02),
+    p99: level(0.02),
+    max: level(0.02),
   });
 });
 
-test('the rates have a line for each function and outcome, and a row with the share that was served', () => {
+test('the rate plot has a line per operation type and outcome, and an availability row per type', () => {
   const level = (y: number): object[] => [
     { x: 0, y },
     { x: 10, y },
@@ -90,6 +90,6 @@ test('the rates have a line for each function and outcome, and a row with the sh
     'write ok': level(0.1),
     'write info': level(0.1),
   });
-  expect(Object.keys(plot.options?.scales ?? {})).toEqual(['x', 'rows', 'share-0', 'share-1', 'y']);
-  expect(legend(plot)).toEqual(['read', 'write', 'ok', 'failed', 'no answer']);
+  expect(Object.keys(plot.options?.scales ?? {})).toEqual(['x', 'rows', 'availability-0', 'availability-1', 'y']);
+  expect(legend(plot)).toEqual(['read', 'write', 'ok', 'failed', 'indeterminate']);
 });

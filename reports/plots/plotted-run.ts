@@ -1,4 +1,4 @@
-/** What the plots of a run show. All times are in seconds since the run began. */
+/** The data behind the plots of a run. All times are in seconds since the start of the run. */
 import { printable } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
@@ -14,37 +14,40 @@ export interface TimeSpan {
 
 export interface PlottedRun extends RunOperations, Outline {}
 
-/** What the page needs besides the operations that it carries for its list. */
+/** The data that the plots need in addition to the operations embedded in the page. */
 export interface Outline {
-  /** Just after the last operation or fault ended. */
+  /** A time just after the end of the last operation or fault. */
   readonly end: number;
-  /** By their beginning. */
+  /** The incidents, sorted by start time. */
   readonly incidents: readonly IncidentSpan[];
-  /** Whether the system promised that no read is stale. */
+  /** Whether the system claims linearizability, which rules out stale reads. */
   readonly promisesFreshReads: boolean;
-  /** The number of operations, of which only some may be at hand. */
+  /** The number of operations in the run. The page may include fewer. */
   readonly total: number;
-  /** Of all operations, for where only some of them are at hand; null where all are. */
+  /** The statistics of all operations if the page includes only some; otherwise null. */
   readonly summary: Summary | null;
 }
 
-/** Where parts of the time begin, and last where the last one ends. */
+/** The start time of each bucket, followed by the end time of the last. */
 export type Edges = readonly number[];
 
-/** What happened in each part of the time. */
+/** Statistics per time bucket. */
 export interface Summary {
   readonly edges: Edges;
-  /** By function, outcome and part: the number of operations that ended. */
+  /** The number of completed operations, indexed by operation type, outcome and bucket. */
   readonly ended: readonly (readonly (readonly number[])[])[];
-  /** By function and part: the share of the operations that was served; null if there was none. */
+  /** The availability from 0 to 1, indexed by operation type and bucket. Null if there were no operations. */
   readonly served: readonly (readonly (number | null)[])[];
-  /** By quantile and part: the seconds that successful operations took that began in it; null if there are none. */
+  /**
+   * The latency in seconds of successful operations, indexed by quantile and by bucket of invocation. Null if there
+   * were none.
+   */
   readonly latencies: readonly (readonly (number | null)[])[];
 }
 
-/** From the last correct state to the first wrong one. */
+/** The interval from the last correct state to the first incorrect one. */
 export interface IncidentSpan extends TimeSpan {
-  /** `key 17`, `n2 crashed`. */
+  /** A short label, such as `key 17` or `n2 crashed`. */
   readonly name: string;
 }
 
@@ -63,7 +66,7 @@ export function outlineOf(run: RunReport, { operations, faults }: RunOperations)
     name: nameOf(incident),
   }));
   return {
-    // A little later, so that the last operation lies within the plots.
+    // Round up, so that the last operation is inside the plots.
     end: Math.floor(end * 1e3 + 1) / 1e3,
     incidents: incidents.toSorted((one, other) => one.from - other.from),
     promisesFreshReads: run.models.some(({ model, claimed }) => model === 'linearizable' && claimed),
@@ -76,8 +79,8 @@ function nameOf({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;
   const where = keyCount === 1 ? `key ${shownKey(key, 20)}` : pluralize(keyCount, 'key');
   const who = clip(printable(nodes.slice(0, 3).join(', ')), 30);
-  if (evidence.kind === 'crash') return `${who} failed`;
+  if (evidence.kind === 'crash') return `${who} crashed`;
   if (evidence.kind === 'progress') return 'no progress';
-  if (evidence.kind === 'replicas') return `${where} differs`;
+  if (evidence.kind === 'replicas') return `${where} diverged`;
   return keyCount === 0 ? 'impossible' : where;
 }

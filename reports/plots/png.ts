@@ -1,13 +1,16 @@
 /**
- * Draws charts as PNG files, without a browser. Loads a native library: import this file only when it is needed, and
- * expect that it cannot be loaded on some machines.
+ * Renders charts as PNG files without a browser. This file loads a native library, so import it lazily and expect the
+ * import to fail on some machines.
  */
 import { createRequire } from 'node:module';
 import { GlobalFonts } from '@napi-rs/canvas';
 import type { ChartConfiguration } from 'chart.js';
 import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 
-/** Containers often have no fonts at all, and their text would be missing without a word. So the font is a package. */
+/**
+ * The font families. They come from a package, because containers often have no fonts and text would silently be
+ * missing.
+ */
 export const fonts = { regular: 'harness plots', bold: 'harness plots bold' } as const;
 
 const require = createRequire(new URL('./png.js', import.meta.url));
@@ -18,7 +21,7 @@ const files = {
 GlobalFonts.registerFromPath(files.regular, fonts.regular);
 GlobalFonts.registerFromPath(files.bold, fonts.bold);
 
-/** Draws charts of the same size, in pixels of a screen with two dots for each. */
+/** Renders charts of a fixed size, given in CSS pixels, at a device pixel ratio of 2. */
 export class PngPainter {
   readonly #canvas: ChartJSNodeCanvas;
 
@@ -26,7 +29,7 @@ export class PngPainter {
     this.#canvas = new ChartJSNodeCanvas({ ...size, backgroundColour: 'white' });
   }
 
-  /** Text needs a font of `fonts`. */
+  /** Renders a chart. Its text must use one of `fonts`. */
   draw({ options, ...chart }: ChartConfiguration): Uint8Array {
     return this.#canvas.renderToBufferSync({ ...chart, options: { ...options, devicePixelRatio: 2 } });
   }

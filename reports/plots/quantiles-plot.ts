@@ -1,16 +1,16 @@
-/** Quantiles of the latency of successful operations. */
+/** The plot of latency quantiles of successful operations. */
 import { latencyAxis, latencyRange } from './axes.ts';
 import { type LegendEntry, type Plot, type View, plot } from './frame.ts';
 import { colour } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
 import { quantilesIn, steps } from './summary.ts';
 
-/** In the order of `quantiles`. */
+/** The line styles, in the order of `quantiles`. */
 const lines = [
-  { text: '50 %', lineWidth: 2.25, colour: 'ink', dashes: [] },
-  { text: '95 %', lineWidth: 1.5, colour: 'ink-2', dashes: [] },
-  { text: '99 %', lineWidth: 1, colour: 'ink-3', dashes: [] },
-  { text: 'longest', lineWidth: 1, colour: 'ink-3', dashes: [1.5, 2.5] },
+  { text: 'p50', lineWidth: 2.25, colour: 'ink', dashes: [] },
+  { text: 'p95', lineWidth: 1.5, colour: 'ink-2', dashes: [] },
+  { text: 'p99', lineWidth: 1, colour: 'ink-3', dashes: [] },
+  { text: 'max', lineWidth: 1, colour: 'ink-3', dashes: [1.5, 2.5] },
 ] as const;
 
 export function quantilesPlot(run: PlottedRun, view: View): Plot {

@@ -1,4 +1,4 @@
-/** Operations per second by function and outcome, and below them the share of each function that was served. */
+/** The plot of operations per second by type and outcome, with the availability of each type below it. */
 import type { ScaleOptions } from 'chart.js';
 import { outcomes } from '../operations/columns.ts';
 import { clip } from '../wording.ts';
@@ -18,7 +18,7 @@ import { ratesIn, steps } from './summary.ts';
 
 type Rates = Pick<Summary, 'edges' | 'ended' | 'served'>;
 
-/** More functions than this have no row of their own. */
+/** The maximum number of operation types that get an availability row. */
 const mostShares = 4;
 
 export function ratePlot(run: PlottedRun, view: View): Plot {
@@ -32,7 +32,7 @@ export function ratePlot(run: PlottedRun, view: View): Plot {
       ...shown.flatMap((one) => shares(summary, one, look)),
     ],
     axes: {
-      // Axes are stacked from the bottom to the top.
+      // Axes are stacked from bottom to top.
       ...Object.fromEntries(shown.toReversed().map((one) => [shareAxisOf(one), shareAxis(one, look)])),
       y: rateAxis(look),
     },
@@ -40,7 +40,7 @@ export function ratePlot(run: PlottedRun, view: View): Plot {
   });
 }
 
-const shareAxisOf = ({ index }: PlottedFunction): string => `share-${index}`;
+const shareAxisOf = ({ index }: PlottedFunction): string => `availability-${index}`;
 
 const stack = 'rates';
 
@@ -52,7 +52,7 @@ const rateAxis = (look: Look): ScaleOptions<'linear'> => ({
   grid: { color: colour(look, 'hair'), tickLength: 0 },
   border: { display: false },
   afterFit: fitGutter,
-  ticks: { ...tickStyle(look), maxTicksLimit: 4, callback: (value) => `${value} /s` },
+  ticks: { ...tickStyle(look), maxTicksLimit: 4, callback: (value) => `${value}/s` },
 });
 
 const shareAxis = ({ name }: PlottedFunction, look: Look): ScaleOptions<'linear'> => ({
@@ -76,7 +76,7 @@ function rates({ edges, ended }: Rates, one: PlottedFunction, look: Look): Conte
   return outcomes.flatMap((outcome, type) => {
     const counts = ended[one.index]?.[type] ?? [];
     if (counts.every((count) => count === 0)) return [];
-    // Failures are rare, and a line at 0 would say nothing.
+    // Failures are rare, so leave a gap instead of drawing a line at 0.
     const isGap = (count: number): boolean => outcome !== 'ok' && count === 0;
     const perSecond = counts.map((count, part) => (isGap(count) ? null : count / (lengths[part] as number)));
     return {
@@ -91,7 +91,7 @@ function rates({ edges, ended }: Rates, one: PlottedFunction, look: Look): Conte
   });
 }
 
-/** The served share in front of all that could have been served. */
+/** Returns two areas: the availability, and behind it a lighter area wherever there were operations. */
 function shares({ edges, served }: Rates, one: PlottedFunction, look: Look): Contents['datasets'] {
   const own = served[one.index] ?? [];
   const area = (values: readonly (number | null)[], alpha: number): Contents['datasets'][number] => ({

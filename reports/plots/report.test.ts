@@ -16,7 +16,7 @@ function folder(path: string | null) {
   return { files, written, printed };
 }
 
-/** How many of the pixels in the lines from `top` to `bottom` are dark. */
+/** Counts the dark pixels in the rows from `top` to `bottom`. */
 async function darkPixels(png: Uint8Array, top: number, bottom: number): Promise<number> {
   const image = await loadImage(png);
   const context = createCanvas(image.width, image.height).getContext('2d');
@@ -25,26 +25,26 @@ async function darkPixels(png: Uint8Array, top: number, bottom: number): Promise
   return data.filter((red, index) => index % 4 === 0 && red < 150).length;
 }
 
-test('a stored run gets three plots with their titles, and other reports list them', async () => {
+test('a stored run gets three plots with titles and summaries', async () => {
   const { run, history } = violated();
   const { files, written, printed } = folder('store/x');
   await plotsReport.write(run, history, files);
   expect([...written].map(([path, { summary }]) => [path, summary])).toEqual([
-    ['latency-raw.png', 'the latency of every operation'],
-    ['latency-quantiles.png', 'quantiles of the latency'],
-    ['rate.png', 'operations per second, and the share that was served'],
+    ['latency-raw.png', 'latency of every operation'],
+    ['latency-quantiles.png', 'latency quantiles'],
+    ['rate.png', 'throughput and availability'],
   ]);
   for (const { content } of written.values()) {
     const { width, height } = await loadImage(content);
     expect([width, height]).toEqual([2400, 1000]);
-    // The title, and the times below the plot.
+    // Check the title and the time labels.
     expect(await darkPixels(content, 0, 44)).toBeGreaterThan(1000);
     expect(await darkPixels(content, 960, 1000)).toBeGreaterThan(100);
   }
   expect(printed).toEqual([]);
 });
 
-test('a run that is not stored gets none, and so does one without operations', async () => {
+test('a run that is not stored or has no operations gets no plots', async () => {
   const { run, history } = violated();
   const { files, written } = folder(null);
   await plotsReport.write(run, history, files);
@@ -52,7 +52,7 @@ test('a run that is not stored gets none, and so does one without operations', a
   expect(written.size).toBe(0);
 });
 
-test('a machine that cannot draw says so, and nothing else happens', async () => {
+test('a machine that cannot draw prints a message and writes nothing', async () => {
   const { run, history } = violated();
   const { files, written, printed } = folder('store/x');
   const report = plotsReportWith(() => Promise.reject(new Error('Cannot find native binding.')));

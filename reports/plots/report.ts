@@ -1,4 +1,4 @@
-/** The plots of a run as files, with the names that they have in Jepsen. */
+/** The reporter that writes the plots as PNG files, with the same names as in Jepsen. */
 import { messageOf } from '../../src/core/errors.ts';
 import type { HistoryEvent } from 'knossos-ts';
 import type { Reporter } from '../../src/report/reporter.ts';
@@ -7,14 +7,14 @@ import type { PlotFile } from './files.ts';
 
 type Draw = (run: RunReport, history: readonly HistoryEvent[]) => Iterable<PlotFile>;
 
-/** `load` rejects on machines that cannot draw. */
+/** Creates the reporter. `load` rejects on machines that cannot draw. */
 export const plotsReportWith = (load: () => Promise<{ readonly plotFiles: Draw }>): Reporter => ({
   name: 'plots',
-  summary: 'latency-raw.png, latency-quantiles.png and rate.png: the whole run over time',
+  summary: 'latency-raw.png, latency-quantiles.png and rate.png: latency and throughput over time',
   async write(run, history, files) {
     if (files.folder === null || run.counts.operations === 0) return;
     const drawing = await load().catch((error: unknown) => {
-      files.print(`No plots were drawn as PNG files, because this machine cannot do it: ${messageOf(error)}`);
+      files.print(`Skipped the PNG plots, because the drawing library failed to load: ${messageOf(error)}`);
       return null;
     });
     for (const { path, summary, content } of drawing?.plotFiles(run, history) ?? []) {
@@ -23,10 +23,10 @@ export const plotsReportWith = (load: () => Promise<{ readonly plotFiles: Draw }
   },
 });
 
-/** Loaded only when a run was made: most commands draw nothing. */
+/** The plots reporter. It loads the drawing code lazily, because most commands draw nothing. */
 export const plotsReport: Reporter = plotsReportWith(async () => {
-  // The native library comes first, by itself. If it fails while a module imports it, Node 20 reports the error once more,
-  // as one that nobody handled, and the program ends.
+  // Import the native library on its own first. If it fails as a dependency of another module, Node 20 reports the
+  // error again as an unhandled rejection, and the process exits.
   await import('@napi-rs/canvas');
   return import('./files.ts');
 });

@@ -7,35 +7,35 @@ import { partWidth, placesIn, timeEdges } from './time-edges.ts';
 const whole: TimeSpan = { from: 0, to: 10 };
 const seconds = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
 
-/** 25 reads a second, but none from 3 s to 5 s, while one waits for its answer. */
+/** Returns 25 reads per second, except from 3 s to 5 s, when a single read is in flight. */
 const reads = (): ReturnType<typeof read>[] =>
   Array.from({ length: 250 }, (_, index) => index * 0.04)
     .filter((at) => at <= 3 || at >= 5)
     .map((at) => read(1, at, at === 3 ? 4.999 : at + 0.01));
 
-test('operations are counted where they end, and served where clients do not only wait', () => {
+test('operations are counted at completion, and availability is 0 while clients only wait', () => {
   const { edges, ended, served } = ratesIn(plotted(reads()), whole);
   expect(edges).toEqual(seconds);
   expect(ended).toEqual([[[25, 25, 25, 0, 1, 25, 25, 25, 25, 25], Array(10).fill(0), Array(10).fill(0)]]);
-  // In the last tenth of the fifth second, the read was answered.
+  // The slow read completed in the last tenth of the fifth second.
   expect(served).toEqual([[1, 1, 1, 0, 0.1, 1, 1, 1, 1, 1]]);
 });
 
-test('latencies belong to the time in which operations began, and only to those that succeeded', () => {
+test('latencies are bucketed by invocation time and cover only successful operations', () => {
   const failed = Array.from({ length: 30 }, (_, index) => read(2, index * 0.3, index * 0.3 + 0.2, 'fail'));
   const { latencies } = quantilesIn(plotted([...reads(), ...failed]), whole);
   const usual = [0.01, 0.01, 0.01, 1.999, null, 0.01, 0.01, 0.01, 0.01, 0.01];
   expect(latencies).toEqual([usual, usual, usual, usual]);
 });
 
-test('of 100 operations, the 95th by latency is the quantile of 95 %', () => {
+test('p95 of 100 operations is the 95th lowest latency', () => {
   const hundred = Array.from({ length: 100 }, (_, index) => read(index, 1, 1 + (index + 1) / 1000));
   const { edges, latencies } = quantilesIn(plotted(hundred), whole);
   expect(edges).toEqual([0, 2, 4, 6, 8, 10]);
   expect(latencies.map(([first]) => first)).toEqual([0.05, 0.095, 0.099, 0.1]);
 });
 
-test('an operation that never ends waits until the end of the run, and failures count as not served', () => {
+test('an incomplete operation waits until the end of the run, and failures count as unavailable', () => {
   const writes = [
     write(2, 0.95, null, 'info'),
     ...Array.from({ length: 9 }, (_, at) => write(3, at + 1.02, at + 1.04, 'fail')),
@@ -46,7 +46,7 @@ test('an operation that never ends waits until the end of the run, and failures 
   expect(served[1]).toEqual([null, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 });
 
-test('a run without all of its operations keeps the summary of all', () => {
+test('a run with only some of its operations uses the precomputed summary', () => {
   const summary = {
     edges: [0, 10],
     ended: [[[1000], [0], [0]]],
@@ -57,14 +57,14 @@ test('a run without all of its operations keeps the summary of all', () => {
   expect([ratesIn(run, { from: 1, to: 2 }), quantilesIn(run, { from: 1, to: 2 })]).toEqual([summary, summary]);
 });
 
-test('parts are round, hold 20 operations on average, and are at most 125', () => {
+test('there are at most 125 buckets, with a round width and 20 operations on average', () => {
   expect(partWidth(whole, 1000)).toBe(0.2);
   expect(partWidth(whole, 1_000_000)).toBe(0.1);
   expect(partWidth({ from: 0, to: 600.003 }, 300_000)).toBe(5);
   expect(partWidth({ from: 18.2, to: 18.3 }, 0)).toBe(0.1);
 });
 
-test('parts stay where they are while the plot moves, and what is left at the end belongs to the last', () => {
+test('buckets stay fixed while panning, and the last one absorbs the remainder', () => {
   expect(timeEdges({ from: 2.5, to: 5.2 }, 100, 1)).toEqual([2, 3, 4, 5, 6]);
   expect(timeEdges({ from: 98.1, to: 100.3 }, 100.3, 1)).toEqual([98, 99, 100.3]);
   expect(timeEdges({ from: 98.1, to: 100.7 }, 100.7, 1)).toEqual([98, 99, 100, 100.7]);

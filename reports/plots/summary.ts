@@ -1,4 +1,4 @@
-/** Counts and latencies of the operations in parts of the time. */
+/** Computes operation counts, availability and latency quantiles per time bucket. */
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import { firstFrom } from '../operations/first-from.ts';
 import type { Edges, PlottedRun, Summary, TimeSpan } from './plotted-run.ts';
@@ -6,7 +6,10 @@ import { partWidth, placesIn, timeEdges } from './time-edges.ts';
 
 export const quantiles = [0.5, 0.95, 0.99, 1] as const;
 
-/** Prefers the summary that the run brings along, because it counts operations that are not there. */
+/**
+ * Returns the latency quantiles per bucket. A precomputed summary takes precedence, because it also covers omitted
+ * operations.
+ */
 export function quantilesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edges' | 'latencies'> {
   if (run.summary !== null) return run.summary;
   const { invoked, latency, type } = run.operations;
@@ -21,7 +24,7 @@ export function quantilesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edg
   return { edges, latencies: quantiles.map((share) => parts.map((sorted) => quantileOf(sorted, share))) };
 }
 
-/** As above. */
+/** Returns the counts and the availability per bucket. A precomputed summary takes precedence. */
 export function ratesIn(run: PlottedRun, span: TimeSpan): Pick<Summary, 'edges' | 'ended' | 'served'> {
   if (run.summary !== null) return run.summary;
   const { operations } = run;
@@ -40,7 +43,7 @@ function edgesOf({ operations: { invoked }, end }: PlottedRun, span: TimeSpan): 
   return timeEdges(span, end, partWidth(span, firstFrom(invoked, span.to) - firstFrom(invoked, span.from)));
 }
 
-/** The operations that had begun and not ended at any time between the edges. */
+/** Returns the indexes of the operations that were in flight at any time between the first and the last edge. */
 function unfinishedIn({ invoked, latency }: OperationColumns, edges: Edges): Uint32Array {
   const end = firstFrom(invoked, edges.at(-1) as number);
   const begin = edges[0] as number;
@@ -64,12 +67,13 @@ function endedIn({ invoked, latency, f, type }: OperationColumns, edges: Edges, 
   return counts;
 }
 
-/** Within a part of the time, operations may have been served at first and not later. So it is divided once more. */
+/** The number of slices per bucket for computing availability, which may change within a bucket. */
 const fineness = 10;
 
 /**
- * At any time, the share that was served is that of the operations that succeeded, among those that ended or had to wait.
- * Where nobody asked there is none.
+ * Returns the availability of one operation type per bucket, averaged over its slices. The availability of a slice is
+ * the number of successes divided by the number of operations that completed in it or waited throughout it. Slices
+ * without operations are ignored.
  */
 function servedIn(
   { invoked, latency, f, type }: OperationColumns,
@@ -83,9 +87,9 @@ function servedIn(
   for (const index of during) {
     if (f.index[index] !== wanted) continue;
     const time = invoked[index] as number;
-    const begins = Math.floor(placeOf(time) * fineness);
+    const starts = Math.floor(placeOf(time) * fineness);
     const ends = Math.floor(placeOf(time + (latency[index] as number)) * fineness);
-    for (let part = Math.max(0, begins + 1); part < Math.min(ends, length); part++) all[part]!++;
+    for (let part = Math.max(0, starts + 1); part < Math.min(ends, length); part++) all[part]!++;
     if (ends < 0 || ends >= length) continue;
     all[ends]!++;
     if (type[index] === ok) successes[ends]!++;
@@ -98,10 +102,10 @@ function servedIn(
   });
 }
 
-/** The quantile q of n ascending numbers is number ceil(q n). */
+/** Returns a quantile by the nearest-rank method: element ceil(q * n) of n sorted values, counting from 1. */
 export const quantileOf = (sorted: Float64Array, share: number): number | null =>
   sorted[Math.max(Math.ceil(share * sorted.length) - 1, 0)] ?? null;
 
-/** The points of a line that keeps the value of each part from its beginning to its end. NaN leaves a gap. */
+/** Returns the points of a step line that is constant within each bucket. NaN leaves a gap. */
 export const steps = (edges: Edges, values: readonly (number | null)[]): { readonly x: number; readonly y: number }[] =>
   values.flatMap((value, part) => [edges[part], edges[part + 1]].map((x) => ({ x: x ?? NaN, y: value ?? NaN })));

@@ -1,4 +1,4 @@
-/** Draws the faults, leaders and incidents of a run behind and above a plot. */
+/** A chart.js plugin that draws the faults, leaders and incidents of a run behind and above a plot. */
 import type { Chart, Plugin } from 'chart.js';
 import { type Look, colour, faultColour, smallFont } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
@@ -6,10 +6,10 @@ import { type Surrounding, mostAtOnce, rowsOf } from './surroundings.ts';
 
 export const rowHeight = 17;
 
-/** The name of the axis in whose place the rows are. */
+/** The id of the invisible axis that reserves space for the rows. */
 export const rowsAxis = 'rows';
 
-/** More changes of the leader would hide the plot behind their lines. */
+/** With more leader changes than this in view, their lines are omitted because they would hide the plot. */
 const mostLines = 40;
 
 type Context = Chart['ctx'];
@@ -17,7 +17,7 @@ type Context = Chart['ctx'];
 export function surroundingsPlugin(run: PlottedRun, look: Look): Plugin {
   const rows = rowsOf(run);
   const all = rows.flatMap(({ items }) => items);
-  // Faults at the same time add up, and must not hide the plot.
+  // The shading of concurrent faults adds up and must not hide the plot.
   const strength = (look.theme === 'light' ? 0.18 : 0.26) / Math.max(2, mostAtOnce(run.faults));
   return {
     id: 'surroundings',
@@ -71,14 +71,14 @@ function drawLine(chart: Chart, time: number, style: string, dashes: number[]): 
   ctx.restore();
 }
 
-/** The visible part of a stretch of time, in pixels. */
+/** Returns the visible part of a time interval, in pixels. */
 function extent({ scales, chartArea }: Chart, from: number, to: number): readonly [left: number, right: number] {
   const place = (time: number): number =>
     Math.max(chartArea.left, Math.min(scales['x']?.getPixelForValue(time) ?? 0, chartArea.right));
   return [place(from), place(to)];
 }
 
-/** A bar for each item, and its name if there is room before the next one. */
+/** Draws a bar for each item, and its label if it fits before the next item. */
 function drawRow(chart: Chart, items: readonly Surrounding[], middle: number, look: Look): void {
   const { ctx, chartArea } = chart;
   const places = items.map(({ from, to }) => extent(chart, from, to));
@@ -98,7 +98,7 @@ function barColour({ kind, fault }: Surrounding): Parameters<typeof colour>[1] {
   return kind === 'fault' ? faultColour(fault) : 'ink-2';
 }
 
-/** The text, shortened to the width; '' if too little of it would be left. */
+/** Truncates a text to `width`. Returns '' if less than half of it would remain. */
 function fitted(ctx: Context, text: string, width: number): string {
   if (ctx.measureText(text).width <= width) return text;
   let length = text.length - 1;
@@ -106,7 +106,7 @@ function fitted(ctx: Context, text: string, width: number): string {
   return length < text.length / 2 ? '' : `${text.slice(0, length)}…`;
 }
 
-/** What is named at a point above the plot; null if nothing is. */
+/** Returns the annotation at a point above the plot, or null. */
 export function surroundingAt(chart: Chart<'line'>, run: PlottedRun, x: number, y: number): Surrounding | null {
   const above = chart.scales[rowsAxis];
   const row = rowsOf(run)[Math.floor((y - (above?.top ?? Infinity)) / rowHeight)];

@@ -6,7 +6,7 @@ const fault = (from: number, to: number | null, name: string) => ({ from, to, ki
 const names = (run: Parameters<typeof rowsOf>[0]): unknown =>
   rowsOf(run).map(({ title, items }) => [title, ...items.map((item) => `${item.names[0]} ${item.from}-${item.to}`)]);
 
-test('incidents, faults and leaders have rows of their own, and what overlaps stands below each other', () => {
+test('incidents, faults and leaders have separate rows, and overlapping items are stacked', () => {
   const run = plotted([], {
     incidents: [{ from: 1, to: 2, name: 'key 17' }],
     faults: [fault(1, 4, 'kill n1'), fault(2, 3, 'kill n2'), fault(3.5, 5, 'kill n3'), fault(4, null, 'kill n4')],
@@ -24,13 +24,13 @@ test('incidents, faults and leaders have rows of their own, and what overlaps st
   ]);
 });
 
-test('a calm run has no rows, and many faults at once have three', () => {
+test('a run without annotations has no rows, and concurrent faults use at most three', () => {
   expect(rowsOf(plotted([]))).toEqual([]);
   const faults = Array.from({ length: 9 }, (_, index) => fault(index / 10, 5, `kill n${index}`));
   expect(rowsOf(plotted([], { faults })).map(({ items }) => items.length)).toEqual([1, 1, 7]);
 });
 
-test('a fault that has ended does not count among those at the same time', () => {
+test('a fault that has ended does not count as concurrent', () => {
   const faults = [fault(0, 2, 'a'), fault(1, 3, 'b'), fault(2.1, null, 'c'), fault(3.1, 4, 'd'), fault(3.5, 4, 'e')];
   expect([mostAtOnce([]), mostAtOnce(faults.slice(0, 3)), mostAtOnce(faults)]).toEqual([0, 2, 3]);
 });

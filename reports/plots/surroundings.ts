@@ -1,4 +1,4 @@
-/** What was going on while the operations ran: incidents, faults and leaders, in rows above the plots. */
+/** Arranges the incidents, faults and leaders of a run in rows above the plots. */
 import { firstFrom } from '../operations/first-from.ts';
 import type { PlottedRun } from './plotted-run.ts';
 
@@ -6,19 +6,19 @@ export interface Surrounding {
   readonly kind: 'incident' | 'fault' | 'leader';
   readonly from: number;
   readonly to: number;
-  /** The texts that may name it, the longest first. */
+  /** The candidate labels, longest first. */
   readonly names: readonly string[];
-  /** The kind of a fault. */
+  /** The kind of fault, or '' for other annotations. */
   readonly fault: string;
 }
 
 export interface Row {
-  /** What stands beside the row. */
+  /** The label to the left of the row. */
   readonly title: string;
   readonly items: readonly Surrounding[];
 }
 
-/** What overlaps is drawn in several rows, but not in more than this. */
+/** The maximum number of rows for overlapping items. */
 const mostRows = { fault: 3, leader: 2 } as const;
 
 export function rowsOf({ incidents, faults, leaders, end }: PlottedRun): readonly Row[] {
@@ -50,7 +50,9 @@ export function rowsOf({ incidents, faults, leaders, end }: PlottedRun): readonl
   ];
 }
 
-/** Puts each item into the first row that is free. What finds none is put into the last. `items`: by their beginning. */
+/**
+ * Puts each item into the first free row, or into the last row if none is free. `items` must be sorted by start time.
+ */
 function inRows(items: readonly Surrounding[], most: number): readonly (readonly Surrounding[])[] {
   const rows: Surrounding[][] = [];
   for (const item of items) {
@@ -62,7 +64,7 @@ function inRows(items: readonly Surrounding[], most: number): readonly (readonly
   return rows;
 }
 
-/** How many faults were active at the same time, at most. `faults`: by their beginning. */
+/** Returns the maximum number of concurrent faults. `faults` must be sorted by start time. */
 export function mostAtOnce(faults: PlottedRun['faults']): number {
   const ends = Float64Array.from(faults, ({ to }) => to ?? Infinity).toSorted();
   return Math.max(0, ...faults.map(({ from }, index) => index + 1 - firstFrom(ends, from)));

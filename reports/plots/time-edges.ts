@@ -1,12 +1,15 @@
-/** Divides the time into equal parts, for what is counted instead of drawn one by one. */
+/** Divides a time range into equal buckets. */
 import type { Edges, TimeSpan } from './plotted-run.ts';
 
 const [fewestOperations, mostParts] = [20, 125] as const;
 
-/** For numbers that should be round. */
+/** Absorbs floating-point error in values that should be round. */
 const tolerance = 1e-9;
 
-/** A round number of seconds, so that most parts have enough operations for a quantile, and none is too narrow to see. */
+/**
+ * Returns a round bucket width in seconds, such that most buckets have enough operations for a quantile and none is too
+ * narrow to see.
+ */
 export function partWidth({ from, to }: TimeSpan, operations: number): number {
   const least = (to - from) * Math.max(1 / mostParts, fewestOperations / Math.max(operations, fewestOperations));
   const power = Math.floor(Math.log10(least));
@@ -15,8 +18,8 @@ export function partWidth({ from, to }: TimeSpan, operations: number): number {
 }
 
 /**
- * Parts begin at multiples of their width, so that they keep their contents while somebody moves the plot. Only the last
- * part of a run may be shorter or longer, by up to a half. `end`: of the run.
+ * Returns the bucket edges for a range. Buckets start at multiples of their width, so that their contents do not change
+ * while panning. Only the last bucket of the run, which ends at `end`, may be up to half a width shorter or longer.
  */
 export function timeEdges({ from, to }: TimeSpan, end: number, width: number): Edges {
   const first = Math.floor(from / width + tolerance);
@@ -27,8 +30,8 @@ export function timeEdges({ from, to }: TimeSpan, end: number, width: number): E
 }
 
 /**
- * Returns a function that finds the place of a time: 3.25 is a quarter of the way through part 3. It is less than 0 before
- * the first part, and at least their number after the last.
+ * Returns a function that maps a time to a fractional bucket index: 3.25 is a quarter of the way through bucket 3. The
+ * result is negative before the first bucket, and at least the number of buckets after the last.
  */
 export function placesIn(edges: Edges): (time: number) => number {
   const last = edges.length - 2;

@@ -1,4 +1,4 @@
-/** A small label that says what changed since the run before. */
+/** A badge that shows how a verdict changed since the previous run. */
 import type { Change } from '../../src/report/changes.ts';
 import { type Content, html } from '../html/markup.ts';
 import { verdictChange } from '../rows/change-words.ts';

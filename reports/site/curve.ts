@@ -1,9 +1,11 @@
-/** A small curve of a figure over the runs of a plan. The text beside it has the newest value. */
 import { type Content, html } from '../html/markup.ts';
 
 const [width, height, edge] = [96, 22, 3];
 
-/** A null is a gap. `isMarked`: whether the last value is unusual. */
+/**
+ * Renders a sparkline of a metric over the runs of a plan. Null values are skipped. `isMarked` highlights the last
+ * value as unusual.
+ */
 export function curve(values: readonly (number | null)[], isMarked: boolean): Content {
   const known = values.flatMap((value, place) => (value === null ? [] : [{ value, place }]));
   const last = known.at(-1);

@@ -1,4 +1,4 @@
-/** The controls above the list of results. The page script shows them and makes them work. */
+/** The filter controls above the results. They stay hidden until the page script activates them. */
 import { type Markup, html } from '../html/markup.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
@@ -12,7 +12,7 @@ const groups = {
   note: 'open',
 } as const;
 
-/** What the script compares with the controls, as attributes of an element that stands for a result. */
+/** Returns the data attributes of a result element, which the script matches against the filters. */
 export const filtered = ({ row, tone }: ListedRow): Markup =>
   html`data-result="${groups[tone]}" data-system="${row.system}" data-nemesis="${row.nemesis}" data-title="${row.title}"`;
 
@@ -20,7 +20,7 @@ export function filterBar({ commands }: Listing): Markup {
   const rows = commands.flatMap((command) => command.rows);
   const systems = distinct(rows.map(({ row }) => row.system));
   const nemeses = distinct(rows.flatMap(({ row }) => row.nemesis.split(',')));
-  return html`<div class="filter noprint" role="search" aria-label="Choose results" data-filter hidden>
+  return html`<div class="filter noprint" role="search" aria-label="Filter results" data-filter hidden>
     <input class="field" type="search" placeholder="Search" aria-label="Search" data-choice="text" />
     <select class="field" aria-label="System" data-choice="system">
       <option value="">All systems</option>

@@ -1,4 +1,4 @@
-/** The cells of a matrix: a row for each system and its options, a column for each nemesis. */
+/** The grid of a matrix: a row per system and option set, and a column per nemesis. */
 import { formatPercent } from '../../src/core/format.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
@@ -9,7 +9,7 @@ import { filtered } from './filter.ts';
 import { grouped } from './grouped.ts';
 import type { ListedRow } from './listing.ts';
 
-/** `raft`, `quorum (read=1), counter` */
+/** Formats a row heading: `raft` or `quorum (read=1), counter`. */
 const systemOf = ({ system, set, workload }: RunSummary): string =>
   `${system}${set === '' ? '' : ` (${set})`}${workload === 'register' ? '' : `, ${workload}`}`;
 
@@ -48,7 +48,7 @@ const swatch = (nemesis: string): Content =>
   nemesis !== 'none' &&
   html`<span class="swatch ${faultClass(nemesis.replace(/[:,].*$/s, ''))}" aria-hidden="true"></span>`;
 
-/** One place of the grid, which is empty if nothing was run there. A planted bug and its correct twin share one. */
+/** Renders one grid cell, which may be empty. A planted bug and its control run share a cell. */
 function cell(nemesis: string, found: readonly ListedRow[]): Markup {
   return html`<td data-label="${nemesisTitle(nemesis)}">
     ${found.length === 0 ? html`<span class="none">not run</span>` : found.map(result)}
@@ -59,7 +59,7 @@ function result(one: ListedRow): Markup {
   const { row, tone, page } = one;
   const { served, recovery } = row.figures;
   const figures = [
-    ...(served.all === 0 ? [] : [`served ${formatPercent(served.ok, served.all)}`]),
+    ...(served.all === 0 ? [] : [`availability ${formatPercent(served.ok, served.all)}`]),
     ...(recovery === null ? [] : [`recovery ${duration(recovery)}`]),
   ];
   return html`<div class="result ${tone}" ${filtered(one)}>

@@ -1,4 +1,4 @@
-/** The items of each key, in the order in which the keys first appear. */
+/** Groups items by key, in order of first appearance. */
 export function grouped<Key, Item>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,

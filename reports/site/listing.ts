@@ -1,4 +1,4 @@
-/** What the page of a store shows: its commands, the newest first, and what each row changed. */
+/** The data of the index page: the recorded commands, newest first, and how each result changed. */
 import { type Change, changesOf } from '../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { toneOf, verdictWord } from '../html/head.ts';
@@ -9,11 +9,11 @@ export interface ListedRow {
   readonly row: RunSummary;
   readonly change: Change;
   readonly tone: Tone;
-  /** `Valid`, `Planted bug found` */
+  /** The verdict label, such as `Valid` or `Planted bug found`. */
   readonly verdict: string;
-  /** The address of its page, relative to the store; null if that is not there. */
+  /** The URL of the run's page, relative to the results folder, or null if the page does not exist. */
   readonly page: string | null;
-  /** The same for more runs of this row. */
+  /** The URLs of the other runs in this row. */
   readonly others: readonly string[];
 }
 
@@ -23,13 +23,16 @@ export interface ListedCommand {
 }
 
 export interface Listing {
-  /** The newest first. */
+  /** The commands, newest first. */
   readonly commands: readonly ListedCommand[];
-  /** Whether older ones are left out. */
+  /** Whether older commands are omitted. */
   readonly isCut: boolean;
 }
 
-/** `hasPage`: whether the folder of a run is still there, with its page. */
+/**
+ * Builds the listing, stopping once it has `maxRows` rows. `hasPage` reports whether a run folder and its page still
+ * exist.
+ */
 export function listingOf(
   records: readonly CommandRecord[],
   hasPage: (folder: string) => boolean,
@@ -64,5 +67,7 @@ function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) =>
   };
 }
 
-/** Records come from other machines, too: a link must lead to a run of this store and to nothing else. */
+/**
+ * Whether a path names a run in the results folder. Records may come from other machines, so links must be validated.
+ */
 const isRun = (folder: string): boolean => /^[\w+-][\w.+-]*\/\d{8}T\d{6}\.\d{3}Z$/.test(folder);

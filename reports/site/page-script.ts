@@ -1,4 +1,4 @@
-/** The compiled script of the page, as one text. */
 import { bundleText } from '../html/bundle-text.ts';
 
+/** The bundled page script. */
 export const pageScript: string = bundleText(new URL('./client-bundle.js', import.meta.url));

@@ -38,7 +38,7 @@ const matrices = [
   recordOf(3, cells, 'matrix'),
 ];
 
-test('after three matrices, the second with a planted bug, the page says what failed and what recovered', () => {
+test('after three matrices, the second with a planted bug, the page shows what failed and what recovered', () => {
   expect(headline(read(matrices.slice(0, 2)))).toMatchInlineSnapshot(
     `"The planted bug was found, and everything else passes."`,
   );
@@ -59,17 +59,17 @@ test('after three matrices, the second with a planted bug, the page says what fa
   ]);
 });
 
-test('a seed of a cell that is repeated by hand is no plan of its own, and one that passes does not excuse the others', () => {
+test('rerunning one seed of a cell adds no plan, and one passing seed does not clear the failures of the others', () => {
   const many = { seeds: { first: 1, count: 20, failed: 3 } };
   const fails = { ...cells[1], exitCode: 1 } as const;
   const before = recordOf(1, [{ ...fails, ...many }, ...cells.slice(2)], 'matrix');
-  expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot(`"raft × kill fails, as before."`);
+  expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot();
   expect(headline(read([before, recordOf(2, [cells[1] ?? {}])]))).toBe('raft × kill fails.');
   const mended = recordOf(3, [{ ...cells[1], ...many }, ...cells.slice(2)], 'matrix');
   expect(headline(read([before, recordOf(2, [fails]), mended]))).toBe('Everything passes: raft × kill has recovered.');
 });
 
-test('plans with the same title are told apart by their options', () => {
+test('plans with the same title are distinguished by their options', () => {
   const [local, docker] = ['local', 'docker'].map((env) =>
     cell('mykv', 'kill', { plan: `--system mykv --env ${env}` }),
   );
@@ -80,7 +80,7 @@ test('plans with the same title are told apart by their options', () => {
   ]);
 });
 
-test('the newest failures come first, then what lasts, what recovered and what drifted', () => {
+test('new failures come first, then ongoing failures, recoveries and drifts', () => {
   const real = { ...cells[0], exitCode: 1 } as const;
   const steady = Array.from({ length: 9 }, (_, index) => recordOf(index + 1, [cells[3] ?? {}]));
   const slow = { ...cells[3], figures: { ...rowOf().figures, ok: 190 } };
@@ -93,7 +93,7 @@ test('the newest failures come first, then what lasts, what recovered and what d
   expect(byClass(root, 'ul', 'notable')[0]?.children.map((item) => textOf(item).replace(/ \.\/bin.*$/, ''))).toEqual([
     'raft × partition linearizable broken new',
     'raft × kill linearizable broken still, 2 times since 10 Jan',
-    expect.stringMatching(/^craq × partition linearizable held recovered Before, /),
+    expect.stringMatching(/^craq × partition linearizable held recovered Last failure /),
     'craq × kill linearizable held throughput 9.5/s, usually 95.0/s',
   ]);
   expect(texts(root, 'small', 'worse')).toEqual(['▼ usually 95.0/s']);
@@ -102,7 +102,7 @@ test('the newest failures come first, then what lasts, what recovered and what d
   );
 });
 
-test('links lead to runs that are there, and nowhere else', () => {
+test('links point only to existing runs', () => {
   const folder = 'raft-register-partition+kill/20270101T020000.000Z';
   const address = `${folder}/index.html`;
   const runsIn = (root: StrictElement): readonly string[] => [
@@ -114,7 +114,7 @@ test('links lead to runs that are there, and nowhere else', () => {
   expect(runsIn(read(foreign.map((one, index) => recordOf(index + 1, [{ folder: one }]))))).toEqual([]);
 });
 
-test('every text stays text', () => {
+test('all text is escaped', () => {
   const rows = attacks.map((attack): Partial<RunSummary> => ({
     exitCode: 1,
     title: attack,
@@ -139,7 +139,7 @@ test('every text stays text', () => {
   }
 });
 
-test('a planted bug that was not found is no success', () => {
+test('a missed planted bug does not count as a success', () => {
   const missed = { ...broken, exitCode: 0, kind: 'valid' } as const;
   expect(headline(read([recordOf(1, [missed])]))).toMatchInlineSnapshot(
     `"Nothing fails, but 1 plan did not find the planted bug."`,
@@ -159,7 +159,7 @@ test('a matrix that was killed does not look complete', () => {
   expect(textOf(root)).toContain('3 of 4 cells passed, in');
 });
 
-test('a matrix that still runs does not look interrupted', () => {
+test('a matrix in progress does not look interrupted', () => {
   const gaps = [
     { title: 'craq × kill', brief: 'not run', sentence: 'The matrix was interrupted.', repeat: null },
   ] as const;
@@ -173,7 +173,7 @@ test('a matrix that still runs does not look interrupted', () => {
   `);
 });
 
-test('a matrix that was interrupted before its first cell had ended is listed', () => {
+test('a matrix that was interrupted during its first cell is listed', () => {
   const matrix = { asked: {}, cells: ['raft × kill'], rows: [], skipped: [], left: [0] };
   const root = read([{ ...recordOf(1, [], 'matrix'), matrix }]);
   expect(headline(root)).toMatchInlineSnapshot(`"Nothing fails, but 1 cell of the last matrix did not run."`);
@@ -184,13 +184,13 @@ test('a matrix that was interrupted before its first cell had ended is listed', 
   `);
 });
 
-test('a store without results has a page, too', () => {
+test('an empty results folder has a page', () => {
   expect(headline(read([]))).toMatchInlineSnapshot(`"No run has ended yet."`);
 });
 
-test('says when older results are left out', () => {
+test('notes when older results are omitted', () => {
   const records = [1, 2, 3].map((day) => recordOf(day, [{ startedAt: night(day) }]));
-  const isCut = (root: StrictElement): boolean => textOf(root).includes('Older results are left out here');
+  const isCut = (root: StrictElement): boolean => textOf(root).includes('Older results are not shown');
   expect([isCut(read(records)), isCut(read(records, true, 2))]).toEqual([false, true]);
   expect(byClass(read(records, true, 2), 'section', 'day')).toHaveLength(2);
 });

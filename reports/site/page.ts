@@ -1,4 +1,4 @@
-/** The page of a store: how its plans stand, how they went over time, and all results. */
+/** Renders the index page of a results folder: the current status of each plan, its trends, and all results. */
 import { documentText } from '../html/document.ts';
 import { html } from '../html/markup.ts';
 import { type Listing } from './listing.ts';
@@ -11,10 +11,10 @@ import { trends } from './trends.ts';
 
 export interface StorePage {
   readonly listing: Listing;
-  /** The name of its folder. */
+  /** The name of the results folder. */
   readonly store: string;
   readonly version: string;
-  /** Whether it comes from a server that also tells what is running. */
+  /** Whether the page comes from `harness serve`, which also reports running tests. */
   readonly isServed?: boolean;
 }
 
@@ -23,7 +23,7 @@ export function storePage({ listing, store, version, isServed = false }: StorePa
   const history = trends(listing, [...new Set([...notableOf(latest), ...latest])]);
   return documentText({
     title: 'Runs',
-    kind: 'store',
+    kind: 'site',
     stylesheet,
     script: pageScript,
     isServed,
@@ -31,7 +31,7 @@ export function storePage({ listing, store, version, isServed = false }: StorePa
     crumb: store,
     parts: [...(history === null ? [] : [['trends', 'Trends'] as const]), ['results', 'Results']],
     main: html`${isServed && running} ${standing(listing)} ${history} ${listing.commands.length > 0 && results(listing)}`,
-    footer: html`Times are in UTC.${!isServed && ' This page is one file and needs no network.'}
+    footer: html`Times are in UTC.${!isServed && ' This page is self-contained and works offline.'}
       <span>harness ${version}</span>`,
   });
 }

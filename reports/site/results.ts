@@ -1,4 +1,4 @@
-/** All results by day, the newest first. */
+/** The results section: all results by day, newest first. */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
@@ -27,7 +27,7 @@ export function results(listing: Listing): Markup {
           ${stretches(of).map((stretch) => (isMatrix(stretch[0]?.record) ? stretch.map(matrix) : single(stretch)))}
         </section>`,
     )}
-    ${isCut && html`<p class="sub">Older results are left out here: harness runs lists them all.</p>`}
+    ${isCut && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
   </section>`;
 }
 
@@ -36,7 +36,7 @@ const timeOf = (iso: string): string => day(iso).replace(/^.*, /, '');
 
 const isMatrix = (record: CommandRecord | undefined): boolean => record?.command === 'matrix';
 
-/** Commands in a row that are shown alike. */
+/** Splits commands into consecutive groups of matrices and of single runs. */
 function stretches(commands: readonly ListedCommand[]): readonly (readonly ListedCommand[])[] {
   const all: ListedCommand[][] = [];
   for (const command of commands) {
@@ -50,9 +50,9 @@ function stretches(commands: readonly ListedCommand[]): readonly (readonly Liste
 function matrix({ record, rows }: ListedCommand): Markup {
   const failed = rows.filter(({ row }) => row.exitCode !== 0);
   const passed = rows.length - failed.length;
-  // Of a matrix that was ended early, or is open.
+  // Cells are left over if the matrix was interrupted or is still running.
   const left = notRunIn(record);
-  const title = `Matrix of ${timeOf(record.startedAt)}`;
+  const title = `Matrix started at ${timeOf(record.startedAt)}`;
   return html`<article class="matrix card" data-group aria-label="${title}">
     <header>
       <h4>${title}</h4>
@@ -86,7 +86,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
     ${
       record.skipped.length > 0 &&
       html`<details class="skipped">
-        <summary>${pluralize(record.skipped.length, 'cell')} could not be run here</summary>
+        <summary>${pluralize(record.skipped.length, 'cell')} skipped</summary>
         <ul>
           ${record.skipped.map(({ title: skipped, reason }) => html`<li><b>${skipped}</b> ${reason}</li>`)}
         </ul>
@@ -95,7 +95,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
   </article>`;
 }
 
-const whileOpen = 'The matrix had not ended when this page was written. If it was killed, continue it:';
+const whileOpen = 'The matrix was still running when this page was written. If it was killed, resume it:';
 
 const failure = (one: ListedRow): Markup =>
   html`<li class="${one.tone}" ${filtered(one)}>
@@ -119,7 +119,7 @@ const single = (commands: readonly ListedCommand[]): Markup =>
           <th scope="col">Verdict</th>
           <th scope="col">Run</th>
           <th scope="col">Operations</th>
-          <th scope="col">Served</th>
+          <th scope="col">Availability</th>
           <th scope="col">Recovery</th>
           <th scope="col">Time</th>
         </tr>
@@ -130,7 +130,7 @@ const single = (commands: readonly ListedCommand[]): Markup =>
     </table>
   </div>`;
 
-/** The pages of a batch besides that of the run that explains its verdict. */
+/** Links to the other runs of a batch, besides the run that explains its verdict. */
 const others = ({ others: pages }: ListedRow): Content =>
   pages.length > 0 &&
   html`<details class="sub">
@@ -152,13 +152,13 @@ function line(one: ListedRow): Markup {
       ${explained(one)} ${others(one)}
     </td>
     <td data-label="Operations">${formatCount(operations)}</td>
-    <td data-label="Served">${formatPercent(served.ok, served.all)}</td>
+    <td data-label="Availability">${formatPercent(served.ok, served.all)}</td>
     <td data-label="Recovery">${recovery === null ? '–' : duration(recovery)}</td>
     <td data-label="Time">${timeOf(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;
 }
 
-/** `45 s`, `18 min`, `2 h 5 min` */
+/** Formats a duration: `45 s`, `18 min` or `2 h 5 min`. */
 function lengthOf(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   if (seconds < 100) return duration(seconds * 1e9);

@@ -1,23 +1,23 @@
-/** What `harness serve` tells its page about the tests that are running. */
+/** The status that `harness serve` sends to its page. */
 export interface Running {
-  /** The oldest first. */
+  /** The running tests, oldest first. */
   readonly tests: readonly RunningTest[];
-  /** Changes when the store has new results. */
+  /** A timestamp that changes whenever new results are recorded. */
   readonly resultsAt: number;
 }
 
 export interface RunningTest {
   readonly title: string;
-  /** `docker, seed 118` */
+  /** The environment and seed, such as `docker, seed 118`. */
   readonly about: string;
-  /** ISO 8601. */
+  /** The start time in ISO 8601 format. */
   readonly startedAt: string;
-  /** `38 s left`, `final reads` */
+  /** The progress as text, such as `38 s left` or `final reads`. */
   readonly status: string;
-  /** From 0 to 1, of the main phase. */
+  /** The completed fraction of the main phase, from 0 to 1. */
   readonly done: number;
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
-  /** Operations per second since the last time, on the clock of the run; null after the main phase. */
+  /** Operations per second since the last update, by the run's clock. Null after the main phase. */
   readonly rate: number | null;
   readonly faults: readonly string[];
 }

@@ -1,11 +1,11 @@
-/** What `harness serve` adds to the page: the tests that are running. The page script fills it. */
+/** The section of running tests that `harness serve` adds to the page. */
 import { type Markup, html } from '../html/markup.ts';
 
-/** The script copies the article for each test. */
+/** The page script copies the `article` template for each running test. */
 export const running: Markup = html`<div data-running>
-  <p class="news" role="status">
-    <span data-new hidden>There are new results. <a href="">Show them</a></span>
-    <span data-gone hidden>harness serve has ended, so this page is no longer renewed.</span>
+  <p class="notice" role="status">
+    <span data-new hidden>New results are available. <a href="">Reload</a></span>
+    <span data-disconnected hidden>harness serve has stopped, so this page no longer updates.</span>
   </p>
   <section class="running" aria-labelledby="running-title" data-tests hidden>
     <h2 id="running-title">Running now</h2>
@@ -14,7 +14,7 @@ export const running: Markup = html`<div data-running>
       <div>
         <h3 data-field="title"></h3>
         <p class="sub"><span data-field="about"></span> · <span data-field="status"></span></p>
-        <progress max="1" value="0" aria-label="Part of the main phase that is over"></progress>
+        <progress max="1" value="0" aria-label="Progress of the main phase"></progress>
       </div>
       <dl>
         <div>

@@ -1,4 +1,4 @@
-/** How every plan stands now: the first part of the page. */
+/** The summary at the top of the index page: the current status of every plan. */
 import { pluralize } from '../../src/core/format.ts';
 import { changeTexts } from '../rows/change-words.ts';
 import { sentenceOf } from '../rows/brief.ts';
@@ -9,10 +9,13 @@ import { day } from '../wording.ts';
 import { changeMark } from './change-mark.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
-/** Plans that nobody has run for so long do not say how things stand. */
+/** A plan is left out of the summary if it last ran more than this many days before the newest run. */
 const freshDays = 14;
 
-/** The row that says how each plan stands, the newest first. One seed that passes does not undo the failure of many. */
+/**
+ * Returns the latest row of each plan, newest first. Partial reruns are ignored, since one passing seed does not clear
+ * the failures of many.
+ */
 export function lastOfEach({ commands }: Listing): readonly ListedRow[] {
   const last = new Map<string, ListedRow>();
   for (const { rows } of commands)
@@ -21,7 +24,7 @@ export function lastOfEach({ commands }: Listing): readonly ListedRow[] {
   return [...last.values()];
 }
 
-/** The same for the plans that were run lately. */
+/** Like `latestPerPlan`, but only for plans that ran recently. */
 export function latestOf(listing: Listing): readonly ListedRow[] {
   const last = lastOfEach(listing);
   const times = last.map(({ row }) => Date.parse(row.startedAt));
@@ -29,7 +32,7 @@ export function latestOf(listing: Listing): readonly ListedRow[] {
   return last.filter((_, index) => (times[index] ?? 0) >= oldest);
 }
 
-/** What a reader should look at, the most urgent first: an order for rows that are neither good nor unchanged. */
+/** Ranks a row by how urgently it needs attention, with 0 as the most urgent. Returns null if it needs none. */
 function urgency({ tone, change, row }: ListedRow): number | null {
   const isNew = change.verdict.kind === 'new';
   if (row.exitCode === 1 && row.bug === null) return isNew ? 0 : 1;
@@ -60,11 +63,11 @@ export function standing(listing: Listing): Markup {
     <p class="lede">${summary(listing, latest)}</p>
     ${
       notable.length > 0 &&
-      html`<ul class="notable card" aria-label="What needs a look">
+      html`<ul class="notable card" aria-label="Needs attention">
         ${notable.slice(0, mostNotable).map((one) => notableItem(one, troubleBefore(one, listing), hasTwin(one)))}
       </ul>`
     }
-    ${notable.length > mostNotable && html`<p class="sub">And ${pluralize(notable.length - mostNotable, 'plan')} more.</p>`}
+    ${notable.length > mostNotable && html`<p class="sub">${pluralize(notable.length - mostNotable, 'more plan')} not shown.</p>`}
   </section>`;
 }
 
@@ -74,7 +77,7 @@ function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]):
   const planted = latest.filter(({ row }) => row.bug !== null);
   const found = planted.filter(({ row }) => row.exitCode === 1);
   const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
-  const last = newest === undefined ? '' : ` The last command began on ${day(newest.record.startedAt)}.`;
+  const last = newest === undefined ? '' : ` The latest command started on ${day(newest.record.startedAt)}.`;
   return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
 }
 
@@ -97,7 +100,7 @@ function headlineOf(
   const [first] = fresh.length > 0 ? fresh : failing;
   if (first !== undefined) {
     if (failing.length === 1)
-      return { tone: 'bad', headline: `${first.row.title} fails${fresh.length === 1 ? '' : ', as before'}.` };
+      return { tone: 'bad', headline: `${first.row.title} ${fresh.length === 1 ? 'fails' : 'still fails'}.` };
     const isNew =
       fresh.length === 0
         ? 'none of them new'
@@ -108,7 +111,7 @@ function headlineOf(
   }
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
-    const trouble = isMissed ? 'did not find the planted bug' : 'proved too little';
+    const trouble = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
     return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${trouble}.` };
   }
   const [last] = commands;
@@ -121,7 +124,7 @@ function headlineOf(
         : `Nothing fails, but ${cells} did not run.`;
     return { tone: 'open', headline };
   }
-  if (latest.length === 0) return { tone: 'quiet', headline: 'No run has ended yet.' };
+  if (latest.length === 0) return { tone: 'quiet', headline: 'No runs have finished yet.' };
   const found = latest.filter(({ tone }) => tone === 'found').length;
   if (found > 0) {
     const bugs = found === 1 ? 'The planted bug was found' : 'The planted bugs were found';
@@ -129,21 +132,23 @@ function headlineOf(
   }
   const worse = latest.filter(({ change }) => change.drifts.some(({ isWorse }) => isWorse)).length;
   if (worse > 0)
-    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'plan')} did worse than usual.` };
+    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'plan')} performed worse than usual.` };
   const [back] = recovered;
   if (back === undefined) return { tone: 'ok', headline: 'Everything passes.' };
   const who = recovered.length === 1 ? `${back.row.title} has` : `${recovered.length} plans have`;
   return { tone: 'ok', headline: `Everything passes: ${who} recovered.` };
 }
 
-/** What a plan has recovered from; undefined for all others. */
+/** Returns the last failure of a plan that has recovered, or undefined for any other plan. */
 function troubleBefore({ change }: ListedRow, { commands }: Listing): ListedRow | undefined {
   if (change.verdict.kind !== 'recovered') return undefined;
   const rows = commands.flatMap((command) => command.rows);
   return rows.find(({ row, change: { line } }) => line === change.line && row.exitCode !== 0);
 }
 
-/** `hasTwin`: whether another plan has the same title, so that only the options tell them apart. */
+/**
+ * Renders a plan that needs attention. If `hasSameTitle`, another plan shares its title, so the options are shown too.
+ */
 function notableItem(one: ListedRow, before: ListedRow | undefined, hasTwin: boolean): Markup {
   const { row, tone, page } = one;
   return html`<li class="${tone}">
@@ -154,11 +159,11 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasTwin: boo
         <span class="word">${row.brief}</span> ${changeMark(one.change)}
       </p>
       ${row.sentence !== null && html`<p>${sentenceOf(row)}</p>`}
-      ${row.during !== null && html`<p class="sub">during: ${row.during}</p>`}
+      ${row.during !== null && html`<p class="sub">Faults: ${row.during}</p>`}
       ${
         before !== undefined &&
         html`<p class="sub">
-          ${before.page === null ? 'Before' : html`<a href="${before.page}">Before</a>`}, on
+          ${before.page === null ? 'Last failure' : html`<a href="${before.page}">Last failure</a>`} on
           ${day(before.row.startedAt)}: ${before.row.brief}. ${sentenceOf(before.row)}
         </p>`
       }

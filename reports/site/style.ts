@@ -1,4 +1,4 @@
-/** The stylesheet of the page of a store: that of the page of a run where both show the same, and what is different. */
+/** The stylesheet of the index page: the styles shared with the page of a run, followed by its own. */
 import { baseStyle } from '../html/style/base.ts';
 import { frameStyle } from '../html/style/frame.ts';
 import { headStyle } from '../html/style/head.ts';

@@ -1,4 +1,4 @@
-/** How each plan went over time: verdicts, throughput, availability and recovery. */
+/** The trends section: verdicts, throughput, availability and recovery of each plan over time. */
 import { pluralize } from '../../src/core/format.ts';
 import { type FigureName, comparedFigures } from '../../src/report/drift.ts';
 import { figureTexts } from '../rows/change-words.ts';
@@ -7,19 +7,19 @@ import { day } from '../wording.ts';
 import { curve } from './curve.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
-/** Older runs are in the list below. */
+/** The number of runs shown per plan. Older runs appear only in the results section. */
 const longest = 30;
-/** What comes after these is folded. */
+/** Plans beyond this number are collapsed. */
 const mostOpen = 12;
 const mostPlans = 200;
 
-/** The rows of each plan that ran more than once, oldest first; plans in the order of `first`. */
+/** Returns the rows of each plan that ran more than once, oldest first. Plans are in the order of `first`. */
 function linesOf({ commands }: Listing, first: readonly ListedRow[]): readonly (readonly ListedRow[])[] {
   const lines = new Map<string, ListedRow[]>(first.map(({ change }) => [change.line, []]));
   for (const { rows } of commands) {
     for (const one of rows) {
       const line = lines.get(one.change.line);
-      // A resumed command repeats the rows of the one before.
+      // A resumed command repeats the rows of the interrupted one.
       if (line !== undefined && line.length < longest && line.at(-1)?.row.startedAt !== one.row.startedAt)
         line.push(one);
     }
@@ -27,7 +27,7 @@ function linesOf({ commands }: Listing, first: readonly ListedRow[]): readonly (
   return [...lines.values()].filter((line) => line.length > 1).map((line) => line.toReversed());
 }
 
-/** `order`: the last row of each plan, the most important first. */
+/** Renders the section. `order` has the latest row of each plan, most important first. */
 export function trends(listing: Listing, order: readonly ListedRow[]): Content {
   const lines = linesOf(listing, order).slice(0, mostPlans);
   if (lines.length === 0) return null;
@@ -37,8 +37,8 @@ export function trends(listing: Listing, order: readonly ListedRow[]): Content {
       <div>
         <h2 id="trends-title">Trends</h2>
         <p>
-          The last runs of each plan, the newest on the right. A change is named when it is larger than the usual
-          scatter, which takes eight earlier runs to know.
+          Recent runs of each plan, newest on the right. A change is flagged if it exceeds the usual variation, which
+          requires at least eight earlier runs.
         </p>
       </div>
     </div>
@@ -61,7 +61,7 @@ const table = (lines: readonly (readonly ListedRow[])[], title: string): Markup 
           <th scope="col">Plan</th>
           <th scope="col">Verdicts</th>
           <th scope="col">Throughput</th>
-          <th scope="col">Served during faults</th>
+          <th scope="col">Availability during faults</th>
           <th scope="col">Recovery</th>
         </tr>
       </thead>
@@ -84,7 +84,7 @@ function trend(line: readonly ListedRow[]): Content {
 
 const labels: { readonly [name in FigureName]: string } = {
   throughput: 'Throughput',
-  availability: 'Served during faults',
+  availability: 'Availability during faults',
   recovery: 'Recovery',
 };
 
@@ -107,7 +107,7 @@ function figure(name: FigureName, line: readonly ListedRow[], last: ListedRow): 
 
 const [barWidth, barHeight] = [5, 18];
 
-/** A bar for each run. What went wrong is taller, so that it is seen without colours. */
+/** Renders a bar per run. Failures are taller, so that they stand out without color. */
 function verdicts(line: readonly ListedRow[]): Markup {
   const width = line.length * (barWidth + 1);
   return html`<svg

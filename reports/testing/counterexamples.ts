@@ -1,4 +1,4 @@
-/** Two broken keys with everything that happened on them, and the counterexample of each. */
+/** The history and the counterexamples of two keys that are not linearizable. */
 import type { Counterexample, Operation } from 'knossos-ts';
 import { type WrittenOperation, bystanders, writtenHistory } from './written-history.ts';
 
@@ -30,7 +30,7 @@ const lostWrite: readonly WrittenOperation[] = [
   { process: 9, f: 'read', key: '23', output: null, from: 38.62, to: 38.6244, node: 'n4' },
 ];
 
-/** Another read at the node that was cut off. */
+/** A second stale read on the partitioned node. */
 const staleAgain: WrittenOperation = {
   process: 11,
   f: 'read',
@@ -49,7 +49,7 @@ export function staleReadCounterexample(): Counterexample {
   const [one, two, read] = [operation(0), operation(1), operation(2)];
   return {
     key: '17',
-    sentence: 'Process 7 read 41 from key 17 at node n1, 431 ms after process 3 had been told that 42 was written.',
+    sentence: 'Process 7 read 41 from key 17 at node n1, 431 ms after process 3’s write of 42 was acknowledged.',
     operations: [one, two, read],
     impossible: read.id,
     order: [
@@ -62,19 +62,19 @@ export function staleReadCounterexample(): Counterexample {
         before: one.id,
         after: two.id,
         rule: 'real-time',
-        why: 'Process 1 finished write 41 before process 3 began write 42.',
+        why: 'Process 1 finished write 41 before process 3 started write 42.',
       },
       {
         before: two.id,
         after: read.id,
         rule: 'real-time',
-        why: 'Process 3 finished write 42 before process 7 began read 41.',
+        why: 'Process 3 finished write 42 before process 7 started read 41.',
       },
       { before: one.id, after: read.id, rule: 'reads-from', why: 'Only process 1 ever wrote 41.' },
     ],
     alternatives: [
-      { title: 'The read of 41 came before write 42', why: 'Write 42 had finished 431 ms before the read began.' },
-      { title: 'Write 41 came after write 42', why: 'Write 41 had finished 254 ms before write 42 began.' },
+      { title: 'The read of 41 came before write 42', why: 'Write 42 had finished 431 ms before the read started.' },
+      { title: 'Write 41 came after write 42', why: 'Write 41 had finished 254 ms before write 42 started.' },
       { title: 'Write 42 never took effect', why: 'It was acknowledged, and eight reads had returned 42.' },
       { title: 'Another write put 41 back', why: 'Values are unique: only process 1 ever wrote 41.' },
     ],
@@ -92,7 +92,7 @@ export function lostWriteCounterexample(): Counterexample {
   ];
   return {
     key: '23',
-    sentence: 'Process 9 read null from key 23 at node n4, 5.5 s after process 14 had been told that 7 was written.',
+    sentence: 'Process 9 read null from key 23 at node n4, 5.5 s after process 14’s write of 7 was acknowledged.',
     operations: [write, seen, open, read],
     impossible: read.id,
     order: [
@@ -107,7 +107,7 @@ export function lostWriteCounterexample(): Counterexample {
         before: seen.id,
         after: read.id,
         rule: 'real-time',
-        why: 'Process 26 had read 7 before process 9 began to read.',
+        why: 'Process 26 had read 7 before process 9 started to read.',
       },
     ],
     alternatives: [{ title: 'The key had never been written', why: 'Process 26 had read 7 from it.' }],

@@ -1,4 +1,4 @@
-/** Faults of the runs that reports are tested with. */
+/** Fault fixtures for the report tests. */
 import type { FaultReport } from '../../src/report/run-report.ts';
 
 export const partition: FaultReport = {
@@ -51,7 +51,7 @@ export const pause: FaultReport = {
   writes: { ok: 0, all: 51, againAfter: 1_204_000_000 },
 };
 
-/** All of them, with what clients got meanwhile. */
+/** All faults, with availability figures. */
 export const servedFaults: readonly FaultReport[] = [
   { ...partition, served: { reads: { ok: 1223, all: 1225 }, writes: { ok: 310, all: 364 }, waited: 48.2e9 } },
   { ...kill, served: { reads: { ok: 604, all: 606 }, writes: { ok: 98, all: 224 }, waited: 31.9e9 } },

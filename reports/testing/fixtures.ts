@@ -1,4 +1,4 @@
-/** All runs that reports are tested with, by name. */
+/** All run fixtures for the report tests, by name. */
 import { crashed, diverged, stuck, transactions } from './incident-runs.ts';
 import {
   type Fixture,
@@ -15,7 +15,7 @@ import {
   violated,
 } from './runs.ts';
 
-/** One for every kind of incident. */
+/** One run per kind of incident. */
 export const incidentRuns: { readonly [name: string]: () => Fixture } = {
   violated,
   transactions,

@@ -1,4 +1,7 @@
-/** What the runner of GitHub does with the lines of a log, after `ActionCommand.cs` and `ActionCommandManager.cs` of actions/runner. */
+/**
+ * Simulates how the GitHub runner parses workflow commands in a log, following `ActionCommand.cs` and
+ * `ActionCommandManager.cs` in actions/runner.
+ */
 
 export interface Heard {
   readonly command: string;
@@ -19,7 +22,7 @@ const known = [
   'stop-commands',
 ];
 
-/** The commands that the runner acts on. */
+/** Returns the commands that the runner would execute. */
 export function heardBy(log: string): readonly Heard[] {
   const heard: Heard[] = [];
   let token: string | null = null;

@@ -1,10 +1,10 @@
-/** A run in which every text and value is an attack on the page, on the terminal or on their size limits. */
+/** A run in which every string and value tries to break the page, the terminal or their size limits. */
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { crashed, diverged, stuck, transactions } from './incident-runs.ts';
 import { type Fixture, finding, inconclusive, planted } from './runs.ts';
 
-/** Executes, were it ever taken as HTML or as part of a script. */
+/** Strings that would execute if they were treated as HTML or as script. */
 export const attacks: readonly string[] = [
   '</script><img src=x onerror="globalThis.hostile=1">',
   '"><svg onload=globalThis.hostile=1>',
@@ -19,7 +19,7 @@ export const attacks: readonly string[] = [
 
 const huge = 'x'.repeat(1_000_000);
 
-/** Values that are no HTML, but hard to keep apart from the text around them. */
+/** Strings that contain no HTML but are hard to isolate from the surrounding text. */
 export const oddities: readonly string[] = [
   'null \0 byte',
   'lone \ud800 surrogate',
@@ -29,10 +29,10 @@ export const oddities: readonly string[] = [
   huge,
 ];
 
-/** Fields whose values the report contract defines, so that a system cannot choose them. */
+/** Fields with values that the report schema fixes, so a system cannot choose them. */
 const fixed: ReadonlySet<string> = new Set(['kind', 'type', 'rule', 'valid', 'state', 'startedAt']);
 
-/** Every text becomes an attack, and now and then a huge one; numbers and structure stay. */
+/** Returns a run in which every string contains an attack, and some are huge. Numbers and structure are unchanged. */
 export function hostile(): Fixture {
   let next = 0;
   const poison = (text: string): string => {
@@ -67,7 +67,7 @@ export function hostile(): Fixture {
   const values = [...attacks, ...oddities];
   const events = history.map((event, index): HistoryEvent => {
     const odd = values[index % values.length]!;
-    // All operations of a process are on the same key, so that each completion fits its invocation.
+    // Give all operations of a process the same key, so that each completion matches its invocation.
     const own = { 0: huge, 5: '__proto__' }[Number(event.process)];
     return {
       ...event,

@@ -1,4 +1,6 @@
-/** A run for every kind of incident that `runs.ts` lacks: transactions, replicas, a crash, and missing progress. */
+/**
+ * A run for each kind of incident that `runs.ts` lacks: a transaction cycle, diverged replicas, a crash and a stall.
+ */
 import type { Operation } from 'knossos-ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunOutcome, RunReport } from '../../src/report/run-report.ts';
@@ -22,7 +24,7 @@ function broken({ system, workload = 'register', outcome, ...more }: Told, { eve
 
 const noKeys = { proven: 0, violated: 0, undecided: 0 };
 
-/** Two transfers and an audit of a bank, of which each must come before the next. */
+/** Returns a run in which two transfers and an audit of a bank form a dependency cycle. */
 export function transactions(): Fixture {
   const parts = (...all: readonly (readonly [string, string, number])[]) => ({
     committed: true,
@@ -93,7 +95,7 @@ export function transactions(): Fixture {
       '33.0968 n2 took the decision of transaction 811 from n1, and has not logged it',
       '33.12 n2 [down]',
       '33.12 n5 [down]',
-      '38.4022 n2 life 2 of two-phase-commit: 804 of 806 records survived',
+      '38.4022 n2 incarnation 2 of two-phase-commit: 804 of 806 records survived',
       '38.4031 n2 [participant]',
       '38.4032 n2 asks n1 for the decision of transaction 811',
       '38.4523 n2 took the lock of carol for transaction 902',
@@ -106,7 +108,7 @@ export function transactions(): Fixture {
     {
       system: 'two-phase-commit',
       workload: 'txn-bank',
-      outcome: { kind: 'violated', headline: 'Two-phase-commit broke its promise: strict-serializable.' },
+      outcome: { kind: 'violated', headline: 'Two-phase-commit violated strict serializability.' },
       incidents: [incident],
       roles: roleChanges(
         '0.01 n1 participant',
@@ -121,7 +123,7 @@ export function transactions(): Fixture {
         claimed: model.startsWith('strict'),
         judged: model.startsWith('strict'),
         valid: false,
-        summary: 'broken by 3 operations (G-single)',
+        summary: 'violated by 3 operations (G-single)',
         keys: noKeys,
         counterexamples: [],
         refutation,
@@ -132,7 +134,7 @@ export function transactions(): Fixture {
   );
 }
 
-/** Replicas that never agreed again. */
+/** Returns a run in which the replicas never converged. */
 export function diverged(): Fixture {
   const written = writtenHistory([
     { process: 4, f: 'write', key: 'k5', input: 105, from: 18.012, to: 18.0151, node: 'n5' },
@@ -166,7 +168,7 @@ export function diverged(): Fixture {
     {
       system: 'quorum',
       workload: 'converge',
-      outcome: { kind: 'violated', headline: 'Quorum broke its promise: eventual.' },
+      outcome: { kind: 'violated', headline: 'Quorum violated eventual consistency.' },
       incidents: [incident],
       roles: [],
       models: [
@@ -187,13 +189,12 @@ export function diverged(): Fixture {
   );
 }
 
-/** A node that stopped itself. */
+/** Returns a run in which a node crashed. */
 export function crashed(): Fixture {
   const text =
     'Invariant broken: entry 811 would be replaced, but all up to 811 are committed\n    at invariant (src/core/errors.ts:24:15)\n    at truncate (systems/raft/log.ts:88:5)\n    at append (systems/raft/follower.ts:141:9)\n    at Host.take (src/protocol/host.ts:88:7)';
   const incident: Incident = {
-    sentence:
-      'n5 stopped itself 92 ms after it had come back from being killed: entry 811 would be replaced, but all up to 811 are committed.',
+    sentence: 'n5 crashed 92 ms after it was restarted: entry 811 would be replaced, but all up to 811 are committed.',
     models: [],
     promised: true,
     window: { from: 38.13e9, to: 38.502e9 },
@@ -203,9 +204,9 @@ export function crashed(): Fixture {
     nodes: ['n5'],
     faults: [{ id: kill.id, state: 'ended' }],
     log: logLines(
-      '38.4022 n2 life 2 of raft: 804 of 811 records survived',
+      '38.4022 n2 incarnation 2 of raft: 804 of 811 records survived',
       '38.41 n2 [follower, term 3]',
-      '38.4101 n5 life 2 of raft: 811 records survived',
+      '38.4101 n5 incarnation 2 of raft: 811 records survived',
       '38.4102 n5 [follower, term 3]',
       '38.4871 n5 takes entries 811 to 815 from n3',
       '38.502 n5 [down]',
@@ -234,7 +235,7 @@ export function crashed(): Fixture {
   );
 }
 
-/** A cluster that never served again, although all faults had healed. */
+/** Returns a run in which the cluster made no progress after all faults were healed. */
 export function stuck(): Fixture {
   const calls = Array.from({ length: 120 }, (_, index) => {
     const from = 20 + index * 0.41;

@@ -1,10 +1,10 @@
-/** The incidents of the run of `violated`, with the roles and the log lines of its nodes. */
+/** The incidents, roles and node logs of the `violated` run. */
 import type { Counterexample } from 'knossos-ts';
 import type { Incident, LogLine, OperationEvidence, RoleChange } from '../../src/report/incident.ts';
 import { lostWriteCounterexample, operation, staleReadCounterexample } from './counterexamples.ts';
 import { kill, partition } from './faults.ts';
 
-/** `seconds node role term`; a leader leads, and `down` is a node without a role. */
+/** Parses lines of the form `seconds node role term`. The roles `leader` and `head` lead, and `down` means no role. */
 export const roleChanges = (...lines: readonly string[]): readonly RoleChange[] =>
   lines.map((line) => {
     const [at = '', node = '', role = '', term] = line.split(' ');
@@ -18,7 +18,7 @@ export const roleChanges = (...lines: readonly string[]): readonly RoleChange[] 
     };
   });
 
-/** `seconds node text`. */
+/** Parses lines of the form `seconds node text`. */
 export const logLines = (...lines: readonly string[]): readonly LogLine[] =>
   lines.map((line) => {
     const [, at = '', node = '', text = ''] = /^(\S+) (\S+) (.*)$/su.exec(line) ?? [];
@@ -65,7 +65,7 @@ export function staleReadIncident(): Incident {
   const counterexample = staleReadCounterexample();
   return {
     sentence:
-      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.',
+      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged.',
     models: ['linearizable'],
     promised: true,
     window: { from: 17.9521e9, to: 18.9362e9 },
@@ -84,7 +84,7 @@ export function lostWriteIncident(): Incident {
   const counterexample = lostWriteCounterexample();
   return {
     sentence:
-      'Process 9 read null from key 23 at node n4, 5.5 s after process 14 had been told that 7 was written, and after n2 and n5 had been killed.',
+      'Process 9 read null from key 23 at node n4, 5.5 s after process 14’s write of 7 was acknowledged, and after n2 and n5 had been killed.',
     models: ['linearizable'],
     promised: true,
     window: { from: 33.1043e9, to: 38.6244e9 },
@@ -96,7 +96,7 @@ export function lostWriteIncident(): Incident {
     log: logLines(
       '33.12 n2 [down]',
       '33.12 n5 [down]',
-      '38.4022 n2 life 2 of raft: 804 of 811 records survived',
+      '38.4022 n2 incarnation 2 of raft: 804 of 811 records survived',
       '38.41 n2 [follower, term 3]',
       '38.455 n5 [follower, term 3]',
     ),

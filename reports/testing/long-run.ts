@@ -1,7 +1,7 @@
 /**
- * A run with any number of operations, as the register workload makes them: 10 clients, 5 keys at a time, 5 nodes, unique
- * values, about 1,000 operations per second. Every 10 seconds a node is killed for 2 seconds, and some of its operations
- * fail or stay open.
+ * Generates a run of any length that resembles the register workload: 10 clients, 5 keys at a time, 5 nodes, unique
+ * values, and about 1,000 operations per second. Every 10 seconds a node is killed for 2 seconds, and some of its
+ * operations fail or are indeterminate.
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { type Random, seeded } from '../../src/core/random.ts';
@@ -57,7 +57,7 @@ class Registers {
     this.#random = random;
   }
 
-  /** `happens`: whether it takes effect. */
+  /** Returns the next operation. `happens` is whether it takes effect. */
   next(happens: boolean): { readonly call: Pick<HistoryEvent, 'f' | 'key' | 'value'>; readonly result: Value } {
     const random = this.#random;
     const slot = random.below(5);

@@ -1,4 +1,4 @@
-/** A realistic run for every state of a report. */
+/** A realistic run for each verdict that a report can show. */
 import type { Counterexample, HistoryEvent } from 'knossos-ts';
 import type { ModelReport, Refutation, RunReport } from '../../src/report/run-report.ts';
 import { lostWriteCounterexample, operation, staleReadCounterexample, written } from './counterexamples.ts';
@@ -49,7 +49,7 @@ const base: RunReport = {
   outcome: {
     kind: 'valid',
     exitCode: 0,
-    headline: 'Raft kept its promise: linearizable.',
+    headline: 'Raft passed: the history is linearizable.',
     reasons: ['All 51 keys have an order that explains them.', '3,615 operations succeeded while a fault was active.'],
   },
   models: [linearizable],
@@ -88,7 +88,7 @@ const violatedModel = (counterexamples: readonly Counterexample[]): ModelReport 
 
 export const valid = (): Fixture => ({ run: base, history: written.events });
 
-/** A correct system that broke its promise: what must look alarming. */
+/** Returns a violation without a planted bug, which the report must show as an alarm. */
 export const violated = (): Fixture => ({
   run: {
     ...base,
@@ -97,7 +97,7 @@ export const violated = (): Fixture => ({
     outcome: {
       kind: 'violated',
       exitCode: 1,
-      headline: 'Raft promised linearizable and did not keep it.',
+      headline: 'Raft violated linearizability.',
       reasons: ['21 of 51 keys have reads that no order can explain.'],
     },
     models: [
@@ -108,14 +108,14 @@ export const violated = (): Fixture => ({
   history: written.events,
 });
 
-/** The same, reported by a version that knew no incidents. */
+/** Returns the `violated` run as written by a version without incidents. */
 export function older(): Fixture {
   const { run, history } = violated();
   const { incidents: _, roles: _roles, ...rest } = run;
   return { run: { ...rest, faults: run.faults.map(({ served: _served, sides: _sides, ...fault }) => fault) }, history };
 }
 
-/** The same with a planted bug: the harness has done its work. */
+/** Returns the `violated` run with a planted bug, so the violation is expected. */
 export function planted(): Fixture {
   const { run, history } = violated();
   const reasons = [...run.outcome.reasons, 'The planted bug stale-read was found.'];
@@ -123,10 +123,10 @@ export function planted(): Fixture {
   return { run: { ...run, outcome, plan: { ...run.plan, bug: 'stale-read' } }, history };
 }
 
-/** A planted bug that did not show. */
+/** Returns a run in which the planted bug was not detected. */
 export function missed(): Fixture {
   const { run, history } = valid();
-  const reasons = ['Raft with the bug stale-read kept its promise: linearizable.'];
+  const reasons = ['Raft with the bug stale-read passed: the history is linearizable.'];
   const outcome = { ...run.outcome, headline: 'The planted bug stale-read was not found.', reasons };
   return { run: { ...run, outcome, plan: { ...run.plan, bug: 'stale-read' } }, history };
 }
@@ -137,8 +137,8 @@ export const unknown = (): Fixture => ({
     outcome: {
       kind: 'unknown',
       exitCode: 2,
-      headline: 'Undecided: key 17 could not be proved within 2 GB.',
-      reasons: ['50 of 51 keys are proven.', 'Key 17 has 23 operations that were never answered.'],
+      headline: 'Undecided: key 17 could not be checked within 2 GB.',
+      reasons: ['50 of 51 keys are proven.', 'Key 17 has 23 operations without a response.'],
     },
     models: [
       {
@@ -158,8 +158,8 @@ export const inconclusive = (): Fixture => ({
     outcome: {
       kind: 'inconclusive',
       exitCode: 2,
-      headline: 'Inconclusive: the second fault was never proved.',
-      reasons: ['What was checked is linearizable, but the run proved too little.'],
+      headline: 'Inconclusive: the second fault was never confirmed.',
+      reasons: ['The history is linearizable, but coverage was too low.'],
     },
     operationErrors: [
       { type: 'fail', text: 'connect ECONNREFUSED <address>', count: 1361 },
@@ -167,8 +167,8 @@ export const inconclusive = (): Fixture => ({
     ],
     coverage: [
       ...base.coverage.slice(0, 2),
-      { name: 'cas', met: false, text: 'no cas swapped; raise --time-limit or the share of cas' },
-      { name: 'fault 3', met: false, text: 'kill n2 n5 was never proved: no probe answered within 2 s' },
+      { name: 'cas', met: false, text: 'no cas swapped; raise --time-limit or the fraction of cas' },
+      { name: 'fault 3', met: false, text: 'kill n2 n5 was never confirmed: no probe answered within 2 s' },
     ],
     faults: [
       partition,
@@ -189,7 +189,7 @@ export const finding = (): Fixture => ({
     outcome: {
       kind: 'finding',
       exitCode: 1,
-      headline: 'Raft kept linearizable, but n3 crashed without a fault.',
+      headline: 'The history is linearizable, but n3 crashed without a fault.',
       reasons: ['A step of n3 threw at 12.30 s.'],
     },
     findings: [
@@ -204,7 +204,7 @@ export const finding = (): Fixture => ({
   history: written.events,
 });
 
-/** A run without faults, of which only the verdict is shown. */
+/** Returns a run without faults or operations. */
 export const calm = (): Fixture => ({
   run: {
     ...base,
@@ -217,11 +217,11 @@ export const calm = (): Fixture => ({
   history: [],
 });
 
-/** A weaker promise that was kept. The models that were not claimed do not hold, which must not look alarming. */
+/** Returns a run that satisfies a weaker claim. It violates an unclaimed model, which must not look like an alarm. */
 export const unpromised = (): Fixture => ({
   run: {
     ...base,
-    outcome: { ...base.outcome, headline: 'Raft kept its promise: sequential.' },
+    outcome: { ...base.outcome, headline: 'Raft passed: the history is sequentially consistent.' },
     models: [
       { ...violatedModel([staleReadCounterexample()]), claimed: false, judged: false },
       { ...linearizable, model: 'sequential', summary: 'nothing in the whole history breaks it', keys: noKeys },
@@ -264,7 +264,7 @@ export const unpromised = (): Fixture => ({
   history: written.events,
 });
 
-/** The weaker promise was broken too, and so was the least that clients rely on. */
+/** Returns a run that also violates the weaker claim, and even read-your-writes. */
 export function forgetful(): Fixture {
   const { run, history } = unpromised();
   const [write, read] = [operation(0), operation(2)];
@@ -293,7 +293,7 @@ export function forgetful(): Fixture {
   const outcome = {
     kind: 'violated',
     exitCode: 1,
-    headline: 'Raft broke its promise: sequential.',
+    headline: 'Raft violated sequential consistency.',
     reasons: [],
   } as const;
   return { run: { ...run, models, outcome, consistency: { holds: [], breaks: ['read-your-writes'] } }, history };

@@ -1,11 +1,12 @@
 /**
- * Reads a page far more strictly than a browser does: every `<` must begin a tag that our own templates write, with
- * attributes in double quotes, and all elements must be closed. So every value that was not escaped is an error.
+ * An element from the strict HTML parser. The parser is far stricter than a browser: every `<` must start a tag as the
+ * templates write it, attributes must be double-quoted, and all elements must be closed. Any unescaped value is
+ * therefore an error.
  */
 export interface StrictElement {
   readonly name: string;
   readonly attributes: ReadonlyMap<string, string>;
-  /** The text directly inside it; unescaped for all but script and style. */
+  /** The element's own text, unescaped except in script and style elements. */
   text: string;
   readonly children: StrictElement[];
 }
@@ -15,7 +16,7 @@ const raw: ReadonlySet<string> = new Set(['script', 'style']);
 const tag = /<(\/?)([a-zA-Z][a-zA-Z0-9]*)((?:\s+[a-zA-Z-]+(?:="[^"<>]*")?)*)\s*(\/?)>/y;
 const attribute = /([a-zA-Z-]+)(?:="([^"<>]*)")?/g;
 
-/** @throws on anything that is not plainly ours. */
+/** Parses a page. It throws on any markup that the templates would not produce. */
 export function parseStrictly(page: string): StrictElement {
   const doctype = '<!doctype html>\n';
   if (!page.startsWith(doctype)) throw new Error('No doctype');
@@ -29,7 +30,7 @@ export function parseStrictly(page: string): StrictElement {
     if (next === -1) break;
     tag.lastIndex = next;
     const [whole, closing, name = '', attributes = '', self] = tag.exec(page) ?? [];
-    if (whole === undefined) throw new Error(`Not a tag of ours: ${page.slice(next, next + 80)}`);
+    if (whole === undefined) throw new Error(`Unexpected tag: ${page.slice(next, next + 80)}`);
     at = next + whole.length;
     if (closing === '/') {
       const closed = open.pop();
@@ -54,7 +55,7 @@ function unescaped(text: string): string {
   if (/[>"]/.test(text)) throw new Error(`Not escaped: ${text.slice(0, 80)}`);
   return text.replace(/&([^;\s]*;?)/g, (entity, name: string) => {
     const character = entities[name.slice(0, -1)];
-    if (character === undefined || !name.endsWith(';')) throw new Error(`An ampersand that is not escaped: ${entity}`);
+    if (character === undefined || !name.endsWith(';')) throw new Error(`Unescaped ampersand: ${entity}`);
     return character;
   });
 }
@@ -64,7 +65,7 @@ export const elements = (root: StrictElement): readonly StrictElement[] => [root
 export const textOf = (element: StrictElement): string =>
   [element.text, ...element.children.map(textOf)].join(' ').replaceAll(/\s+/g, ' ').trim();
 
-/** All elements of a name and a class. */
+/** Returns all elements with the given tag name and class. */
 export const byClass = (root: StrictElement, name: string, className: string): readonly StrictElement[] =>
   elements(root).filter(
     (one) => one.name === name && (one.attributes.get('class') ?? '').split(' ').includes(className),

@@ -1,4 +1,4 @@
-/** Writes small histories by hand for the tests of the reports: operations with their times, turned into events. */
+/** Builds small histories for the report tests from handwritten operations. */
 import { type HistoryEvent, type Operation, type Value, pairOperations } from 'knossos-ts';
 import { seeded } from '../../src/core/random.ts';
 
@@ -8,9 +8,9 @@ export interface WrittenOperation {
   readonly key: Value;
   readonly input?: Value;
   readonly output?: Value;
-  /** Seconds. */
+  /** The invocation time in seconds. */
   readonly from: number;
-  /** Seconds; when it was given up for an info, null where it never was. */
+  /** The completion time in seconds. For an info, it is the time of the timeout, or null if there was none. */
   readonly to: number | null;
   readonly type?: 'ok' | 'fail' | 'info';
   readonly node?: string;
@@ -18,34 +18,34 @@ export interface WrittenOperation {
 
 export interface WrittenHistory {
   readonly events: readonly HistoryEvent[];
-  /** In the order in which they were written. */
+  /** The operations in the order of the input. */
   readonly operations: readonly Operation[];
 }
 
 export function writtenHistory(written: readonly WrittenOperation[]): WrittenHistory {
   const moments = written.flatMap((one, which) => [
-    { at: one.from, which, begins: true },
-    ...(one.to === null ? [] : [{ at: one.to, which, begins: false }]),
+    { at: one.from, which, starts: true },
+    ...(one.to === null ? [] : [{ at: one.to, which, starts: false }]),
   ]);
-  moments.sort((one, other) => one.at - other.at || Number(other.begins) - Number(one.begins));
-  const events = moments.map(({ at, which, begins }, index) =>
-    event(written[which] as WrittenOperation, index, at, begins),
+  moments.sort((one, other) => one.at - other.at || Number(other.starts) - Number(one.starts));
+  const events = moments.map(({ at, which, starts }, index) =>
+    event(written[which] as WrittenOperation, index, at, starts),
   );
   const operations = pairOperations(events);
-  const called = written.map((_, which) => moments.findIndex((one) => one.which === which && one.begins));
+  const called = written.map((_, which) => moments.findIndex((one) => one.which === which && one.starts));
   return { events, operations: called.map((id) => operations.find((one) => one.id === id) as Operation) };
 }
 
-function event(operation: WrittenOperation, index: number, at: number, begins: boolean): HistoryEvent {
+function event(operation: WrittenOperation, index: number, at: number, starts: boolean): HistoryEvent {
   const { process, f, key, input = null, output = null, type = 'ok', node } = operation;
   const base = { index, time: Math.round(at * 1e9), process, f, key };
-  if (begins) return { ...base, type: 'invoke', value: input };
+  if (starts) return { ...base, type: 'invoke', value: input };
   const answered = node === undefined ? {} : { node };
   if (type === 'ok') return { ...base, type, value: f === 'write' ? input : output, ...answered };
   return { ...base, type, value: input, error: { code: type === 'fail' ? 11 : 0, text: 'no leader' }, ...answered };
 }
 
-/** Reads of a key by processes that saw what the writes left, so that the operations of a counterexample are not alone on their key. */
+/** Generates correct reads of a key, so that the operations of a counterexample are not the only ones on it. */
 export function bystanders(
   key: Value,
   valueAt: (seconds: number) => Value,

@@ -25,9 +25,9 @@ const flags = [
 
 export interface Visit {
   readonly page: Page;
-  /** Errors and warnings of the console, and exceptions. */
+  /** Console errors, console warnings and uncaught exceptions. */
   readonly complaints: readonly string[];
-  /** All requests except for files. */
+  /** The URLs of all requests, except `file:` and `data:` URLs. */
   readonly requests: readonly string[];
 }
 
@@ -59,7 +59,7 @@ export class Browser implements AsyncDisposable {
       if (!/^(?:file|data):/.test(request.url())) requests.push(request.url());
     });
     await page.setViewportSize({ width: 1280, height: 900 });
-    // A page behind another one is never laid out. Closing the last one may have activated its neighbour only now.
+    // A background page is never laid out, and closing the previous page may have just activated another one.
     await page.bringToFront();
     await page.goto(url);
     return { page, complaints, requests };

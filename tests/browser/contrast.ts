@@ -1,7 +1,7 @@
 /**
- * Runs in the page: every text with less contrast than 4.5 to 1 against what is behind it (WCAG 2.2, 1.4.3), as
- * `ratio: text`. A text in a drawing stands on all shapes behind it, all other texts on the first opaque background above
- * them.
+ * A script to run in the page. It returns `ratio: text` for every text whose contrast with its background is below 4.5
+ * to 1 (WCAG 2.2, 1.4.3). The background of SVG text is blended from the shapes behind it. For other text, it is
+ * blended from the ancestors up to the first opaque one.
  */
 export const lowContrast: string = `(() => {
   const channels = (colour) => {
@@ -19,7 +19,7 @@ export const lowContrast: string = `(() => {
     const { rgb, alpha } = channels(getComputedStyle(element).backgroundColor);
     return alpha === 1 ? rgb : over(rgb, alpha, behind(element.parentElement));
   };
-  // The shapes that were drawn before a text and lie behind its centre.
+  // Blends the shapes that are drawn before a text and cover its center.
   const painted = (text, paper) => {
     const { left, top, width, height } = text.getBoundingClientRect();
     const [x, y] = [left + width / 2, top + height / 2];

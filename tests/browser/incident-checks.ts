@@ -1,14 +1,14 @@
-/** What has to hold for the incidents of any page, whatever they are about and however wide the window is. */
+/** Checks that must pass for the incidents of any page, at any window width. */
 import type { Page } from 'playwright-core';
 
-/** Width and height of a large screen, a small one and a phone. */
+/** The width and height of a large screen, a small screen and a phone. */
 export const screens = [
   [1440, 900],
   [1024, 768],
   [390, 844],
 ] as const;
 
-/** What was wrong, where something else lies on its centre. */
+/** Returns the marked items whose center is covered by another element. */
 export const coveredMarks = (page: Page): Promise<string[]> =>
   page.evaluate<string[]>(`(() => {
     const marks = [...document.querySelectorAll('[data-marked]')].filter((mark) => mark.checkVisibility());
@@ -21,7 +21,7 @@ export const coveredMarks = (page: Page): Promise<string[]> =>
     });
   })()`);
 
-/** Pairs of texts in a drawing of which one covers a part of the other, and texts that stand out of their drawing. */
+/** Returns the labels of drawings that overlap each other or overflow their drawing. */
 export const overlappingLabels = (page: Page): Promise<string[]> =>
   page.evaluate<string[]>(`[...document.querySelectorAll('[data-drawing] svg')].flatMap((drawing) => {
     const frame = drawing.getBoundingClientRect();
@@ -30,13 +30,13 @@ export const overlappingLabels = (page: Page): Promise<string[]> =>
       one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
     return labels.flatMap(({ text, box }, index) => [
       ...labels.slice(index + 1).filter((other) => covers(box, other.box)).map((other) => text + ' / ' + other.text),
-      ...(box.left < frame.left - 1 || box.right > frame.right + 1 ? [text + ' stands out'] : []),
+      ...(box.left < frame.left - 1 || box.right > frame.right + 1 ? [text + ' overflows'] : []),
     ]);
   })`);
 
 /**
- * How many screens down the first incident says which nodes and which fault it is about, which role or state had
- * changed before, and where it marks what was wrong. Null: it does not say so.
+ * The distance from the top of the page, in screen heights, at which the first incident shows its nodes, its fault, the
+ * preceding change and the marked item. Null if it does not show that part.
  */
 export type Depths = { readonly [what in 'nodes' | 'fault' | 'change' | 'mark']: number | null };
 
@@ -47,9 +47,9 @@ export const depthsOf = (page: Page): Promise<Depths> =>
       return element === null ? null : (element.getBoundingClientRect().bottom + scrollY) / innerHeight;
     };
     return {
-      nodes: depth('[data-says=nodes] dd'),
-      fault: depth('[data-says=fault] dd'),
-      change: depth('[data-says=change]'),
+      nodes: depth('[data-context=nodes] dd'),
+      fault: depth('[data-context=fault] dd'),
+      change: depth('[data-context=change]'),
       mark: depth('[data-marked]'),
     };
   })()`);

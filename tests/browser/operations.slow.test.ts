@@ -1,4 +1,4 @@
-/** The list of all operations in the page of a run. */
+/** Tests the list of operations on the page of a run. */
 import { stat } from 'node:fs/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,7 +10,7 @@ import { lowContrast } from './contrast.ts';
 import { Pages } from './pages.ts';
 
 // oxlint-disable-next-line no-console
-if (executable === null) console.log('Skipped: the list of operations, because no chromium is on the PATH.');
+if (executable === null) console.log('Skipped the browser tests of the operations list: chromium is not on the PATH.');
 
 const operations = 300_000;
 const all: { readonly [name: string]: () => Fixture } = { long: () => longRun(operations), violated, hostile, calm };
@@ -45,7 +45,7 @@ describe.skipIf(executable === null)('the list of operations', () => {
       await page.close();
     });
 
-    test('is filtered by key, function, outcome and text at once', async () => {
+    test('is filtered by key, operation type, outcome and text at once', async () => {
       const page = await open('long');
       await page.getByLabel('Key', { exact: true }).selectOption({ label: 'key k77' });
       expect(await count(page)).toBe('200 of 300,000 operations');
@@ -56,7 +56,7 @@ describe.skipIf(executable === null)('the list of operations', () => {
       for (const call of await texts(page, 'call')) expect(call).toMatch(/^cas 0→\d+ found \d+$/);
       await page.getByLabel('Search').fill('nothing like this');
       expect(await count(page)).toBe('0 of 300,000 operations');
-      expect(await page.getByText('No operation matches.').isVisible()).toBe(true);
+      expect(await page.getByText('No matching operations.').isVisible()).toBe(true);
       await page.close();
     });
 
@@ -124,14 +124,14 @@ describe.skipIf(executable === null)('the list of operations', () => {
       await page.close();
     });
 
-    test('by an address, and an operation that is not there is named', async () => {
+    test('by URL, and reports an operation that is missing', async () => {
       const page = await open('violated', '#operation-4000');
-      expect(await current(page)).toBe('Operation 4000 is not in this page, but it may be in the history.');
+      expect(await current(page)).toBe('Operation 4000 is not included in this page. Look for it in history.jsonl.');
       await page.close();
     });
   });
 
-  test('hostile values stay text, whatever is chosen', async () => {
+  test('hostile values stay text under every filter', async () => {
     const page = await open('hostile');
     await page.locator('[data-list]').press('Home');
     for (let row = 0; row < 40; row++) await page.locator('[data-list]').press('ArrowDown');
@@ -144,26 +144,26 @@ describe.skipIf(executable === null)('the list of operations', () => {
     await page.close();
   });
 
-  test('a browser that cannot unpack the operations says where they are', async () => {
+  test('a browser that cannot unpack the operations links to the history', async () => {
     const { page } = await pages.browser.visit('about:blank');
     await page.addInitScript('delete globalThis.DecompressionStream');
     await page.goto(pages.url('violated'));
-    await expect.poll(() => page.locator('[data-instead]').innerText()).toContain('They are in history.jsonl');
+    await expect.poll(() => page.locator('[data-fallback]').innerText()).toContain('See history.jsonl');
     expect(await page.locator('[data-operations]').isVisible()).toBe(false);
     await page.close();
   });
 
-  test('on paper, a sentence stands in for the list', async () => {
+  test('in print, a note replaces the list', async () => {
     const page = await open('violated');
     await page.emulateMedia({ media: 'print' });
     expect(await page.locator('[data-operations]').isVisible()).toBe(false);
-    expect(await page.locator('#operations').innerText()).toContain('The list of the operations is left out on paper.');
+    expect(await page.locator('#operations').innerText()).toContain('The list of operations is not printed.');
     await page.close();
   });
 
   test.each(['light', 'dark'])('every text has enough contrast in %s, whatever the outcome', async (theme) => {
     const page = await open('long', `?theme=${theme}`);
-    for (const outcome of ['Any', 'failed', 'open']) {
+    for (const outcome of ['Any', 'failed', 'indeterminate']) {
       await page.getByRole('button', { name: outcome, exact: true }).click();
       expect(await page.evaluate(lowContrast)).toEqual([]);
     }
@@ -184,7 +184,7 @@ describe.skipIf(executable === null)('the list of operations', () => {
   });
 });
 
-/** Whether the current row is in the visible part of the list, and the list in that of the page. */
+/** Whether the selected row is visible both within the list and within the viewport. */
 const isInside = (page: Page): Promise<boolean> =>
   page.evaluate(`(() => {
     const { left, width, top, height } = document.querySelector('[aria-selected=true]').getBoundingClientRect();

@@ -1,4 +1,4 @@
-/** The pages of some runs, written into a folder and opened in one browser. */
+/** Writes the pages of test runs to a temporary folder and opens them in one browser. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ export class Pages implements AsyncDisposable {
     return pathToFileURL(this.path(name)).href;
   }
 
-  /** `query`: as in `?theme=dark`. */
+  /** Opens a page. `query` is appended to the URL, for example `?theme=dark`. */
   visit(name: string, query = ''): Promise<Visit> {
     return this.browser.visit(`${this.url(name)}${query}`);
   }

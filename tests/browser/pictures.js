@@ -1,7 +1,7 @@
 /**
- * Takes pictures of reports in a browser: node tests/browser/pictures.js FOLDER [RUN...]. All runs are simulated and repeat
- * exactly, so the pictures change only with the reports. Without names, it takes whole pages of all runs in both themes,
- * which CI keeps. With names, it takes the parts of their pages that the docs show: npm run pictures.
+ * Takes screenshots of reports: node tests/browser/pictures.js FOLDER [RUN...]. All runs are simulated and
+ * deterministic, so the screenshots change only when the reports do. Without run names, it captures the full page of
+ * every run in both themes, which CI archives. With names, it captures the parts that the docs show (npm run pictures).
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
@@ -50,7 +50,7 @@ try {
 function findBrowser() {
   const folders = (process.env['PATH'] ?? '').split(delimiter);
   const found = folders.map((path) => join(path, 'chromium')).find((path) => existsSync(path));
-  if (found === undefined) throw new Error('There is no chromium on the PATH. Install it first.');
+  if (found === undefined) throw new Error('Chromium is not on the PATH. Install it first.');
   return found;
 }
 
@@ -68,7 +68,7 @@ function reportOf(name, { words, code }) {
   } catch (error) {
     ended = error instanceof Error && 'status' in error ? Number(error.status) : -1;
   }
-  if (ended !== code) throw new Error(`The run "${name}" ended with ${ended} instead of ${code}: ${words}`);
+  if (ended !== code) throw new Error(`The run "${name}" exited with ${ended} instead of ${code}: ${words}`);
   return realpathSync(join(store, 'latest'));
 }
 
@@ -90,7 +90,7 @@ async function takePage(report, path, theme) {
 /** @param {string} report @param {string} path */
 async function takeParts(report, path) {
   const page = await open(report, 'light');
-  // The bar at the top would cover a part.
+  // The sticky top bar would cover part of the screenshot.
   await page.addStyleTag({ content: 'header { display: none }' }).catch(() => {});
   await page
     .locator('#incidents article')

@@ -8,14 +8,14 @@ import { executable } from './chromium.ts';
 import { Pages } from './pages.ts';
 
 // oxlint-disable-next-line no-console
-if (executable === null) console.log('Skipped: the plots are not opened, because no chromium is on the PATH.');
+if (executable === null) console.log('Skipped the browser tests of the plots: chromium is not on the PATH.');
 
 let pages: Pages;
 
 /** The run lasts 53.17 s, and has three faults and two incidents. */
 const end = 53.171;
 
-/** These run in the page. */
+/** These functions run in the page. */
 const pixelsOf = `(canvas) => new Uint32Array(canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer)`;
 const countColours = `(canvas) => new Set((${pixelsOf})(canvas)).size`;
 const hasColour = `(colour) => {
@@ -32,7 +32,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
   });
 
   const all = '25 operations in view.';
-  const reading = (page: Page): Promise<string> => page.locator('[data-reading]').innerText();
+  const reading = (page: Page): Promise<string> => page.locator('[data-status]').innerText();
 
   const open = async (width = 1280): Promise<Page> => {
     const { page } = await pages.visit('run');
@@ -42,14 +42,14 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     return page;
   };
 
-  /** Where a time of the whole run is on the screen, in the middle of the latency plot. */
+  /** Returns the screen position of a time, halfway up the latency plot, when the whole run is shown. */
   const placeOf = async (page: Page, time: number): Promise<readonly [x: number, y: number]> => {
     const { x, y, width, height } = (await page.locator('canvas').first().boundingBox())!;
     const [left, right] = [x + margins.left + gutter, x + width - margins.right];
     return [left + (time / end) * (right - left), y + height / 2];
   };
 
-  test('show the same part of the run when somebody drags, and the whole run again', async () => {
+  test('zoom to a dragged range, and reset', async () => {
     const page = await open();
     const [from, y] = await placeOf(page, 30);
     const [to] = await placeOf(page, 40);
@@ -60,12 +60,12 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     await page.mouse.up();
     await page.mouse.move(1, 1);
     await expect.poll(() => reading(page)).toBe('4 operations in view.');
-    await page.getByRole('button', { name: 'Whole run' }).click();
+    await page.getByRole('button', { name: 'Reset zoom' }).click();
     await expect.poll(() => reading(page)).toBe(all);
     await page.close();
   });
 
-  test('show a fault or an incident that is chosen, from the menu and above the plots', async () => {
+  test('zoom to a fault or an incident selected in the menu or above the plots', async () => {
     const page = await open();
     const menu = page.getByLabel('Zoom to');
     expect(
@@ -78,7 +78,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
 
     const [x] = await placeOf(page, 35);
     const { y } = (await page.locator('canvas').first().boundingBox())!;
-    // The names are in rows below the legend.
+    // The labels are in rows below the legend.
     for (let down = 30; (await reading(page)) !== 'kill n2 n5'; down += 4) await page.mouse.move(x, y + down);
     await page.mouse.down();
     await page.mouse.up();
@@ -103,10 +103,10 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     await page.close();
   });
 
-  test('move under one finger, stretch under two, and let the page scroll up and down', async () => {
+  test('pan with one finger, zoom with two, and let the page scroll vertically', async () => {
     const page = await open(390);
     const session = await page.context().newCDPSession(page);
-    /** One path for each finger. */
+    /** Performs a gesture with one path per finger. */
     const touch = async (
       ...fingers: readonly (readonly [from: [number, number], to: [number, number]])[]
     ): Promise<void> => {
@@ -146,7 +146,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     await page.close();
   });
 
-  test('lead from a mark to its operation', async () => {
+  test('navigate from a point to its operation', async () => {
     const page = await open();
     const [x, middle] = await placeOf(page, 38.62);
     const ring = page.locator('[data-ring]');
@@ -171,9 +171,9 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     await page.close();
   });
 
-  test('are printed in light colours', async () => {
+  test('are printed in the light theme', async () => {
     const page = await open();
-    /** Whether the first plot shows the colour of reads of this theme. */
+    /** Whether the first plot contains the read color of a theme. */
     const has = (theme: 0 | 1): Promise<unknown> => page.evaluate(`(${hasColour})('${colours.read[theme]}')`);
     await page.emulateMedia({ colorScheme: 'dark' });
     await expect.poll(() => has(1)).toBe(true);

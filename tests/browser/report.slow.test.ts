@@ -8,7 +8,7 @@ import { coveredMarks, depthsOf, overlappingLabels, screens } from './incident-c
 import { Pages } from './pages.ts';
 
 // oxlint-disable-next-line no-console
-if (executable === null) console.log('Skipped: the page of a run is not opened, because no chromium is on the PATH.');
+if (executable === null) console.log('Skipped the browser tests of the run page: chromium is not on the PATH.');
 
 const all: { readonly [name: string]: () => Fixture } = { ...fixtures, hostile };
 const names = Object.keys(all);
@@ -24,14 +24,14 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     await pages?.[Symbol.asyncDispose]();
   });
 
-  test.each(names)('%s: asks for nothing and complains about nothing', async (name) => {
+  test.each(names)('%s: makes no requests and logs no errors', async (name) => {
     const { page, complaints, requests } = await open(name);
     await page.locator('body').click({ position: { x: 5, y: 5 } });
     expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
     await page.close();
   });
 
-  test('hostile values do not run, neither on load nor when everything is touched', async () => {
+  test('hostile values do not execute on load, focus or click', async () => {
     const { page, complaints } = await open('hostile');
     for (const element of await page.locator('[tabindex="0"], button, a').all()) await element.focus();
     for (const summary of await page.locator('summary:visible').all()) await summary.click();
@@ -41,7 +41,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     await page.close();
   });
 
-  test('were a value taken as HTML after all, the policy would not let it run nor call home', async () => {
+  test('the security policy blocks scripts and requests even if a value is injected as HTML', async () => {
     const { page, complaints } = await open('valid');
     await page.evaluate(
       `document.body.insertAdjacentHTML('beforeend', '<img src="http://127.0.0.1:9/x" onerror="globalThis.hostile=1"><b id="last"></b>')`,
@@ -55,7 +55,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   describe('an incident', () => {
     const drawing = 'article[data-incident] [data-case]:not([hidden]) [data-drawing]';
 
-    test('is drawn: a lane for each process and node, the impossible operation with a cross, arrows, the fault', async () => {
+    test('is drawn with a lane per process and node, a cross on the impossible operation, arrows and the fault', async () => {
       const { page } = await open('violated');
       const lanes = page.locator(drawing);
       expect(await lanes.locator('text.name').allTextContents()).toEqual([
@@ -77,7 +77,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       await page.close();
     });
 
-    test('is drawn as soon as it is visible, in a page that was hidden while it was loaded', async () => {
+    test('is drawn once it becomes visible, if the page was hidden while loading', async () => {
       const { page } = await open('violated');
       await page.addInitScript(`new MutationObserver((changes, observer) => {
         if (document.body === null) return;
@@ -91,7 +91,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       await page.close();
     });
 
-    test('opens its log at the moment of the failure', async () => {
+    test('scrolls its log to the failure', async () => {
       const { page } = await open('transactions');
       const below = await page.evaluate<number>(`(() => {
         const [log, failure] = ['.scroll', '[data-failure]'].map((one) => document.querySelector(one).getBoundingClientRect());
@@ -101,42 +101,44 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       await page.close();
     });
 
-    test('has its order walked by the arrow keys, which fades what has not happened yet', async () => {
+    test('steps through its order with the arrow keys, and fades pending operations', async () => {
       const { page } = await open('violated');
       const cards = (): Promise<string[]> => page.locator('article:visible [data-step].done').allInnerTexts();
       const description = (): Promise<string> => page.locator('article:visible [data-description]').first().innerText();
       await page.locator('article:visible [data-proof] summary').first().click();
-      expect(await description()).toBe('Stuck: the value is 42 here, and the read saw 41.');
-      await page.locator('article:visible [data-walk="-1"]').first().focus();
+      expect(await description()).toBe('Rejected: the value is 42 here, and the read saw 41.');
+      await page.locator('article:visible [data-move="-1"]').first().focus();
       await page.keyboard.press('ArrowLeft');
-      expect([await description(), (await cards()).length]).toEqual(['Process 3: write 42. Then key 17 holds 42.', 2]);
+      expect([await description(), (await cards()).length]).toEqual(['Process 3: write 42. Key 17 is now 42.', 2]);
       await page.keyboard.press('Home');
       expect(await description()).toBe('Nothing has taken effect yet.');
-      expect(await page.locator(`${drawing} .waits`).count()).toBe(3);
+      expect(await page.locator(`${drawing} .pending`).count()).toBe(3);
       await page.keyboard.press('End');
-      expect(await page.locator(`${drawing} .waits`).count()).toBe(0);
+      expect(await page.locator(`${drawing} .pending`).count()).toBe(0);
       await page.close();
     });
 
-    test('lights the operation and the arrow that a text is about, and explains them', async () => {
+    test('highlights the operation or arrow that a focused text refers to, and shows a tooltip', async () => {
       const { page } = await open('violated');
       await page.locator('article:visible [data-proof] summary').first().click();
       await page.locator('article:visible .token').first().focus();
-      expect(await page.locator(`${drawing} .item.lit`).getAttribute('class')).toContain('impossible');
-      expect(await page.locator('#hint').innerText()).toContain('process 7 at n1: read 41');
+      expect(await page.locator(`${drawing} .item.highlighted`).getAttribute('class')).toContain('impossible');
+      expect(await page.locator('#tooltip').innerText()).toContain('process 7 at n1: read 41');
       await page.locator('article:visible .reasons li').nth(1).focus();
-      expect(await page.locator(`${drawing} .arrow.lit`).getAttribute('aria-label')).toContain('Process 3 finished');
+      expect(await page.locator(`${drawing} .arrow.highlighted`).getAttribute('aria-label')).toContain(
+        'Process 3 finished',
+      );
       await page.close();
     });
 
-    test('is explained by another key when that is chosen', async () => {
+    test('shows the counterexample of another key when it is selected', async () => {
       const { page } = await open('older');
       await page.locator('[data-choose]').selectOption('1');
-      expect(await page.locator(`${drawing} .value.accused`).textContent()).toBe('read null impossible');
+      expect(await page.locator(`${drawing} .value.offending`).textContent()).toBe('read null impossible');
       await page.close();
     });
 
-    test('is drawn when it is opened', async () => {
+    test('is drawn when it is expanded', async () => {
       const { page } = await open('violated');
       const other = page.locator('details.other');
       expect(await other.locator('.item').count()).toBe(0);
@@ -147,26 +149,23 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
 
   describe.each(Object.keys(incidentRuns))('the incident of %s', (name) => {
-    test.each(screens)(
-      'is seen at once, and nothing in it covers anything, at %d by %d pixels',
-      async (width, height) => {
-        const { page } = await open(name);
-        await page.setViewportSize({ width, height });
-        expect(await coveredMarks(page)).toEqual([]);
-        expect(await overlappingLabels(page)).toEqual([]);
-        const depths = await depthsOf(page);
-        for (const what of ['nodes', 'fault', 'change', 'mark'] as const)
-          expect([what, depths[what] ?? 9]).toEqual([
-            what,
-            expect.toSatisfy((screensDown: number) => screensDown <= 1.5),
-          ]);
-        await page.close();
-      },
-    );
+    test.each(screens)('is near the top and has no overlaps at %d by %d pixels', async (width, height) => {
+      const { page } = await open(name);
+      await page.setViewportSize({ width, height });
+      expect(await coveredMarks(page)).toEqual([]);
+      expect(await overlappingLabels(page)).toEqual([]);
+      const depths = await depthsOf(page);
+      for (const what of ['nodes', 'fault', 'change', 'mark'] as const)
+        expect([what, depths[what] ?? 9]).toEqual([
+          what,
+          expect.toSatisfy((screensDown: number) => screensDown <= 1.5),
+        ]);
+      await page.close();
+    });
   });
 
   describe.each(['light', 'dark'])('with the theme %s', (theme) => {
-    test('is in that theme', async () => {
+    test('uses that theme', async () => {
       const { page } = await open('violated', `?theme=${theme}`);
       const background = await page.evaluate<string>('getComputedStyle(document.body).backgroundColor');
       expect(background).toBe(theme === 'light' ? 'rgb(251, 251, 250)' : 'rgb(13, 14, 16)');
@@ -180,7 +179,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     });
   });
 
-  test.each(names)('%s: nothing is wider than the window, however narrow', async (name) => {
+  test.each(names)('%s: nothing overflows the window at any width', async (name) => {
     const { page } = await open(name);
     const widths: number[] = [1280, 1000, 720, 360];
     const found: unknown[] = [];
@@ -192,10 +191,10 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     await page.close();
   });
 
-  test.each(names)('%s: on paper nothing is wider than the sheet, and the controls are gone', async (name) => {
+  test.each(names)('%s: in print, nothing overflows the sheet and the controls are hidden', async (name) => {
     const { page } = await open(name, '?theme=dark');
     await page.emulateMedia({ media: 'print' });
-    // A4 less its margins, at 96 pixels to the inch.
+    // A4 minus its margins, at 96 pixels per inch.
     await page.setViewportSize({ width: 703, height: 1000 });
     expect(await page.evaluate('document.documentElement.scrollWidth <= document.documentElement.clientWidth')).toBe(
       true,
@@ -205,7 +204,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
     await page.close();
   });
 
-  test('the command is copied, or selected where the browser does not let it be copied', async () => {
+  test('the command is copied, or selected if the browser denies clipboard access', async () => {
     const { page } = await open('violated');
     await page.locator('[data-copy]').click();
     await expect.poll(() => page.locator('[data-copy]').innerText()).toMatch(/^(?:Copied|Selected)$/);

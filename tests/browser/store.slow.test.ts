@@ -16,7 +16,7 @@ import { Browser, executable } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
 
 // oxlint-disable-next-line no-console
-if (executable === null) console.log('Skipped: the page of a store is not opened, because no chromium is on the PATH.');
+if (executable === null) console.log('Skipped the browser tests of the index page: chromium is not on the PATH.');
 
 const folder = 'raft-register-partition/20270102T020000.000Z';
 const cell = (system: string, nemesis: string) => ({
@@ -54,7 +54,7 @@ const raft: RunningTest = {
 let browser: Browser;
 let store: string;
 
-describe.skipIf(executable === null)('the page of a store', () => {
+describe.skipIf(executable === null)('the index page of a results folder', () => {
   beforeAll(async () => {
     store = mkdtempSync(join(tmpdir(), 'harness-site-'));
     mkdirSync(join(store, folder), { recursive: true });
@@ -68,20 +68,20 @@ describe.skipIf(executable === null)('the page of a store', () => {
     rmSync(store, { recursive: true, force: true });
   });
 
-  test('leads from what recovered to the run that had failed, without a server', async () => {
+  test('links from a recovered plan to its last failure, without a server', async () => {
     const { page, complaints, requests } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
-    await page.getByRole('list', { name: 'What needs a look' }).getByRole('link', { name: 'Before' }).click();
+    await page.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: 'Last failure' }).click();
     await expect.poll(() => page.title()).toMatch(/^Invalid · raft/);
     expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
     await page.close();
   });
 
-  test('shows only the results that were chosen', async () => {
+  test('shows only the results that match the filters', async () => {
     const { page } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
     const shown = page.locator('[data-result]:visible');
-    // The failure is in the table, and explained below it.
+    // The failure appears twice: in the grid and in the list below it.
     expect(await shown.count()).toBe(14);
-    const nothing = page.getByText('1 cell could not be run here');
+    const nothing = page.getByText('1 cell skipped');
     expect(await nothing.isVisible()).toBe(true);
     await page.getByLabel('Verdict').selectOption('Failed');
     expect(await shown.count()).toBe(2);
@@ -93,17 +93,20 @@ describe.skipIf(executable === null)('the page of a store', () => {
     await page.close();
   });
 
-  test.each(['light', 'dark'])('can be read in %s colours, on a phone and on a desk', async (theme) => {
-    const { page } = await browser.visit(`${pathToFileURL(join(store, 'index.html')).href}?theme=${theme}`);
-    for (const width of [390, 1280]) {
-      await page.setViewportSize({ width, height: 900 });
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
-      expect(await page.evaluate(lowContrast)).toEqual([]);
-    }
-    await page.close();
-  });
+  test.each(['is readable in the %s theme on a phone and on a desktop', 'dark'])(
+    'can be read in %s colours, on a phone and on a desk',
+    async (theme) => {
+      const { page } = await browser.visit(`${pathToFileURL(join(store, 'index.html')).href}?theme=${theme}`);
+      for (const width of [390, 1280]) {
+        await page.setViewportSize({ width, height: 900 });
+        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
+        expect(await page.evaluate(lowContrast)).toEqual([]);
+      }
+      await page.close();
+    },
+  );
 
-  test('tells what is running while harness serve shows it', async () => {
+  test('shows the running tests under harness serve', async () => {
     let running: Running = { tests: [raft], resultsAt: 1 };
     const server = storeServer({ store, page: () => content(true), running: () => running }).listen(0, '127.0.0.1');
     await once(server, 'listening');
@@ -119,10 +122,10 @@ describe.skipIf(executable === null)('the page of a store', () => {
       'kill n2; partition n1 (primary) | n2 n3',
     ]);
     running = { tests: [], resultsAt: 2 };
-    await page.getByRole('link', { name: 'Show them' }).click();
+    await page.getByRole('link', { name: 'Reload' }).click();
     await expect.poll(() => page.getByRole('status').innerText()).toBe('');
     expect(await tests.count()).toBe(0);
-    await page.getByRole('link', { name: 'Before' }).click();
+    await page.getByRole('link', { name: 'Last failure' }).click();
     await expect.poll(() => page.title()).toMatch(/^Invalid · raft/);
     expect(complaints).toEqual([]);
     await page.close();

@@ -44,7 +44,7 @@ describe('a simulated run', () => {
     vi.stubEnv('NAPI_RS_NATIVE_LIBRARY_PATH', place.path('nothing.node'));
     const { code, out } = await simulated('--time-limit', '3', '--store', 'undrawn', '--seed', '1');
     vi.unstubAllEnvs();
-    expect(out).toContain('\nNo plots were drawn as PNG files, because this machine cannot do it: ');
+    expect(out).toContain('\nSkipped the PNG plots, because the drawing library failed to load: ');
     expect(code).toBe(0);
     expect(readdirSync(place.path('undrawn/latest/')).filter((name) => name.endsWith('.png'))).toEqual([]);
   });

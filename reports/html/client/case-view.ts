@@ -1,14 +1,17 @@
 import type { Scene } from '../incidents/scene.ts';
 import type { PageElement, PageWindow } from './dom.ts';
-import { Drawing, type Hint } from './drawing/drawing.ts';
+import { Drawing, type Tooltip } from './drawing/drawing.ts';
 
 interface CaseData {
   readonly scene: Scene;
-  /** One per card, in order; the last is the one that cannot be taken. Empty if there is no order to step through. */
+  /** One step per card, ending with the rejected operation. Empty if there is no order to step through. */
   readonly steps: readonly { readonly operations: readonly number[]; readonly description: string }[];
 }
 
-/** One explanation: steps through its order, and keeps sentence, drawing and reasons pointing at each other. */
+/**
+ * Controls one case of an incident. It steps through the legal order and highlights related parts of the text and the
+ * drawing.
+ */
 export class CaseView {
   readonly #page: PageWindow;
   readonly #root: PageElement;
@@ -18,24 +21,27 @@ export class CaseView {
   #step: number;
   #waits = false;
 
-  constructor(page: PageWindow, root: PageElement, hint: Hint) {
+  constructor(page: PageWindow, root: PageElement, tooltip: Tooltip) {
     this.#page = page;
     this.#root = root;
     this.#data = JSON.parse(root.querySelector('[data-scene]')?.textContent ?? 'null') as CaseData;
     this.#host = root.querySelector('[data-drawing]') as PageElement;
     this.#drawing = new Drawing(page.document, this.#host, this.#data.scene, (element, lines) => {
-      hint(element, lines);
+      tooltip(element, lines);
       this.#links(element);
     });
     this.#step = this.#data.steps.length;
     for (const controls of root.querySelectorAll('[data-scripted]')) controls.hidden = false;
     for (const linked of root.querySelectorAll('[data-operation], [data-before]')) this.#links(linked);
-    for (const token of root.querySelectorAll('.token')) this.#explains(token, hint);
+    for (const token of root.querySelectorAll('.token')) this.#explains(token, tooltip);
     this.#listen();
     this.#showStep();
   }
 
-  /** Draws now, or as soon as the case is visible: another case may be chosen, or the page hidden. */
+  /**
+   * Draws the case now, or as soon as it becomes visible. It is hidden while another case is selected or the page is
+   * hidden.
+   */
   draw(): void {
     if (this.#host.clientWidth === 0) {
       this.#waitsToDraw();
@@ -57,15 +63,15 @@ export class CaseView {
     observer.observe(this.#host);
   }
 
-  #explains(token: PageElement, hint: Hint): void {
+  #explains(token: PageElement, tooltip: Tooltip): void {
     const items = this.#data.scene.lanes.flatMap((lane) => lane.items);
     const item = items.find(({ operation }) => String(operation) === token.dataset['operation']);
-    if (item !== undefined) hint(token, item.lines);
+    if (item !== undefined) tooltip(token, item.lines);
   }
 
   #listen(): void {
-    for (const button of this.#root.querySelectorAll('[data-walk]')) {
-      const by = button.dataset['walk'];
+    for (const button of this.#root.querySelectorAll('[data-move]')) {
+      const by = button.dataset['move'];
       button.addEventListener('click', () => this.#go(by === 'end' ? Infinity : this.#step + Number(by)));
     }
     this.#root.querySelector('[data-stepper]')?.addEventListener('keydown', (event) => {
@@ -86,7 +92,7 @@ export class CaseView {
   #fade(): void {
     const waiting = new Set(this.#data.steps.slice(this.#step).flatMap(({ operations }) => operations.map(String)));
     for (const item of this.#root.querySelectorAll('.item[data-operation]')) {
-      item.classList.toggle('waits', waiting.has(item.dataset['operation'] ?? ''));
+      item.classList.toggle('pending', waiting.has(item.dataset['operation'] ?? ''));
     }
   }
 
@@ -98,9 +104,9 @@ export class CaseView {
       card.classList.toggle('now', index === this.#step - 1);
       index++;
     }
-    for (const button of this.#root.querySelectorAll('[data-walk]')) {
-      // Not `disabled`: a disabled button would lose the focus, and with it the arrow keys.
-      const end = button.dataset['walk'] === '-1' ? 0 : steps.length;
+    for (const button of this.#root.querySelectorAll('[data-move]')) {
+      // A `disabled` button would lose the focus, and the arrow keys would stop working.
+      const end = button.dataset['move'] === '-1' ? 0 : steps.length;
       button.setAttribute('aria-disabled', String(this.#step === end));
     }
     const description = this.#root.querySelector('[data-description]');
@@ -108,7 +114,7 @@ export class CaseView {
       description.textContent = steps[this.#step - 1]?.description ?? 'Nothing has taken effect yet.';
   }
 
-  /** Highlights what belongs to the element while it is pointed at or has the focus. */
+  /** Highlights the elements related to `element` while it is hovered or focused. */
   #links(element: PageElement): void {
     const { operation, before, after } = element.dataset;
     const light = (on: boolean): void => {
@@ -118,7 +124,7 @@ export class CaseView {
           operation === undefined
             ? its['before'] === before && its['after'] === after && before !== undefined
             : its['operation'] === operation;
-        other.classList.toggle('lit', on && same);
+        other.classList.toggle('highlighted', on && same);
       }
     };
     for (const type of ['pointerenter', 'focus']) element.addEventListener(type, () => light(true));

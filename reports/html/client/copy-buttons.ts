@@ -1,6 +1,8 @@
 import type { PageElement, PageWindow } from './dom.ts';
 
-/** Each copies the text of the element before it, or selects it where the browser does not allow that. */
+/**
+ * Makes each Copy button copy the text of the preceding element, or select it if the browser denies clipboard access.
+ */
 export function enableCopyButtons(page: PageWindow): void {
   for (const button of page.document.querySelectorAll('[data-copy]')) copies(page, button);
 }

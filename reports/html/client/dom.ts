@@ -1,12 +1,12 @@
 /**
- * The part of a browser's API that the page script uses. Naming it keeps the script checked by the compiler without
- * making the globals of a browser visible to the whole harness; and what is missing here cannot be used by accident:
- * there is no innerHTML, and no access to the network.
+ * The subset of the DOM API that the page script uses. Declaring it here type-checks the script without exposing
+ * browser globals to the rest of harness. It also rules out accidental use of anything else, such as innerHTML or the
+ * network.
  */
 export interface PageElement {
   textContent: string | null;
   hidden: boolean;
-  /** Of `details`. */
+  /** Present on `details` elements only. */
   readonly open?: boolean;
   value: string;
   scrollTop: number;
@@ -29,7 +29,7 @@ export interface PageElement {
   focus(options?: { readonly preventScroll: boolean }): void;
   scrollIntoView(options: { readonly block: 'nearest' }): void;
   addEventListener(type: string, listener: (event: PageEvent) => void): void;
-  /** Of SVG texts, in the units of their picture. */
+  /** Present on SVG text elements only. Returns the width in user units. */
   getComputedTextLength?(): number;
   getBoundingClientRect(): {
     readonly left: number;
@@ -40,7 +40,7 @@ export interface PageElement {
   };
 }
 
-/** All that the script reads from events of any kind. */
+/** The fields that the script reads from events of any type. */
 export interface PageEvent {
   readonly key?: string;
   readonly target: PageElement | null;

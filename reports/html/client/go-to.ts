@@ -1,27 +1,27 @@
 /**
- * Leads to an operation in the list of all, from anywhere in the page. The address says which one, so that it can be
- * sent to somebody else.
+ * Navigates to an operation in the list from anywhere on the page. The URL fragment identifies the operation, so the
+ * link can be shared.
  */
 import type { PageEvent, PageWindow } from './dom.ts';
 
 const address = (id: number | string): string => `#operation-${id}`;
 
-/** `id`: that of the operation. The list clears filters that hide it, and takes the focus. */
+/** Navigates to the operation `id`. The list clears any filters that hide it and takes the focus. */
 export function goTo(page: PageWindow, id: number | string): void {
   const { location } = page;
   if (location.hash === address(id)) page.dispatchEvent(new Event('hashchange'));
-  // The way back leads to where the reader was before the first jump, not through all operations.
+  // Only the first jump adds a history entry, so Back returns to where the reader started.
   else if (operationIn(location.hash) === null) location.hash = address(id);
   else location.replace(address(id));
 }
 
-/** The id of the operation that an address names. */
+/** Returns the operation id in a URL fragment, or null. */
 export function operationIn(hash: string): number | null {
   const [, id] = /^#operation-(\d+)$/.exec(hash) ?? [];
   return id === undefined ? null : Number(id);
 }
 
-/** Makes every element with `data-go="ID"` lead to that operation, by a click and by Enter. */
+/** Makes every element with `data-go="ID"` navigate to that operation on click and on Enter. */
 export function followLinks(page: PageWindow): void {
   const follow = (event: PageEvent): void => {
     const id = event.target?.closest('[data-go]')?.dataset['go'];
@@ -31,7 +31,7 @@ export function followLinks(page: PageWindow): void {
   };
   page.document.addEventListener('click', follow);
   page.document.addEventListener('keydown', (event) => {
-    // Enter clicks links and buttons by itself.
+    // On links and buttons, Enter already fires a click.
     if (event.key === 'Enter' && event.target?.closest('a, button') === null) follow(event);
   });
 }

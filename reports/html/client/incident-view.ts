@@ -1,26 +1,26 @@
 import { CaseView } from './case-view.ts';
 import type { PageElement, PageWindow } from './dom.ts';
-import type { Hint } from './drawing/drawing.ts';
+import type { Tooltip } from './drawing/drawing.ts';
 
-/** One incident: the case that the reader chose, and the log, opened at the moment of the failure. */
+/** Controls one incident: shows the selected case, and scrolls the log to the failure. */
 export class IncidentView {
   readonly #root: PageElement;
   readonly #cases: readonly { readonly element: PageElement; readonly view: CaseView }[];
 
-  constructor(page: PageWindow, root: PageElement, hint: Hint) {
+  constructor(page: PageWindow, root: PageElement, tooltip: Tooltip) {
     this.#root = root;
     this.#cases = [...root.querySelectorAll('[data-case]')].map((element) => ({
       element,
-      view: new CaseView(page, element, hint),
+      view: new CaseView(page, element, tooltip),
     }));
     const choose = root.querySelector('[data-choose]');
     choose?.addEventListener('change', () => this.#show(choose.value));
-    // A browser that restores the choice of an earlier visit does not say so.
+    // A browser that restores the selection of an earlier visit fires no change event.
     if (choose !== null) this.#show(choose.value);
     root.addEventListener('toggle', () => this.draw());
   }
 
-  /** Nothing is drawn before it is opened. */
+  /** Draws the incident, unless it is collapsed. */
   draw(): void {
     if (this.#root.open === false) return;
     for (const { view } of this.#cases) view.draw();

@@ -1,4 +1,4 @@
-/** The script of the page. The build makes a single file of it, which the page carries (page-script.ts). */
+/** The entry point of the page script. The build bundles it into one file, which the page embeds. */
 import type { PageWindow } from './dom.ts';
 import { Page } from './page.ts';
 

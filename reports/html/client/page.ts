@@ -1,6 +1,6 @@
 import { enableCopyButtons } from './copy-buttons.ts';
 import type { PageElement, PageWindow } from './dom.ts';
-import type { Hint } from './drawing/drawing.ts';
+import type { Tooltip } from './drawing/drawing.ts';
 import { followLinks } from './go-to.ts';
 import { IncidentView } from './incident-view.ts';
 import { listOperations } from './operations/list-operations.ts';
@@ -8,23 +8,23 @@ import { showPlots } from './plots/show-plots.ts';
 import { runData } from './run-data.ts';
 import { applyTheme } from './theme.ts';
 
-/** Brings the page to life: theme, hints, Copy, the incidents. */
+/** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
 export class Page {
   readonly #page: PageWindow;
-  readonly #hint: PageElement | null;
+  readonly #tooltip: PageElement | null;
 
   constructor(page: PageWindow) {
     this.#page = page;
-    this.#hint = page.document.querySelector('#hint');
+    this.#tooltip = page.document.querySelector('#tooltip');
   }
 
   start(): void {
     const page = this.#page;
     applyTheme(page);
     enableCopyButtons(page);
-    const hint: Hint = (element, lines) => this.#hints(element, lines);
+    const tooltip: Tooltip = (element, lines) => this.#addTooltip(element, lines);
     const roots = [...page.document.querySelectorAll('[data-incident]')];
-    const views = roots.map((root) => new IncidentView(page, root, hint));
+    const views = roots.map((root) => new IncidentView(page, root, tooltip));
     const drawAll = (): void => views.forEach((view) => view.draw());
     drawAll();
     let width = page.innerWidth;
@@ -39,32 +39,32 @@ export class Page {
     void showPlots(page, data);
   }
 
-  #hints(element: PageElement, lines: readonly string[]): void {
+  #addTooltip(element: PageElement, lines: readonly string[]): void {
     for (const type of ['pointerenter', 'focus']) {
       element.addEventListener(type, () => this.#show(element.getBoundingClientRect(), lines));
     }
     for (const type of ['pointerleave', 'blur']) {
       element.addEventListener(type, () => {
-        if (this.#hint !== null) this.#hint.hidden = true;
+        if (this.#tooltip !== null) this.#tooltip.hidden = true;
       });
     }
   }
 
   #show(at: ReturnType<PageElement['getBoundingClientRect']>, lines: readonly string[]): void {
-    const hint = this.#hint;
-    if (hint === null) return;
-    hint.replaceChildren(
+    const tooltip = this.#tooltip;
+    if (tooltip === null) return;
+    tooltip.replaceChildren(
       ...lines.map((line, index) => {
         const element = this.#page.document.createElement(index === 0 ? 'b' : 'span');
         element.textContent = line;
         return element;
       }),
     );
-    hint.hidden = false;
-    const { width, height } = hint.getBoundingClientRect();
+    tooltip.hidden = false;
+    const { width, height } = tooltip.getBoundingClientRect();
     const left = Math.max(8, Math.min(at.left + at.width / 2 - width / 2, this.#page.innerWidth - width - 8));
     const below = at.bottom + 8 + height < this.#page.innerHeight;
-    hint.style.setProperty('left', `${left}px`);
-    hint.style.setProperty('top', `${below ? at.bottom + 8 : Math.max(8, at.top - height - 8)}px`);
+    tooltip.style.setProperty('left', `${left}px`);
+    tooltip.style.setProperty('top', `${below ? at.bottom + 8 : Math.max(8, at.top - height - 8)}px`);
   }
 }

@@ -1,4 +1,7 @@
-/** One explanation of an incident: the drawing, its reasons in words, and the proof. An incident has one for each key. */
+/**
+ * Renders one case of an incident: the drawing, the ordering constraints, and the counterexample. An incident has one
+ * case per key.
+ */
 import type { HistoryEvent } from 'knossos-ts';
 import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence } from '../../../src/report/incident.ts';
@@ -44,14 +47,17 @@ function failure(text: string, line: string | null): Markup {
     ${
       rest.length > 0 &&
       html`<details>
-        <summary>All of the message</summary>
+        <summary>Full message</summary>
         <pre>${text}</pre>
       </details>`
     }
   </div>`;
 }
 
-/** The numbers are those of the arrows. The reasons of a cycle do not name its operations themselves. */
+/**
+ * Lists the ordering constraints, numbered like the arrows. The reasons of a cycle do not name their operations, so the
+ * names are added.
+ */
 function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' }): Content {
   const all = numbered(evidence.reasons);
   if (all.length === 0) return null;
@@ -74,7 +80,7 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
   </ol>`;
 }
 
-/** What the transactions of a cycle did, which is too long for the drawing. */
+/** Lists the contents of the transactions in a cycle, which are too long for the drawing. */
 function transactions(evidence: OperationEvidence): Content {
   const all = drawnOperations(evidence).filter(({ f }) => f === 'txn');
   if (all.length === 0) return null;
@@ -83,7 +89,7 @@ function transactions(evidence: OperationEvidence): Content {
     ${all.map(
       (operation) =>
         html`<li tabindex="0" data-operation="${operation.id}" data-go="${operation.id}">
-          <b class="${operation.id === evidence.impossible ? 'accused' : functionClass(operation.f)}"
+          <b class="${operation.id === evidence.impossible ? 'offending' : functionClass(operation.f)}"
             >${nameOf(operation)}</b
           >
           <span class="mono">${call(operation, 300).replace(/^txn /, '')}</span>

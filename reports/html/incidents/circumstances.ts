@@ -1,4 +1,4 @@
-/** Where an incident happened and what was wrong with the cluster at that time, in two short entries, and its likely cause. */
+/** Summarizes the context of an incident: the nodes involved, the faults at the time, and the likely cause. */
 import { printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident } from '../../../src/report/incident.ts';
@@ -21,61 +21,64 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
     html`<dt>${nodesTitle(incident)}</dt>
       <dd>
         ${namesOf(nodes.length > 0 ? nodes : run.plan.nodes)}<small
-          >${incident.deposed === undefined ? 'at' : 'noticed at'} ${moment(window.to)}</small
+          >${incident.deposed === undefined ? 'at' : 'detected at'} ${moment(window.to)}</small
         >
       </dd>
       ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
-      ${change !== null && html`<dd class="more" data-says="change"><small>${change}</small></dd>`}`,
+      ${change !== null && html`<dd class="more" data-context="change"><small>${change}</small></dd>`}`,
     html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
-      ${faults.length === 0 && html`<dd>none<small>No fault was active or had just ended.</small></dd>`}
+      ${faults.length === 0 && html`<dd>none<small>No fault was active or recently healed.</small></dd>`}
       ${faults.slice(0, most.faults).map((fault) => html`<dd>${named(fault)}<small>${timeOf(fault, window.to)}</small></dd>`)}
       ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
     incident.likelyCause,
   );
 }
 
-/** The node that gave an impossible answer need not be the one that has caused it. */
+/** Returns the heading for the nodes. The node that returned an impossible result did not necessarily cause it. */
 function nodesTitle({ nodes, evidence, deposed }: Incident): string {
-  if ('operations' in evidence && deposed === undefined) return 'Seen at';
+  if ('operations' in evidence && deposed === undefined) return 'Observed on';
   return nodes.length === 1 ? 'Node' : 'Nodes';
 }
 
-/** The last operation before the impossible one, if another node has answered it. */
+/** Describes the last successful operation before the impossible one, if a different node served it. */
 function elsewhere({ evidence, deposed }: Incident): string | null {
   if (evidence.kind !== 'key') return null;
   const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
   const before = evidence.operations.findLast((one) => one.type === 'ok' && one.completedAt <= (wrong?.invokedAt ?? 0));
   if (before?.node === undefined || before.node === wrong?.node) return null;
   if (deposed !== undefined)
-    return before.node === deposed.node ? `had answered ${call(before, 24)} at ${moment(before.completedAt)}` : null;
-  return `after ${call(before, 24)} at ${clip(printable(before.node), 40)}`;
+    return before.node === deposed.node ? `had served ${call(before, 24)} at ${moment(before.completedAt)}` : null;
+  return `after ${call(before, 24)} on ${clip(printable(before.node), 40)}`;
 }
 
-/** The same for a run in which nothing happened. */
+/** Renders the nodes and faults of a run without an incident. */
 export function calmCircumstances({ plan, faults }: RunReport): Markup {
   const proven = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
-  const proofs = `${proven} of ${faults.length} proven, ${healed} of ${faults.length} healed`;
+  const proofs =
+    proven === faults.length && healed === faults.length
+      ? `${faults.length} injected, ${faults.length === 1 ? '' : 'all '}confirmed and healed`
+      : `${faults.length} injected, ${proven} confirmed, ${healed} healed`;
   return entries(
     html`<dt>Nodes</dt>
       <dd>${namesOf(plan.nodes)}<small>environment ${plan.environment}</small></dd>`,
     html`<dt>Faults</dt>
       <dd>
         ${faults.length === 0 ? 'none' : tally(faults.map(({ nemesis }) => nemesis))}<small
-          >${faults.length === 0 ? 'nothing was broken' : proofs}</small
+          >${faults.length === 0 ? 'no faults were injected' : proofs}</small
         >
       </dd>`,
   );
 }
 
 const entries = (nodes: Markup, fault: Markup, cause?: string): Markup =>
-  html`<dl class="circumstances">
-    <div data-says="nodes">${nodes}</div>
-    <div data-says="fault">${fault}</div>
+  html`<dl class="context">
+    <div data-context="nodes">${nodes}</div>
+    <div data-context="fault">${fault}</div>
     ${
       cause !== undefined &&
-      html`<div class="cause" data-says="cause">
-        <dt>Likely cause, from what is known about this store</dt>
+      html`<div class="cause" data-context="cause">
+        <dt>Likely cause, based on the known behavior of this store</dt>
         <dd>${clip(printable(cause), 600)}</dd>
       </div>`
     }
@@ -94,6 +97,6 @@ function timeOf({ begunAt, endedAt }: FaultReport, at: number): string {
   if (endedAt === null) return `since ${moment(begunAt, 2)}, not healed`;
   const from = `${moment(begunAt, 2)} to ${moment(endedAt, 2)}`;
   return endedAt <= at
-    ? `${from}, ended ${duration(at - endedAt)} before`
-    : `${from}, begun ${duration(at - begunAt)} before`;
+    ? `${from}, ended ${duration(at - endedAt)} earlier`
+    : `${from}, started ${duration(at - begunAt)} earlier`;
 }

@@ -5,7 +5,7 @@ import { hasLost, lastChange } from './last-change.ts';
 const incident = (log: Incident['log']): Incident =>
   ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], log }) as unknown as Incident;
 
-it('prefers lost records of the accused node to changes of roles', () => {
+it('prefers records lost by the offending node to role changes', () => {
   const log = [
     { at: 3e9, node: 'n1', text: '0 of 30 records survived' },
     { at: 3e9, node: 'n3', text: '2 of 33 records survived' },
@@ -17,6 +17,6 @@ it('prefers lost records of the accused node to changes of roles', () => {
   expect(lastChange(incident(log.slice(2)), [])).toBe('n3 at 4.0000 s: ready');
 });
 
-it('knows no loss where all records survived, or where their number is unknown', () => {
+it('reports no loss if all records survived or the total is unknown', () => {
   expect(['33 of 33 records survived', '0 records survived'].map(hasLost)).toEqual([false, false]);
 });

@@ -1,6 +1,7 @@
 /**
- * What changed last in the cluster before an incident was over, which is often its cause: records that were lost, a new
- * leader, or a node that came back. Where nothing changed and no cause is known, the last line that an accused node logged.
+ * Finds the last change in the cluster before the end of an incident, which is often its cause: lost records, a new
+ * leader, or a restarted node. If nothing changed and no cause is known, it falls back to the last log line of an
+ * offending node.
  */
 import { printable } from 'knossos-ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
@@ -14,7 +15,8 @@ export function lastChange(incident: Incident, roles: readonly RoleChange[]): st
   }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && hasLost(text));
   if (loss !== undefined) return lineOf(loss);
-  // A store that is merely `up` has not answered an inspection, unless it was down.
+  // The role `up` only means that the store did not respond to an inspection. It counts as a change only if the node
+  // was down before.
   const isNews = ({ node, role }: RoleChange, place: number): boolean =>
     role !== 'up' || roles.slice(0, place).findLast((change) => change.node === node)?.role === '';
   const meanwhile = roles.filter((one, place) => one.at >= window.from && one.at < window.to && isNews(one, place));
@@ -32,13 +34,13 @@ export function lastChange(incident: Incident, roles: readonly RoleChange[]): st
 const lineOf = ({ node, at, text }: LogLine): string =>
   `${clip(printable(node), 40)} at ${moment(at)}: ${clip(text, 100)}`;
 
-/** Whether a node says that it has begun again with fewer records than it had written. */
+/** Whether a log line reports that a node restarted with fewer records than it had written. */
 export function hasLost(text: string): boolean {
   const [, survived, written] = /^(\d+) of (\d+) records survived/.exec(text) ?? [];
   return survived !== undefined && Number(survived) < Number(written);
 }
 
-/** `leader, term 3`, `down`. */
+/** Formats a role: `leader, term 3` or `down`. */
 export function roleName({ role, term }: Pick<RoleChange, 'role' | 'term'>): string {
   if (role === '') return 'down';
   return `${clip(printable(role), 30)}${term === null ? '' : `, term ${term}`}`;

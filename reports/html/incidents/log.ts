@@ -1,4 +1,4 @@
-/** What the nodes logged around an incident, in one list, with the faults and the failure itself between their lines. */
+/** Merges the node logs around an incident into one table, with rows for the faults and for the failure itself. */
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
@@ -15,7 +15,7 @@ interface Row {
   readonly markup: Markup;
 }
 
-/** `most`: how many lines are shown. Those nearest to the failure are kept. */
+/** Renders at most `maxLines` log lines, keeping the lines closest to the failure. */
 export function nodeLog(incident: Incident, run: RunReport, most: number): Content {
   const { window } = incident;
   const log = incident.log.slice(-most);
@@ -26,8 +26,8 @@ export function nodeLog(incident: Incident, run: RunReport, most: number): Conte
     (one, other) => one.at - other.at,
   );
   return html`<div class="node-log">
-    <h3>What the nodes logged</h3>
-    <div class="scroll" tabindex="0" role="region" aria-label="Lines that the nodes logged until ${moment(window.to)}">
+    <h3>Node logs</h3>
+    <div class="scroll" tabindex="0" role="region" aria-label="Node logs up to ${moment(window.to)}">
       <table>
         <thead class="sr">
           <tr>
@@ -40,7 +40,7 @@ export function nodeLog(incident: Incident, run: RunReport, most: number): Conte
           ${
             logLeftOut > 0 &&
             html`<tr class="left-out">
-              <td colspan="3">${pluralize(logLeftOut, 'earlier line')} in the files of the nodes</td>
+              <td colspan="3">${pluralize(logLeftOut, 'earlier line')} in the log files</td>
             </tr>`
           }
           ${rows.map(({ markup }) => markup)}
@@ -52,7 +52,7 @@ export function nodeLog(incident: Incident, run: RunReport, most: number): Conte
 
 const seconds = (at: number): string => (at / 1e9).toFixed(4);
 
-/** Emphasises lost records, and changes of roles, which nodes log in brackets. */
+/** Renders a log line. Lost records and role changes, which nodes log in brackets, are emphasized. */
 function lineRow({ at, node, text }: LogLine): Row {
   const changes = /^\[.*\]$/u.test(text) || hasLost(text);
   return {
@@ -67,8 +67,8 @@ function lineRow({ at, node, text }: LogLine): Row {
 
 const faultRows = (fault: FaultReport): readonly Row[] =>
   [
-    { at: fault.begunAt, what: 'begins' },
-    { at: fault.endedAt, what: 'has ended' },
+    { at: fault.begunAt, what: 'starts' },
+    { at: fault.endedAt, what: 'ends' },
   ].flatMap(({ at, what }) =>
     at === null
       ? []
@@ -90,9 +90,9 @@ const failureRow = (incident: Incident): Row => ({
 });
 
 function failureOf({ evidence, nodes }: Incident): string {
-  if (evidence.kind === 'crash') return `${nodes.join(', ')} failed`;
+  if (evidence.kind === 'crash') return `${nodes.join(', ')} crashed`;
   if (evidence.kind === 'progress') return 'still no progress';
-  if (evidence.kind === 'replicas') return `${nodes.join(', ')}: not what the others hold`;
+  if (evidence.kind === 'replicas') return `${nodes.join(', ')} diverged from the other replicas`;
   const operation = evidence.operations.find(({ id }) => id === evidence.impossible);
   return operation === undefined
     ? 'impossible'

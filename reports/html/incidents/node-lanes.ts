@@ -1,4 +1,4 @@
-/** The nodes as the drawing shows them: which role each had, when it was down, and which faults it suffered. */
+/** Builds the node lanes of a drawing: the roles, downtime and faults of each node. */
 import { printable } from 'knossos-ts';
 import type { Incident, RoleChange, Stretch } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
@@ -12,7 +12,10 @@ const most = { lanes: 7, faults: 4 } as const;
 
 export const laneName = (node: string): string => clip(printable(node), 16);
 
-/** All nodes if they are few, otherwise those of the incident, of its faults, and those that led. */
+/**
+ * Returns all nodes of a small cluster. In a large one, it prefers the nodes of the incident, then leaders, then faulty
+ * nodes.
+ */
 function drawnNodes(incident: Incident, run: RunReport, drawn: Stretch): readonly string[] {
   const all = run.plan.nodes;
   if (all.length <= most.lanes) return all;
@@ -22,21 +25,22 @@ function drawnNodes(incident: Incident, run: RunReport, drawn: Stretch): readonl
   return all.filter((node) => chosen.includes(node));
 }
 
-/** The lanes of all nodes that are drawn, in the order of the run. */
+/** Returns a lane for each drawn node, in cluster order. */
 export const nodeLanes = (incident: Incident, run: RunReport, drawn: Stretch): readonly Lane[] =>
   drawnNodes(incident, run, drawn).map((node) => ({
     kind: 'node',
     name: laneName(node),
-    accused: incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node) && isShown(incident, node),
+    offending:
+      incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node) && isShown(incident, node),
     more: '',
     items: rolesOf(node, run.roles ?? [], drawn),
   }));
 
-/** Other keys of the incident may have failed at nodes that have no part in this drawing. */
+/** Whether a node takes part in this drawing. Other keys of the incident may have failed on other nodes. */
 const isShown = ({ evidence }: Incident, node: string): boolean =>
   !('operations' in evidence) || evidence.operations.some((operation) => (operation.node ?? node) === node);
 
-/** Roles that nodes took within the stretch, or had at its beginning. */
+/** Returns the roles that were held at any time during an interval. */
 const rolesIn = (roles: readonly RoleChange[], { from, to }: Stretch): readonly RoleChange[] =>
   roles.filter(({ node, at }, index) => {
     const next = roles.slice(index + 1).find((later) => later.node === node);
@@ -65,7 +69,7 @@ function rolesOf(node: string, roles: readonly RoleChange[], drawn: Stretch): re
   });
 }
 
-/** The faults of the incident, and how many more there were. */
+/** Returns the fault bands of an incident and the number of faults omitted. */
 export function faultBands(
   incident: Incident,
   run: RunReport,
@@ -78,7 +82,7 @@ export function faultBands(
   };
 }
 
-/** Of a partition, the nodes that the largest group could not reach. */
+/** Returns the nodes affected by a fault. For a partition, these are the nodes outside the largest group. */
 function hitBy({ nodes, sides = [] }: FaultReport): readonly string[] {
   const [largest, ...others] = sides.toSorted((one, other) => other.length - one.length);
   return largest === undefined || others.length === 0 ? nodes : others.flat();
@@ -86,16 +90,16 @@ function hitBy({ nodes, sides = [] }: FaultReport): readonly string[] {
 
 function bandOf(fault: FaultReport, drawn: Stretch): FaultBand {
   const { kind, begunAt, endedAt } = fault;
-  const begins = begunAt >= drawn.from;
+  const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
-  const since = begins ? '' : ` · since ${moment(begunAt, 2)}`;
+  const since = starts ? '' : ` · since ${moment(begunAt, 2)}`;
   const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${moment(endedAt, 2)}`;
   return {
     from: Math.max(begunAt, drawn.from) / 1e9,
     to: (ends ? endedAt : drawn.to) / 1e9,
     colour: faultClass(kind),
     label: `${clip(printable(faultName(fault)), 84)}${since}${until}`,
-    begins,
+    starts,
     ends,
     nodes: hitBy(fault).map(laneName),
   };

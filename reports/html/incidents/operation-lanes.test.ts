@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { writtenHistory } from '../../testing/written-history.ts';
 import { operationLanes } from './operation-lanes.ts';
 
-/** One write for each key; a reason leads from the first to the last. */
+/** Returns the labels for one write per key, with a constraint from the first write to the last. */
 function labels(keys: string): readonly string[] {
   const { operations } = writtenHistory(
     keys.split(' ').map((key, at) => ({ process: 0, f: 'write', key, input: at, from: at, to: at + 0.5 })),
@@ -13,11 +13,11 @@ function labels(keys: string): readonly string[] {
   return lanes.flatMap(({ items }) => items.map(({ label }) => label));
 }
 
-test('operations name their keys only if there are several', () => {
+test('labels include the key only if there are several keys', () => {
   expect(labels('x x')).toEqual(['write 0', 'write 1']);
   expect(labels('x y x')).toEqual(['write 0 (x)', 'write 1 (y)', 'write 2 (x)']);
 });
 
-test('a long proof is drawn without the keys that no reason mentions', () => {
+test('a long counterexample omits keys that no constraint mentions', () => {
   expect(labels('x y y y x z z z x')).toEqual(['write 0', 'write 4', 'write 8']);
 });

@@ -1,4 +1,4 @@
-/** Operations as the drawing shows them: a lane for each process, and an arrow for each reason. */
+/** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import { call, clip, duration, moment, shownKey } from '../../wording.ts';
@@ -8,15 +8,18 @@ import type { Arrow, Item, Lane } from './scene.ts';
 
 export const mostOperations = 24;
 const mostWithDetours = 8;
-/** Of those that are impossible as well, and how long after the first one, as a share of the story. */
+/**
+ * Further impossible operations are drawn up to this number, and only if they start within this fraction of the
+ * counterexample's duration after it.
+ */
 const mostOthers = 4;
 const afterwards = 0.5;
 
 export type Told = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
 
 /**
- * The operations that are drawn, by invocation. Impossible ones soon afterwards show that it went on, unless another node
- * answered them: that one may be right.
+ * Returns the operations to draw, in invocation order. Impossible operations that follow soon afterwards are included
+ * to show that the violation persisted, unless a different node served them, since that node may be correct.
  */
 export function drawnOperations(told: Told): readonly Operation[] {
   const { impossible, alsoImpossible } = told;
@@ -32,7 +35,10 @@ export function drawnOperations(told: Told): readonly Operation[] {
   return [...story, ...soon.slice(0, mostOthers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
 }
 
-/** A long proof may order two operations by way of other keys. Those have no arrows, and would hide the rest. */
+/**
+ * Drops unrelated keys from a long counterexample. It may order two operations through other keys, whose operations
+ * have no arrows and would clutter the drawing.
+ */
 function withoutDetours({ operations, impossible, reasons }: Told): readonly Operation[] {
   if (operations.length <= mostWithDetours || reasons.length === 0) return operations;
   const named = new Set([impossible, ...reasons.flatMap(({ before, after }) => [before, after])]);
@@ -43,8 +49,8 @@ function withoutDetours({ operations, impossible, reasons }: Told): readonly Ope
 const keyOf = ({ key }: Operation): string => JSON.stringify(key);
 
 /**
- * `until`: the end of the drawing in nanoseconds, to which operations without an answer extend. `verdict`: what is wrong
- * with the accused one.
+ * Returns a lane per process. Indeterminate operations extend to `until`, the end of the drawing in nanoseconds.
+ * `verdict` labels the offending operation.
  */
 export function operationLanes(told: Told, until: number, verdict: string): readonly Lane[] {
   const drawn = drawnOperations(told);
@@ -54,9 +60,9 @@ export function operationLanes(told: Told, until: number, verdict: string): read
     const own = drawn.filter((operation) => operation.process === process);
     const nodes = [...new Set(own.flatMap(({ node }) => node ?? []))].map((node) => clip(printable(node), 16));
     return {
-      kind: 'story',
+      kind: 'operations',
       name: `process ${process}`,
-      accused: false,
+      offending: false,
       more: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
       items: own.map((operation) => ({
         ...itemOf(operation, lookOf(operation, told), until, verdict),
@@ -73,15 +79,15 @@ function lookOf({ id }: Operation, { impossible, alsoImpossible }: Told): 'impos
 
 const outcomes = {
   ok: 'ok',
-  fail: 'failed: it surely did not happen',
-  info: 'no answer: it may have happened, then or later',
+  fail: 'failed: it had no effect',
+  info: 'indeterminate: it may have taken effect, then or later',
 } as const;
 
 function itemOf(operation: Operation, look: Item['look'], until: number, verdict: string): Omit<Item, 'label'> {
   const { id, process, node, type, f, key, invokedAt, completedAt } = operation;
   const open = type === 'info';
   const times = open
-    ? `${moment(invokedAt)}, never answered`
+    ? `${moment(invokedAt)}, no response`
     : `${moment(invokedAt)} to ${moment(completedAt)}, ${duration(completedAt - invokedAt)}`;
   const on = key === null ? '' : ` on key ${shownKey(key)}`;
   return {
@@ -100,8 +106,8 @@ function itemOf(operation: Operation, look: Item['look'], until: number, verdict
 }
 
 /**
- * Names a transaction by its number, which the sentences of the checker use too; others by what they did, and by their key
- * if these operations have several.
+ * Returns a function that labels operations. A transaction is labeled by its id, as in the checker's messages. Other
+ * operations are labeled by their call, plus the key if `operations` span several keys.
  */
 export function namesAmong(operations: readonly Operation[]): (operation: Operation) => string {
   const hasKeys = new Set(operations.map(keyOf)).size > 1;
@@ -111,7 +117,7 @@ export function namesAmong(operations: readonly Operation[]): (operation: Operat
   };
 }
 
-/** Those whose two operations are drawn. */
+/** Returns an arrow for each constraint between two drawn operations. */
 export function arrowsOf(told: Told): readonly Arrow[] {
   const byId = new Map(drawnOperations(told).map((operation) => [operation.id, operation]));
   return numbered(told.reasons).flatMap((reason): readonly Arrow[] => {

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from 'knossos-ts';
 
-/** The place of the first event that is not earlier, by binary search: a long run has many. Events are ordered by time. */
+/** Returns the index of the first event at or after `time`, by binary search. Events must be sorted by time. */
 export function placeAt(history: readonly HistoryEvent[], time: number): number {
   let [low, high] = [0, history.length];
   while (low < high) {

@@ -1,4 +1,7 @@
-/** Why no order of a few operations is legal: the longest one that is, to step through, and what was tried instead. */
+/**
+ * Renders a counterexample: the longest legal order, which the reader can step through, and the alternatives that were
+ * ruled out.
+ */
 import type { Counterexample } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
 import { clip } from '../../wording.ts';
@@ -8,15 +11,15 @@ import type { OrderCard } from '../order.ts';
 import { sentenceParts } from '../sentence.ts';
 
 export const proof = (counterexample: Counterexample, cards: readonly OrderCard[]): Markup =>
-  html`<details class="proof-of" data-proof>
+  html`<details class="counterexample" data-proof>
     <summary>Why no order of these operations is legal</summary>
     ${said(counterexample)}
     <div class="columns">${order(counterexample, cards)} ${alternatives(counterexample)}</div>
   </details>`;
 
-/** The sentence of the checker, with its values as tokens that point to their operations. */
+/** Renders the checker's explanation, with each value linked to its operation. */
 export const said = (counterexample: Counterexample): Markup =>
-  html`<p class="say">
+  html`<p class="sentence">
     ${sentenceParts(clip(counterexample.sentence, 1200), counterexample).map((part) =>
       typeof part === 'string'
         ? part
@@ -35,18 +38,17 @@ function order({ order: steps, operations, verified }: Counterexample, cards: re
   return html`<div data-stepper>
     <h3>Longest legal order</h3>
     <p class="sub">
-      ${formatCount(steps.length)} of the ${pluralize(operations.length, 'operation')}
-      ${steps.length === 1 ? 'fits' : 'fit'}, in this order. Then comes one that cannot.
-      ${!verified && 'It was not confirmed by a second method.'}
+      ${formatCount(steps.length)} of ${pluralize(operations.length, 'operation')} can be linearized, in this order. The
+      next one cannot. ${!verified && 'This result was not verified by a second checker.'}
       ${hidden > 0 && html`The first ${formatCount(hidden)} are not shown.`}
     </p>
     <ol class="order">
       ${cards.map(({ who, what, state, colour }) => html`<li class="${colour}" data-step><span>${who}</span><span class="what">${what}</span><span class="state">${state}</span></li>`)}
     </ol>
-    <div class="walk noprint" data-scripted hidden>
-      <button class="button" type="button" data-walk="-1" aria-label="One step back">←</button>
-      <button class="button" type="button" data-walk="1" aria-label="One step on">→</button>
-      <button class="button" type="button" data-walk="end">Jump to the impossible one</button>
+    <div class="step-controls noprint" data-scripted hidden>
+      <button class="button" type="button" data-move="-1" aria-label="Previous step">←</button>
+      <button class="button" type="button" data-move="1" aria-label="Next step">→</button>
+      <button class="button" type="button" data-move="end">Jump to the impossible operation</button>
     </div>
     <output class="description" aria-live="polite" data-description>${cards.at(-1)?.description ?? ''}</output>
   </div>`;
@@ -54,9 +56,9 @@ function order({ order: steps, operations, verified }: Counterexample, cards: re
 
 const alternatives = ({ alternatives: tried, verified }: Counterexample): Markup =>
   html`<div>
-    <h3>${tried.length > 0 ? 'What else could have happened, and why it did not' : 'No other order is legal'}</h3>
+    <h3>${tried.length > 0 ? 'Alternatives ruled out' : 'No other order is legal'}</h3>
     <p class="sub">
-      ${verified ? 'A second, independent search found no legal order either.' : 'Each was tried; none is legal.'}
+      ${verified ? 'A second, independent search found no legal order either.' : 'All orders were tried, and none is legal.'}
     </p>
     ${
       tried.length > 0 &&

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { numbered } from './reasons.ts';
 
-test('several reasons for the same two operations have one number', () => {
+test('constraints on the same two operations share a number', () => {
   const reasons = [
     { before: 1, after: 2, rule: 'reads-from', why: 'Only #1 wrote it.' },
     { before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },

@@ -1,4 +1,6 @@
-/** The reasons of an incident, numbered. Several for the same two operations are one, with one arrow. */
+/**
+ * Numbers the ordering constraints of an incident. Constraints on the same two operations are merged into one arrow.
+ */
 import type { Reason } from '../../../src/report/incident.ts';
 import { clip } from '../../wording.ts';
 
@@ -12,7 +14,7 @@ export function numbered(reasons: readonly Reason[]): readonly NumberedReason[] 
     const pair = `${reason.before} ${reason.after}`;
     const known = pairs.get(pair);
     const why = clip(reason.why, 400);
-    // What a read saw says less than why it came too late.
+    // Prefer any other rule to reads-from, which explains least about why a read is illegal.
     const rule = known === undefined || known.rule === 'reads-from' ? reason.rule : known.rule;
     pairs.set(pair, { ...reason, rule, why: known === undefined ? why : `${known.why} ${why}` });
   }

@@ -1,4 +1,7 @@
-/** For replicas that differ: the writes of what they hold, and below them the nodes with what each held in the end. */
+/**
+ * Builds the lanes for diverged replicas: the writes of the conflicting values, and below them the final value on each
+ * node.
+ */
 import { type HistoryEvent, type Operation, type Value, keyedOperations, operationsIn } from 'knossos-ts';
 import type { Evidence } from '../../../src/report/incident.ts';
 import { moment, shown, shownKey } from '../../wording.ts';
@@ -9,7 +12,7 @@ export type Replicas = Extract<Evidence, { kind: 'replicas' }>;
 
 const textOf = (value: Value): string => shown(value, 10_000);
 
-/** The last write of each value that a node held, and the write that disappeared. */
+/** Returns the last write of each value that a node held, plus the lost write. */
 export function writesOf({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {
   const last = new Map<string, Operation>();
   const values = new Set(held.map(({ value }) => textOf(value)));
@@ -22,18 +25,21 @@ export function writesOf({ key, held, lost }: Replicas, history: readonly Histor
   return [...writes, ...(lost === null ? [] : [lost])].toSorted((one, other) => one.invokedAt - other.invokedAt);
 }
 
-/** Adds what each node held to its lane. What fewer nodes hold is marked, unless a lost write is accused instead. */
+/**
+ * Adds each node's final value to its lane. If the values differ, the offending nodes are marked. If they agree, all
+ * nodes are marked, unless a lost write is marked instead.
+ */
 export function withHeld(
   lanes: readonly Lane[],
   { key, held, lost }: Replicas,
-  accused: readonly string[],
+  offending: readonly string[],
 ): readonly Lane[] {
   const end = Math.max(0, ...held.map(({ at }) => at));
   const differ = new Set(held.map(({ value }) => textOf(value))).size > 1;
   return lanes.map((lane) => {
     const own = held.filter(({ node }) => laneName(node) === lane.name);
     const items = own.map(({ node, value, at }): Item => {
-      const wrong = differ ? accused.includes(node) : lost === null;
+      const wrong = differ ? offending.includes(node) : lost === null;
       return {
         from: end / 1e9,
         to: end / 1e9,

@@ -6,11 +6,11 @@ import { sceneOf } from './scene-of.ts';
 
 const sceneIn = ({ run, history }: Fixture): Scene => sceneOf(run.incidents![0]!, run, history).scene;
 
-/** `name: what is in it`; what was wrong in capitals. */
+/** Formats a lane as `name: items`, with impossible items in capitals. */
 const told = ({ name, items }: Lane): string =>
   `${name}: ${items.map(({ look, label }) => (look === 'impossible' ? label.toUpperCase() : label)).join(' | ')}`;
 
-test('a key is told by its processes, by those who met the same later, and by the roles of all nodes', () => {
+test('a key violation shows its processes, later impossible operations, and the roles of all nodes', () => {
   const { lanes, arrows, faults } = sceneIn(violated());
   expect(lanes.map(told)).toEqual([
     'process 1: write 41',
@@ -29,18 +29,18 @@ test('a key is told by its processes, by those who met the same later, and by th
     [3, ''],
   ]);
   expect(faults).toMatchObject([
-    { label: 'partition n1 (primary) n2 | n3 n4 n5 · until 28.10 s', begins: true, ends: false, from: 18.062 },
+    { label: 'partition n1 (primary) n2 | n3 n4 n5 · until 28.10 s', starts: true, ends: false, from: 18.062 },
   ]);
 });
 
-test('a node that failed is accused, and marked where it stopped', () => {
+test('a crashed node is marked at the time of the crash', () => {
   const { lanes } = sceneIn(crashed());
-  expect(lanes.filter(({ accused }) => accused).map(told)).toEqual([
-    'n5: down | follower, term 3 | down | STOPPED ITSELF',
+  expect(lanes.filter(({ offending }) => offending).map(told)).toEqual([
+    'n5: down | follower, term 3 | down | CRASHED',
   ]);
 });
 
-test('transactions are told by their numbers', () => {
+test('transactions are labeled by id', () => {
   const { lanes, arrows } = sceneIn(transactions());
   expect(lanes.map(told).slice(0, 3)).toEqual(['process 3: txn #0', 'process 6: TXN #2', 'process 8: txn #3']);
   expect(arrows.map(({ before, after }) => [before, after])).toEqual([
@@ -50,7 +50,7 @@ test('transactions are told by their numbers', () => {
   ]);
 });
 
-test('replicas show what each held, and who wrote it', () => {
+test('diverged replicas show each final value and its write', () => {
   expect(sceneIn(diverged()).lanes.map(told)).toEqual([
     'process 4: write 105',
     'process 8: write 106',
@@ -62,11 +62,11 @@ test('replicas show what each held, and who wrote it', () => {
   ]);
 });
 
-test('a lost write is accused instead of the replicas, if they agree', () => {
+test('a lost write is marked instead of the replicas if they agree', () => {
   const { run, history } = diverged();
   const [incident] = run.incidents!;
   const { evidence } = incident!;
-  if (evidence.kind !== 'replicas') throw new Error('Not about replicas');
+  if (evidence.kind !== 'replicas') throw new Error('Expected evidence about replicas');
   const held = evidence.held.map((one) => ({ ...one, value: 105 }));
   const lost = { id: 99, process: 8, f: 'write', key: 'k5', input: 106, type: 'ok', output: null } as const;
   const operation = { ...lost, called: 99, returned: 100, invokedAt: 27.91e9, completedAt: 27.92e9 };
@@ -75,7 +75,7 @@ test('a lost write is accused instead of the replicas, if they agree', () => {
   expect(scene.lanes[1]?.items[0]?.verdict).toBe('lost');
 });
 
-test('missing progress shows until when clients were served', () => {
+test('a stall shows when operations last succeeded', () => {
   const [write, read] = sceneIn(stuck()).lanes.map(told);
   expect([write, read]).toEqual(['write: 6 successes | NONE IN 37.6 S', 'read: 13 successes | NONE IN 36.8 S']);
 });

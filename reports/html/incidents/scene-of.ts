@@ -1,4 +1,4 @@
-/** Makes the drawing of an incident from its evidence: what was done on top, the nodes below, the faults behind both. */
+/** Builds the drawing of an incident from its evidence: operations on top, nodes below, and faults behind both. */
 import type { HistoryEvent, Operation } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, Stretch } from '../../../src/report/incident.ts';
@@ -14,7 +14,7 @@ import { serviceLanes } from './service-lanes.ts';
 
 export interface Drawn {
   readonly scene: Scene;
-  /** What the drawing leaves out, in whole sentences. */
+  /** Sentences that tell the reader what the drawing omits. */
   readonly notes: readonly string[];
 }
 
@@ -34,16 +34,16 @@ export function sceneOf(incident: Incident, run: RunReport, history: readonly Hi
   );
   return {
     scene: {
-      title: `What happened from ${moment(drawn.from, 2)} to ${moment(drawn.to, 2)}, by process and by node`,
+      title: `Timeline of processes and nodes from ${moment(drawn.from, 2)} to ${moment(drawn.to, 2)}`,
       lanes,
       faults: bands,
       arrows: arrowsOf(told),
       quiet: incident.quiet.map(({ from, to }) => ({ from: from / 1e9, to: to / 1e9 })),
     },
     notes: [
-      ...(hidden ? [`${pluralize(hidden, 'more operation')} left out.`] : []),
+      ...(hidden ? [`${pluralize(hidden, 'more operation')} not shown.`] : []),
       ...(later ? [`${pluralize(later, 'more operation')} on the same keys cannot be explained either.`] : []),
-      ...(leftOut > 0 ? [`${pluralize(leftOut, 'more fault')} at that time: see the table of faults.`] : []),
+      ...(leftOut > 0 ? [`${pluralize(leftOut, 'more fault')} at that time: see the Faults section.`] : []),
     ],
   };
 }
@@ -53,14 +53,17 @@ const nothing: Told = { operations: [], impossible: -1, alsoImpossible: [], reas
 function toldBy({ evidence }: Incident, history: readonly HistoryEvent[]): Told {
   if (evidence.kind === 'key' || evidence.kind === 'cycle') return evidence;
   if (evidence.kind !== 'replicas') return nothing;
-  const accused = evidence.lost === null ? {} : { impossible: evidence.lost.id };
-  return { ...nothing, operations: writesOf(evidence, history), ...accused };
+  const offending = evidence.lost === null ? {} : { impossible: evidence.lost.id };
+  return { ...nothing, operations: writesOf(evidence, history), ...offending };
 }
 
-/** A fault that began this many times earlier than everything else lasted is not drawn from its beginning. */
+/**
+ * A fault is drawn from its start only if it started at most this many incident durations (or one second) before the
+ * incident.
+ */
 const longestBefore = 3;
 
-/** The window, everything that is drawn in it, and the faults; these at least with their ends. */
+/** Returns the interval to draw. It covers the incident window, all drawn items, and at least the end of each fault. */
 function extentOf(
   incident: Incident,
   operations: readonly Operation[],
@@ -84,7 +87,7 @@ function extentOf(
 
 const isServed = ({ type, process }: HistoryEvent): boolean => type === 'ok' && process !== 'nemesis';
 
-/** A little before the last success, so that it is seen. */
+/** Returns a time shortly before the last successful operation, so that the drawing includes it. */
 function servedBefore(history: readonly HistoryEvent[], { from, to }: Stretch): number {
   let place = placeAt(history, to + 1) - 1;
   while (place >= 0 && !isServed(history[place] as HistoryEvent)) place--;
@@ -92,7 +95,7 @@ function servedBefore(history: readonly HistoryEvent[], { from, to }: Stretch): 
   return Math.max(0, start - (to - start) / 5);
 }
 
-/** Marks what was wrong at the nodes themselves: what they hold, or that they stopped. */
+/** Adds the final values of replicas, or the crashes, to the node lanes. */
 function withMarks(
   lanes: readonly Lane[],
   { nodes, evidence, window }: Incident,
@@ -115,7 +118,7 @@ const crashAt = (at: number): Item => ({
   operation: null,
   open: false,
   colour: '',
-  label: 'stopped itself',
+  label: 'crashed',
   verdict: '',
-  lines: ['Stopped itself', `at ${moment(at)}`],
+  lines: ['Crashed', `at ${moment(at)}`],
 });

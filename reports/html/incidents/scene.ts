@@ -1,14 +1,14 @@
 /**
- * What the drawing of an incident shows, computed before the page is written. The page script (client/drawing/) places
- * it, so that it fits any width. All times are seconds since the run began.
+ * The contents of an incident drawing, computed when the page is written. The page script (client/drawing/) lays it out
+ * for the current width. All times are in seconds since the start of the run.
  */
 export interface Scene {
-  /** For screen readers. */
+  /** The label for screen readers. */
   readonly title: string;
   readonly lanes: readonly Lane[];
   readonly faults: readonly FaultBand[];
   readonly arrows: readonly Arrow[];
-  /** Stretches of which nothing is drawn: the axis is cut there. */
+  /** Intervals with nothing to draw, where the time axis has a break. */
   readonly quiet: readonly Span[];
 }
 
@@ -18,51 +18,51 @@ export interface Span {
 }
 
 export interface Lane {
-  /** Lanes of nodes are lower than those in which operations are explained. */
-  readonly kind: 'story' | 'node';
+  /** Node lanes are drawn with less height than operation lanes. */
+  readonly kind: 'operations' | 'node';
   readonly name: string;
-  /** Whether it is a node that was at fault. */
-  readonly accused: boolean;
+  /** Whether this is the lane of an offending node. */
+  readonly offending: boolean;
   readonly more: string;
   readonly items: readonly Item[];
 }
 
 export interface Item extends Span {
   /**
-   * `impossible` is what was wrong, and there may be more of it (`also`). `operation`: what proves it. Nodes have roles,
-   * and are the primary (`leads`) or `down`.
+   * How the item is drawn. `impossible` is the violation, `also` a further violation, and `operation` an operation that
+   * the counterexample needs. A node has a `role`, is the leader (`leads`), or is `down`.
    */
   readonly look: 'impossible' | 'also' | 'operation' | 'role' | 'leads' | 'down';
-  /** The id of the operation, if it is one. */
+  /** The operation id, or null if the item is not an operation. */
   readonly operation: number | null;
-  /** It goes on beyond the drawing: an operation that was never answered, or a role that is kept. */
+  /** Whether the item extends past the drawing: an indeterminate operation, or a role that the node still holds. */
   readonly open: boolean;
-  /** The class of a function. */
+  /** The CSS class of the operation type. */
   readonly colour: string;
   readonly label: string;
-  /** What is wrong with it, in a word that follows the label where there is room. */
+  /** A word for the violation, appended to the label if there is space. */
   readonly verdict: string;
-  /** More about it. The first line is a title. */
+  /** The tooltip. The first line is its title. */
   readonly lines: readonly string[];
 }
 
 export interface FaultBand extends Span {
   readonly colour: string;
   readonly label: string;
-  /** Whether it began and ended within the drawing. */
-  readonly begins: boolean;
+  /** Whether the fault starts within the drawing. `ends` is the same for its end. */
+  readonly starts: boolean;
   readonly ends: boolean;
-  /** The names of the lanes of the nodes that suffered from it. */
+  /** The lane names of the affected nodes. */
   readonly nodes: readonly string[];
 }
 
-/** Why one operation comes before another. The reader finds the reason by its number. */
+/** An ordering constraint between two operations. Its number refers to the list below the drawing. */
 export interface Arrow {
   readonly number: number;
   readonly before: number;
   readonly after: number;
   readonly rule: string;
-  /** By how much, if that matters. */
+  /** The time between the two operations for a real-time constraint; otherwise empty. */
   readonly gap: string;
   readonly why: string;
 }

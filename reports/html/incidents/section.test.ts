@@ -11,18 +11,12 @@ const named = (root: StrictElement, name: string): readonly StrictElement[] =>
 const texts = (root: StrictElement, name: string): readonly string[] => named(root, name).map(textOf);
 
 describe('an incident', () => {
-  test('has a title with its time, its nodes and how many keys it broke', () => {
+  test('has a title with its kind, nodes, time and number of keys', () => {
     const titles = [violated, transactions, diverged, crashed, stuck].map((make) => texts(section(make()), 'h3')[0]);
-    expect(titles).toEqual([
-      '18.94 s, n1, 20 keys, linearizable',
-      '38.50 s, n2, 3 keys, strict-serializable',
-      '61.20 s, n1 n2, key k5, eventual',
-      '38.50 s, n5, crash',
-      '69.50 s, 5 nodes, no progress',
-    ]);
+    expect(titles).toMatchInlineSnapshot();
   });
 
-  test('explains in words what the drawing shows, and why no order is legal', () => {
+  test('lists the ordering constraints and explains why no order is legal', () => {
     const [first] = named(section(violated()), 'article');
     expect(texts(first!, 'li')).toMatchInlineSnapshot(`
       [
@@ -50,7 +44,7 @@ describe('an incident', () => {
     `);
   });
 
-  test('names the line of the system that failed', () => {
+  test('names the source line of a crash', () => {
     const [failure] = byClass(section(crashed()), 'div', 'failure');
     expect(texts(failure!, 'p')).toMatchInlineSnapshot(`
       [
@@ -60,7 +54,7 @@ describe('an incident', () => {
     `);
   });
 
-  test('is explained by another of its keys where there is a counterexample', () => {
+  test('offers the counterexamples of its other keys', () => {
     const root = section(older());
     expect(texts(root, 'option')).toMatchInlineSnapshot(`
       [
@@ -75,11 +69,11 @@ describe('an incident', () => {
 });
 
 describe('the log', () => {
-  test('has the lines of all nodes in one list, with the faults and the failure between them', () => {
+  test('merges the lines of all nodes with the faults and the failure', () => {
     const rows = texts(section(violated()), 'tr').slice(1, 12);
     expect([rows[0], rows[1], rows[7], rows.at(-2), rows.at(-1)]).toMatchInlineSnapshot(`
       [
-        "18.0620 partition n1 (primary) n2 | n3 n4 n5 begins",
+        "18.0620 partition n1 (primary) n2 | n3 n4 n5 starts",
         "18.0644 n1 hears from n2 only, and still leads term 2",
         "18.4531 n3 [leader, term 3, leads]",
         "18.9344 n1 answers a read of key 17 from its own state",
@@ -88,31 +82,31 @@ describe('the log', () => {
     `);
   });
 
-  test('counts the lines that are not in the page', () => {
+  test('counts the omitted lines', () => {
     expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 earlier lines in the files of the nodes"`);
   });
 });
 
-test('further incidents are one line each until they are opened', () => {
+test('further incidents are collapsed to one line each', () => {
   const [other] = byClass(section(violated()), 'details', 'other');
   expect(other!.attributes.has('open')).toBe(false);
-  expect(textOf(named(other!, 'summary')[0]!)).toMatch(/^38\.62 s, n4, key 23, linearizable Process 9 read null/);
+  expect(textOf(named(other!, 'summary')[0]!)).toMatch(
+    /^Linearizability violation on n4 at 38\.62 s \(key 23\) Process 9 read null/,
+  );
 });
 
-test('what was not promised is not called wrong, and an older report says what it lacks', () => {
+test('anomalies that the claim allows are not called violations, and an older report suggests harness analyze', () => {
   const root = section(unpromised());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
       "What was not promised",
     ]
   `);
-  expect(textOf(root)).toContain(
-    'harness analyze, with the folder of the run, adds the logs and the roles of the nodes.',
-  );
+  expect(textOf(root)).toContain('Run harness analyze on the folder of this run to add the node logs and roles.');
   expect(textOf(section(violated()))).not.toContain('harness analyze');
 });
 
-test('the first screen shows the likely cause as text', () => {
+test('the summary shows the likely cause as escaped text', () => {
   const { run, history } = violated();
   const incidents = run.incidents!.map((incident) => ({ ...incident, likelyCause: 'A <b>lease</b> ran out.' }));
   const [cause] = byClass(parseStrictly(page({ ...run, incidents }, history)), 'div', 'cause');

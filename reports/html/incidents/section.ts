@@ -1,10 +1,12 @@
-/** What went wrong: each incident once, with its drawing, the log of its nodes, and the proof. The first one is open. */
+/**
+ * The incidents section. Each incident has a drawing, the node logs and a counterexample. Only the first is expanded.
+ */
 import type { HistoryEvent, Value } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { incidentsOf } from '../../incidents.ts';
-import { clip, moment, shown, shownKey } from '../../wording.ts';
+import { clip, modelTitle, moment, shown, shownKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { caseOf } from './case.ts';
 import { circumstances } from './circumstances.ts';
@@ -14,9 +16,9 @@ const most = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
 export const hasIncidents = (run: RunReport): boolean => incidentsOf(run).length > 0;
 
-/** A promise that was kept may still allow what a stronger one forbids. */
+/** Returns the section title. A history that satisfies the claimed model may still violate a stronger one. */
 export const incidentsTitle = (run: RunReport): string =>
-  incidentsOf(run).some(({ promised }) => promised) ? 'What went wrong' : 'What was not promised';
+  incidentsOf(run).some(({ promised }) => promised) ? 'Violations' : 'Allowed anomalies';
 
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
   const all = incidentsOf(run);
@@ -27,11 +29,11 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
     <div class="section-head">
       <div>
         <h2 id="incidents-title">${incidentsTitle(run)}</h2>
-        ${run.incidents === undefined && html`<p>An earlier version made this report: harness analyze, with the folder of the run, adds the logs and the roles of the nodes.</p>`}
+        ${run.incidents === undefined && html`<p>This report was written by an earlier version. Run harness analyze on the folder of this run to add the node logs and roles.</p>`}
       </div>
     </div>
     <article class="card" data-incident aria-label="${titleOf(first)}">
-      ${!first.promised && html`<p class="say">${first.sentence}</p>`} ${body(first, run, history, most.log)}
+      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`} ${body(first, run, history, most.log)}
     </article>
     ${others.map(
       (incident) =>
@@ -46,15 +48,14 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
   </section>`;
 }
 
-/** `18.94 s, n1, 5 keys` */
+/** Formats a title such as `Linearizability violation on n1 at 18.94 s (5 keys)`. */
 function titleOf({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
   const [key] = keys;
-  const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(' ');
+  const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
-  const kinds = { crash: 'crash', progress: 'no progress', replicas: '', key: '', cycle: '' } as const;
-  return [moment(window.to, 2), where, what, models[0] ?? kinds[evidence.kind]]
-    .filter((part) => part !== '')
-    .join(', ');
+  const kinds = { crash: 'Crash', progress: 'No progress', replicas: 'Divergence', key: 'Violation', cycle: 'Cycle' };
+  const kind = models[0] === undefined ? kinds[evidence.kind] : `${modelTitle(models[0])} violation`;
+  return `${kind}${where && ` on ${where}`} at ${moment(window.to, 2)}${what && ` (${what})`}`;
 }
 
 function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {
@@ -68,7 +69,7 @@ function body(incident: Incident, run: RunReport, history: readonly HistoryEvent
 
 const textOf = (value: Value): string => shown(value, 10_000);
 
-/** The same incident, explained by the counterexamples of its other keys. */
+/** Returns a copy of the incident for each other key that has a counterexample. */
 function otherKeys(incident: Incident, { models }: RunReport): readonly Incident[] {
   const { evidence, keys } = incident;
   if (evidence.kind !== 'key') return [];
@@ -85,7 +86,7 @@ function otherKeys(incident: Incident, { models }: RunReport): readonly Incident
 function chooser(cases: readonly Incident[], keyCount: number): Markup {
   const more = keyCount - cases.length;
   return html`<label class="noprint">
-    <span class="sr">Key shown</span>
+    <span class="sr">Key to show</span>
     <select class="field" data-choose>
       ${cases.map(
         ({ evidence }, index) =>
@@ -94,7 +95,7 @@ function chooser(cases: readonly Incident[], keyCount: number): Markup {
             key ${shownKey(evidence.counterexample.key, 24)} · ${pluralize(evidence.operations.length, 'operation')}
           </option>`,
       )}
-      ${more > 0 && html`<option disabled>and ${pluralize(more, 'more key')} like them</option>`}
+      ${more > 0 && html`<option disabled>and ${pluralize(more, 'more key')}</option>`}
     </select>
   </label>`;
 }

@@ -1,4 +1,4 @@
-/** For an incident without a wrong answer: when clients were served, by function, and since when they were not. */
+/** Builds the lanes for an incident without progress: when operations of each type succeeded, and when they stopped. */
 import type { HistoryEvent } from 'knossos-ts';
 import { printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
@@ -9,7 +9,7 @@ import { placeAt } from './place-at.ts';
 import type { Item, Lane } from './scene.ts';
 
 const mostLanes = 4;
-/** Successes that are further apart than this share of the drawing are separate bars. */
+/** Successes further apart than this fraction of the drawing get separate bars. */
 const gapShare = 0.04;
 
 interface Served {
@@ -20,7 +20,7 @@ interface Served {
 
 const endOf = (times: readonly number[]): number => times.at(-1) ?? 0;
 
-/** The function that was not served for the longest time comes first. */
+/** Returns a lane per operation type, starting with the type that has gone longest without a success. */
 export function serviceLanes(history: readonly HistoryEvent[], drawn: Stretch): readonly Lane[] {
   const successes = new Map<string, number[]>();
   for (let place = placeAt(history, drawn.from); place < history.length; place++) {
@@ -62,14 +62,14 @@ function laneOf(f: string, times: readonly number[], drawn: Stretch, first: bool
     colour: '',
     label: `none in ${duration(drawn.to - since)}`,
     verdict: '',
-    lines: [`${name}: nothing succeeded in ${duration(drawn.to - since)}`, `since ${moment(since)}`],
+    lines: [`${name}: no success for ${duration(drawn.to - since)}`, `since ${moment(since)}`],
   };
   const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapShare;
   return {
-    kind: 'story',
+    kind: 'operations',
     name,
-    accused: false,
-    more: 'of all clients',
+    offending: false,
+    more: 'all clients',
     items: matters ? [...served, stalled] : served,
   };
 }

@@ -1,4 +1,4 @@
-/** Type, space, and what every part of the page shares. */
+/** Typography, spacing and shared components. */
 const css = String.raw;
 
 export const baseStyle: string = css`
@@ -64,7 +64,7 @@ export const baseStyle: string = css`
   a:hover {
     text-decoration-color: currentColor;
   }
-  /* What a value in right-to-left letters says must not reorder the words around it. */
+  /* A right-to-left value must not reorder the surrounding text. */
   :is(b, small, span, code, a) {
     unicode-bidi: isolate;
   }

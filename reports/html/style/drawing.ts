@@ -1,4 +1,4 @@
-/** Incidents drawn: operations and nodes as bars in lanes over time. */
+/** Incident drawings: operations and nodes as bars on a timeline. */
 import { sizes } from '../client/drawing/texts.ts';
 
 const css = String.raw;
@@ -28,7 +28,7 @@ export const drawingStyle: string = css`
     font-size: ${sizes.name}px;
     font-weight: 600;
   }
-  .drawing .name.accused {
+  .drawing .name.offending {
     fill: var(--bad);
   }
   .drawing .more {
@@ -38,7 +38,7 @@ export const drawingStyle: string = css`
   .drawing .value {
     font: 500 ${sizes.value}px var(--mono);
   }
-  .drawing .value.accused {
+  .drawing .value.offending {
     fill: color-mix(in srgb, var(--bad) 80%, var(--ink));
     font-weight: 600;
   }
@@ -57,7 +57,7 @@ export const drawingStyle: string = css`
   .drawing text.fault {
     font-size: ${sizes.fault}px;
     font-weight: 600;
-    /* Where faults overlap, what is behind is darker. */
+    /* Extra contrast, because overlapping faults darken the background. */
     fill: color-mix(in srgb, var(--c) 75%, var(--ink));
   }
   .drawing .tick {
@@ -144,11 +144,11 @@ export const drawingStyle: string = css`
     stroke: var(--ink-3);
     stroke-dasharray: 2 3;
   }
-  .drawing .item.waits {
+  .drawing .item.pending {
     opacity: 0.25;
   }
   .drawing .item:focus-visible rect,
-  .drawing .item.lit rect {
+  .drawing .item.highlighted rect {
     stroke: var(--focus);
     stroke-width: 3;
     stroke-dasharray: none;
@@ -173,11 +173,11 @@ export const drawingStyle: string = css`
     fill: var(--card);
     stroke: var(--ink);
   }
-  .drawing .arrow:is(:hover, :focus, .lit) :is(.line, circle) {
+  .drawing .arrow:is(:hover, :focus, .highlighted) :is(.line, circle) {
     stroke: var(--focus);
     stroke-width: 2.25;
   }
-  .drawing .arrow:is(:hover, :focus, .lit) .tip {
+  .drawing .arrow:is(:hover, :focus, .highlighted) .tip {
     fill: var(--focus);
   }
 `;

@@ -1,4 +1,4 @@
-/** The fonts of the page. It carries none, so these are what readers may have. */
+/** The font stacks. The page embeds no fonts, so these list commonly installed ones. */
 export const sans: string =
   "Inter, ui-sans-serif, system-ui, -apple-system, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif";
 

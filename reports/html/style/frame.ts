@@ -1,4 +1,4 @@
-/** The bar above, the footer, and the hint. */
+/** The top bar, the footer and the tooltip. */
 const css = String.raw;
 
 export const frameStyle: string = css`
@@ -73,7 +73,7 @@ export const frameStyle: string = css`
     flex-wrap: wrap;
     justify-content: space-between;
   }
-  #hint {
+  #tooltip {
     position: fixed;
     z-index: 40;
     max-width: min(340px, calc(100vw - 16px));

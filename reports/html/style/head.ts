@@ -1,4 +1,4 @@
-/** The first screen. */
+/** The verdict summary and the key figures. */
 const css = String.raw;
 
 export const headStyle: string = css`
@@ -31,62 +31,62 @@ export const headStyle: string = css`
     text-wrap: pretty;
   }
 
-  .circumstances {
+  .context {
     margin-top: 20px;
     display: flex;
     flex-wrap: wrap;
     gap: 12px 48px;
   }
-  .circumstances > div {
+  .context > div {
     min-width: 0;
     max-width: 76ch;
   }
-  .circumstances > .cause {
+  .context > .cause {
     flex-basis: 100%;
   }
   .verdict > .sub {
     margin-top: 12px;
   }
-  .circumstances dt {
+  .context dt {
     font-size: 12px;
     color: var(--ink-3);
   }
-  .circumstances dd {
+  .context dd {
     font-weight: 500;
   }
-  .circumstances small {
+  .context small {
     font-size: 12.5px;
     font-weight: 400;
     color: var(--ink-2);
   }
-  .circumstances dd > small {
+  .context dd > small {
     margin-left: 8px;
   }
-  .circumstances dd.more > small {
+  .context dd.more > small {
     margin-left: 0;
   }
 
-  .ladder {
+  .claims {
     margin-top: 20px;
     display: flex;
     flex-wrap: wrap;
     gap: 8px 28px;
     font-size: 13px;
   }
-  .rung small::before {
+  .claim small::before {
     content: '· ';
   }
-  .rung {
+  .claim {
     display: flex;
     gap: 8px;
   }
-  .rung .mark {
+  .claim .mark {
     margin-top: 2px;
   }
-  .rung .word {
+  .claim .word {
     color: var(--c);
   }
-  .ladder small {
+  .claims small {
     font-size: 12.5px;
     color: var(--ink-2);
   }
@@ -157,10 +157,10 @@ export const headStyle: string = css`
     .verdict {
       padding-top: 28px;
     }
-    .circumstances {
+    .context {
       margin-top: 16px;
     }
-    .ladder {
+    .claims {
       display: grid;
       gap: 6px;
     }
@@ -175,7 +175,7 @@ export const headStyle: string = css`
     .command > span {
       grid-column: 1 / -1;
     }
-    /* One line, so that what went wrong stays near. */
+    /* Keep the command on one line, so that the first incident stays near the top. */
     .command code {
       overflow-x: auto;
       white-space: nowrap;

@@ -1,4 +1,4 @@
-/** Incidents in words: their reasons, the proof, and the log of the nodes. */
+/** The text parts of an incident: ordering constraints and the counterexample. */
 const css = String.raw;
 
 export const incidentsStyle: string = css`
@@ -14,12 +14,12 @@ export const incidentsStyle: string = css`
   .incident-head > label {
     max-width: 100%;
   }
-  article > .say,
-  article > .circumstances {
+  article > .sentence,
+  article > .context {
     margin: 0;
     padding: 20px 28px 0;
   }
-  .say {
+  .sentence {
     font-size: 16px;
     line-height: 1.5;
     max-width: 76ch;
@@ -74,8 +74,8 @@ export const incidentsStyle: string = css`
     line-height: 15px;
     text-align: center;
   }
-  .reasons li.lit,
-  .transactions li.lit {
+  .reasons li.highlighted,
+  .transactions li.highlighted {
     background: var(--sunk);
   }
   .transactions li {
@@ -85,7 +85,7 @@ export const incidentsStyle: string = css`
   .transactions b {
     color: var(--c);
   }
-  .transactions b.accused {
+  .transactions b.offending {
     color: var(--bad);
   }
   .transactions small {
@@ -119,17 +119,17 @@ export const incidentsStyle: string = css`
     --c: var(--bad);
     box-shadow: inset 0 0 0 1px var(--c);
   }
-  .token.lit {
+  .token.highlighted {
     box-shadow: inset 0 0 0 1.5px var(--c);
   }
-  .proof-of {
+  .counterexample {
     border-top: 1px solid var(--hair);
   }
-  .proof-of > summary {
+  .counterexample > summary {
     padding: 12px 28px;
     font-weight: 500;
   }
-  .proof-of > .say {
+  .counterexample > .sentence {
     padding: 6px 28px 18px;
   }
 
@@ -181,18 +181,18 @@ export const incidentsStyle: string = css`
   .order li.now {
     box-shadow: 0 0 0 2px color-mix(in srgb, var(--focus) 40%, transparent);
   }
-  .order li.dead.done {
+  .order li.rejected.done {
     border-color: var(--bad);
     background: var(--bad-soft);
     color: var(--bad);
   }
-  .order li.dead.done .what {
+  .order li.rejected.done .what {
     color: var(--bad);
   }
-  .order li.dead.done .state {
+  .order li.rejected.done .state {
     border-color: var(--bad-line);
   }
-  .walk {
+  .step-controls {
     display: flex;
     gap: 8px;
     margin-top: 14px;
@@ -236,7 +236,7 @@ export const incidentsStyle: string = css`
     fill: var(--ink-3);
   }
 
-  .outcome-found .order li.dead.done {
+  .outcome-found .order li.rejected.done {
     background: none;
   }
 
@@ -256,10 +256,10 @@ export const incidentsStyle: string = css`
     .transactions,
     .failure,
     figcaption,
-    .proof-of > summary,
-    .proof-of > .say,
-    article > .say,
-    article > .circumstances {
+    .counterexample > summary,
+    .counterexample > .sentence,
+    article > .sentence,
+    article > .context {
       padding-left: 16px;
       padding-right: 16px;
     }

@@ -1,4 +1,4 @@
-/** The lines that nodes logged around an incident. */
+/** The node logs of an incident. */
 const css = String.raw;
 
 export const nodeLogStyle: string = css`

@@ -60,7 +60,7 @@ export const operationsStyle: string = css`
     font-size: 12px;
     font-weight: 500;
   }
-  /* Below the outline of the list. */
+  /* Keep the rows below the focus outline of the list. */
   .space {
     position: relative;
     z-index: -1;
@@ -185,15 +185,15 @@ export const operationsStyle: string = css`
     bottom: 50%;
     background: var(--c);
   }
-  .rows .clients .goes-on {
+  .rows .clients .continues {
     bottom: 0;
   }
-  .rows .clients .begins {
+  .rows .clients .starts {
     top: calc(50% - 3px);
     bottom: calc(50% - 3px);
     border-radius: 3px;
   }
-  .rows .clients .begins.goes-on {
+  .rows .clients .starts.continues {
     bottom: 0;
     border-radius: 3px 3px 0 0;
   }
@@ -208,7 +208,7 @@ export const operationsStyle: string = css`
     font-size: 12.5px;
     color: var(--ink-2);
   }
-  .onpaper {
+  .print-only {
     display: none;
   }
 
@@ -257,7 +257,7 @@ export const operationsStyle: string = css`
     }
   }
   @media print {
-    .onpaper {
+    .print-only {
       display: block;
     }
   }

@@ -1,4 +1,4 @@
-/** The colours of the page, for light and dark; tests/browser checks their contrast. */
+/** The light and dark colors of the page. tests/browser checks their contrast. */
 import { colours } from '../../colours.ts';
 import { mono, sans } from './fonts.ts';
 

@@ -18,11 +18,11 @@ export const plotsStyle: string = css`
     overflow: hidden;
     cursor: crosshair;
     user-select: none;
-    /* One finger scrolls the page up and down, and moves the plots sideways. */
+    /* A vertical swipe scrolls the page, and a horizontal swipe pans the plots. */
     touch-action: pan-y;
     outline-offset: -2px;
   }
-  .track.leads {
+  .track.clickable {
     cursor: pointer;
   }
   .track figcaption {

@@ -1,4 +1,4 @@
-/** Marks, swatches, and the colours that belong to a tone, a function or a kind of fault. */
+/** Icons, swatches, and the colors of tones, operation types and kinds of fault. */
 const css = String.raw;
 
 export const signsStyle: string = css`

@@ -1,4 +1,4 @@
-/** The one stylesheet of the page. */
+/** The complete stylesheet of the page of a run. */
 import { baseStyle } from './base.ts';
 import { frameStyle } from './frame.ts';
 import { headStyle } from './head.ts';

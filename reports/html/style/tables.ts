@@ -1,4 +1,4 @@
-/** Faults, coverage, findings, files; and the page on paper. */
+/** Tables, lists and print styles. */
 const css = String.raw;
 
 export const tablesStyle: string = css`
@@ -71,7 +71,7 @@ export const tablesStyle: string = css`
   .meter .part {
     fill: var(--ok);
   }
-  .nothing {
+  .empty {
     padding: 16px 18px;
     color: var(--ink-2);
   }
@@ -180,7 +180,7 @@ export const tablesStyle: string = css`
     }
     header.top,
     .noprint,
-    #hint {
+    #tooltip {
       display: none !important;
     }
     .wrap {

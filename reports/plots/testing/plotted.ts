@@ -3,7 +3,7 @@ import { type WrittenOperation, writtenHistory } from '../../testing/written-his
 import type { View } from '../frame.ts';
 import type { PlottedRun } from '../plotted-run.ts';
 
-/** A run of 10 seconds with these operations. `impossible`, `stale`: places in the list. */
+/** Builds a 10-second run from operations. `impossible` and `stale` are indexes into `written`. */
 export function plotted(
   written: readonly WrittenOperation[],
   { impossible = [], stale = [], ...more }: { impossible?: number[]; stale?: number[] } & Partial<PlottedRun> = {},
@@ -35,7 +35,7 @@ export const wholeRun: View = {
   isTimed: true,
 };
 
-/** A read of `x`. */
+/** Builds a read of the key `x`. */
 export const read = (process: number, from: number, to: number | null, type: WrittenOperation['type'] = 'ok') =>
   ({ process, f: 'read', key: 'x', from, to, type }) as const;
 

@@ -6,7 +6,7 @@ const result = { system: 'raft', nemesis: 'partition,kill', result: 'bad' };
 const chosen = (choice: Partial<Choice>): boolean =>
   matches({ ...all, ...choice }, result, 'raft × partition,kill: Process 7 read 41');
 
-test('a result is shown if it has everything that was chosen', () => {
+test('a result is shown if it matches every filter', () => {
   expect([chosen({}), chosen({ system: 'raft', nemesis: 'kill', result: 'bad', text: 'READ  process' })]).toEqual([
     true,
     true,

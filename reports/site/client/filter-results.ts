@@ -1,6 +1,6 @@
 import type { PageDocument, PageElement } from '../../html/client/dom.ts';
 
-/** What the user chose; empty: everything. */
+/** The selected filters. An empty string matches everything. */
 export interface Choice {
   readonly text: string;
   readonly system: string;
@@ -8,10 +8,10 @@ export interface Choice {
   readonly result: string;
 }
 
-/** A result of the page, as its attributes describe it. */
+/** The data attributes of a result element. */
 export type Described = { readonly [name in 'title' | 'system' | 'nemesis' | 'result']?: string | undefined };
 
-/** `text`: words that must all appear in `content`. */
+/** Whether a result matches the filters. Every word of `choice.text` must appear in `content`. */
 export function matches(choice: Choice, { system, nemesis, result }: Described, content: string): boolean {
   const words = choice.text.toLowerCase().split(/\s+/);
   const found = content.toLowerCase();
@@ -23,7 +23,7 @@ export function matches(choice: Choice, { system, nemesis, result }: Described, 
   );
 }
 
-/** Shows the controls, and hides what was not chosen. */
+/** Shows the filter controls, and hides the results that do not match. */
 export function filterResults(document: PageDocument): void {
   const bar = document.querySelector('[data-filter]');
   if (bar === null) return;
@@ -42,7 +42,7 @@ export function filterResults(document: PageDocument): void {
     };
     const visible = results.filter((result) => show(result, choice));
     const isAll = visible.length === results.length;
-    // A matrix of which nothing could be run has no results.
+    // Without a filter, keep empty groups visible: a matrix whose cells were all skipped has no results.
     for (const group of groups) group.hidden = !isAll && group.querySelector('[data-result]:not([data-off])') === null;
     if (shown !== null) shown.textContent = isAll ? '' : `${visible.length} of ${results.length}`;
   };

@@ -1,4 +1,4 @@
-/** The script of the page of a store. The build makes a single file of it, which the page carries (page-script.ts). */
+/** The entry point of the index page's script. The build bundles it into one file, which the page embeds. */
 import { enableCopyButtons } from '../../html/client/copy-buttons.ts';
 import { applyTheme } from '../../html/client/theme.ts';
 import { filterResults } from './filter-results.ts';

@@ -1,23 +1,31 @@
 import type { PageElement, PageWindow } from '../../html/client/dom.ts';
 import type { Running, RunningTest } from '../running-test.ts';
 
-/** The browser, for a page that `harness serve` sent: only its policy allows requests, and only to that server. */
+/**
+ * The window of a page from `harness serve`. Only the policy of that page allows requests, and only to its own server.
+ */
 export interface ServedWindow extends PageWindow {
   fetch(address: string): Promise<{ json(): Promise<unknown> }>;
 }
 
 const every = 1_000;
 
-/** Shows the tests that are running, and asks for news every second. Does nothing in a page that is a file. */
+/** Shows the running tests and polls for updates every second. It does nothing in a page that was opened as a file. */
 export function showRunning(page: ServedWindow): void {
   const place = page.document.querySelector('[data-running]');
   if (place === null) return;
   const part = (name: string): PageElement => {
     const found = place.querySelector(`[data-${name}]`);
-    if (found === null) throw new Error(`The page has no place for "${name}".`);
+    if (found === null) throw new Error(`The page has no element for "${name}".`);
     return found;
   };
-  const [tests, list, template, fresh, gone] = [part('tests'), part('list'), part('test'), part('new'), part('gone')];
+  const [tests, list, template, fresh, gone] = [
+    part('tests'),
+    part('list'),
+    part('test'),
+    part('new'),
+    part('disconnected'),
+  ];
   let shown: number | null = null;
   const show = (running: Running | null): void => {
     gone.hidden = running !== null;
@@ -28,7 +36,7 @@ export function showRunning(page: ServedWindow): void {
     fresh.hidden = running.resultsAt === shown;
   };
   const ask = async (): Promise<void> => {
-    // The server may have been closed, and may come back.
+    // Keep polling after an error, because the server may be restarted.
     const answer = await page.fetch('/running.json').then(
       async (response) => (await response.json()) as Running,
       () => null,

@@ -1,4 +1,4 @@
-/** The cells of a matrix. */
+/** The grid of a matrix. */
 const css = String.raw;
 
 export const gridStyle: string = css`

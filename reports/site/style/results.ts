@@ -1,4 +1,4 @@
-/** The list of results, and the controls above it. */
+/** The list of results and its filter controls. */
 const css = String.raw;
 
 export const resultsStyle: string = css`
@@ -17,7 +17,7 @@ export const resultsStyle: string = css`
   .day > h3 {
     margin-bottom: 10px;
   }
-  /* Large stores have thousands of results, which the browser lays out when they come into view. */
+  /* There may be thousands of results, so let the browser lay them out as they scroll into view. */
   .day > .card {
     content-visibility: auto;
     contain-intrinsic-height: auto 500px;

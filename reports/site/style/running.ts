@@ -1,8 +1,8 @@
-/** The tests that are running, in the page of `harness serve`. */
+/** The running tests on the page of `harness serve`. */
 const css = String.raw;
 
 export const runningStyle: string = css`
-  .news span {
+  .notice span {
     display: block;
     margin-top: 24px;
   }

@@ -1,8 +1,8 @@
-/** How the plans stand, and the labels of what changed. */
+/** The status summary and the change badges. */
 const css = String.raw;
 
 export const standingStyle: string = css`
-  .store .lede {
+  .site .lede {
     font-size: 14px;
   }
   .change {
@@ -33,7 +33,7 @@ export const standingStyle: string = css`
     margin-top: 28px;
   }
   .notable li,
-  .store .list li {
+  .site .list li {
     display: grid;
     grid-template-columns: 16px minmax(0, 1fr);
     gap: 12px;

@@ -1,4 +1,4 @@
-/** The small pictures of each plan. */
+/** The trends table and its sparklines. */
 const css = String.raw;
 
 export const trendsStyle: string = css`

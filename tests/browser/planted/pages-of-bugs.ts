@@ -1,7 +1,7 @@
 /**
- * Every planted bug is searched for as a user would, and its page must show the cause: the operation with which the history
- * became impossible, its node, the fault, and what changed in the cluster before. Each system has its own test file, so that
- * they can run beside each other.
+ * Finds each planted bug with `harness explore`, and checks that its page shows the cause: the operation that made the
+ * history invalid, its node, the fault, and the preceding change in the cluster. Each system has its own test file, so
+ * that they run in parallel.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,7 +56,7 @@ async function find(place: Workplace, { system, bug, nemesis, workload }: Plante
   };
 }
 
-/** Whether the history is violated when it ends just before, and just after, the completion of the operation. */
+/** Returns whether the history is invalid when cut just before, and just after, the completion of an operation. */
 async function sidesOf(events: readonly HistoryEvent[], operation: number, model: string): Promise<readonly boolean[]> {
   const { process } = events[operation] as HistoryEvent;
   const end = events.findIndex(({ index, process: other }) => index > operation && other === process);
@@ -73,11 +73,11 @@ async function isValid(events: readonly HistoryEvent[], name: string): Promise<b
   return (await check(events, { models: [model] })).verdicts.get(model)?.valid ?? 'unknown';
 }
 
-/** Whether the logs say that a node changed its role or state while the incident came about. */
+/** Whether the logs of an incident show that a node changed its role or state. */
 const hasChange = ({ log }: Incident): boolean => log.some(({ text }) => text.startsWith('['));
 
 export function testPagesOf(system: keyof typeof systems): void {
-  describe.skipIf(executable === null)(`the page of a planted bug of ${system} shows what went wrong`, () => {
+  describe.skipIf(executable === null)(`the page of a planted bug in ${system} shows the cause`, () => {
     let browser: Browser;
     beforeAll(async () => {
       browser = await Browser.launch(executable ?? '');
@@ -92,9 +92,9 @@ export function testPagesOf(system: keyof typeof systems): void {
       const [incident] = run.incidents ?? [];
       if (incident === undefined) throw new Error('The report has no incident.');
       const { evidence, models } = incident;
-      // Crashes, missing progress and replicas that differ have no such operation.
+      // Crashes, stalls and diverged replicas have no impossible operation.
       const impossible = 'impossible' in evidence ? evidence.impossible : null;
-      // A page explains the weakest promise that broke.
+      // The page explains the weakest violated model.
       const broken = run.models.find(({ model }) => model === models[0])?.impliedBy ?? models[0] ?? '';
       const sides = impossible === null ? [false, true] : await sidesOf(events, impossible, broken);
       expect(sides).toEqual([false, true]);

@@ -1,11 +1,11 @@
-/** Routes arrows between operations: along the free space above the lane where they end, beside all texts. */
+/** Routes arrows between operations through the free space above the target lane, avoiding all labels. */
 import type { Arrow } from '../../incidents/scene.ts';
 import type { Box, Occupied } from './occupied.ts';
 import type { PlacedArrow, PlacedBar, PlacedLane } from './picture.ts';
 import type { Texts } from './texts.ts';
 
 const radius = 8;
-/** How far below the upper edge of a lane arrows may run. */
+/** The offsets from the top of a lane at which an arrow may run, in order of preference. */
 const tracks = [10, 4, 16, 7, 13, 1, 19] as const;
 
 export function routes(
@@ -51,7 +51,7 @@ const around = (x: number, y: number): Box => ({
   bottom: y + radius,
 });
 
-/** A free height for the arrow with a free place for its number; without a number if there is no such height. */
+/** Finds a free y for an arrow and a free x for its number. `badge` is null if the number fits nowhere. */
 function corridor(
   low: number,
   high: number,
@@ -69,7 +69,7 @@ function corridor(
   return { y: free[0] ?? top + tracks[0], badge: null };
 }
 
-/** Down or up, along, and down, with round corners. */
+/** Returns an SVG path that runs vertically, horizontally and then down, with rounded corners. */
 function corners(x1: number, y1: number, turn: number, x2: number, y2: number): string {
   const side = x2 > x1 ? 1 : -1;
   const r = Math.min(6, Math.abs(x2 - x1) / 2, Math.abs(turn - y1) / 2, Math.abs(y2 - turn) / 2);

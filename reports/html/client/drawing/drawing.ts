@@ -1,12 +1,12 @@
-/** Draws the scene of an incident as SVG. All text goes through textContent. */
+/** Draws the scene of an incident as SVG. All text is set through textContent. */
 import type { Item, Scene } from '../../incidents/scene.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { layoutOf } from './layout.ts';
 import type { Picture, PlacedArrow, PlacedBar, PlacedFault } from './picture.ts';
 import type { PlacedText, TextStyle } from './texts.ts';
 
-/** Shows the lines beside the element while it is pointed at or has the focus. */
-export type Hint = (element: PageElement, lines: readonly string[]) => void;
+/** Shows `lines` in a tooltip while `element` is hovered or focused. */
+export type Tooltip = (element: PageElement, lines: readonly string[]) => void;
 
 type Attributes = { readonly [name: string]: string | number };
 
@@ -14,14 +14,14 @@ export class Drawing {
   readonly #document: PageDocument;
   readonly #host: PageElement;
   readonly #scene: Scene;
-  readonly #hint: Hint;
+  readonly #tooltip: Tooltip;
   readonly #widths = new Map<string, number>();
 
-  constructor(document: PageDocument, host: PageElement, scene: Scene, hint: Hint) {
+  constructor(document: PageDocument, host: PageElement, scene: Scene, tooltip: Tooltip) {
     this.#document = document;
     this.#host = host;
     this.#scene = scene;
-    this.#hint = hint;
+    this.#tooltip = tooltip;
   }
 
   /** Draws for the current width of the host, which must be visible. */
@@ -79,7 +79,7 @@ export class Drawing {
     for (const lane of lanes) {
       group.append(this.#element('rect', { class: 'hit', x: left, y: lane.top, width, height: lane.height }));
     }
-    if (fault.begins) group.append(this.#element('line', { x1: left, x2: left, y1: 0, y2: bottom }));
+    if (fault.starts) group.append(this.#element('line', { x1: left, x2: left, y1: 0, y2: bottom }));
     if (fault.ends) group.append(this.#element('line', { class: 'end', x1: right, x2: right, y1: 0, y2: bottom }));
     return group;
   }
@@ -94,7 +94,7 @@ export class Drawing {
     return [...between, axis, ...marks];
   }
 
-  /** Two slanted strokes, as if the paper had been cut. */
+  /** Draws each axis break as two slanted strokes. */
   #breaks({ breaks, bottom }: Picture): readonly PageElement[] {
     return breaks.map(({ x }) => {
       const cut = `M${x - 6} ${bottom + 6}l6-12h6l-6 12z`;
@@ -126,7 +126,7 @@ export class Drawing {
       const [x, y] = [Math.min((left + right) / 2, left + 13), top + height / 2];
       group.append(this.#element('path', { class: 'cross', d: `M${x - 3.2} ${y - 3.2}l6.4 6.4m0-6.4l-6.4 6.4` }));
     }
-    this.#hint(group, lines);
+    this.#tooltip(group, lines);
     return group;
   }
 
@@ -147,7 +147,7 @@ export class Drawing {
     }
     group.setAttribute('data-before', String(before));
     group.setAttribute('data-after', String(after));
-    this.#hint(group, [why]);
+    this.#tooltip(group, [why]);
     return group;
   }
 }

@@ -30,13 +30,13 @@ describe.each(scenes.flatMap(([name, scene]) => widths.map((width) => [name, wid
     const picture = layoutOf(scene, width, measure);
     const texts = textBoxes(picture);
 
-    test('no text covers another, and all are inside', () => {
+    test('labels do not overlap and stay within the drawing', () => {
       const covered = texts.filter((one, index) => texts.some((other, place) => place > index && covers(one, other)));
       expect(covered.map(({ text }) => text)).toEqual([]);
       expect(texts.filter(({ left, right }) => left < 0 || right > width).map(({ text }) => text)).toEqual([]);
     });
 
-    test('nothing covers what was wrong', () => {
+    test('nothing covers an impossible item', () => {
       const boxes = picture.bars.map(({ item, left, right, top, height }) => ({
         item,
         left,
@@ -55,14 +55,14 @@ describe.each(scenes.flatMap(([name, scene]) => widths.map((width) => [name, wid
       }
     });
 
-    test('what was wrong has its name', () => {
+    test('every impossible item has a label', () => {
       const marked = scene.lanes.flatMap(({ items }) => items).filter(({ look }) => look === 'impossible');
       for (const { label } of marked) expect(texts.some(({ text }) => text.startsWith(label.slice(0, 4)))).toBe(true);
     });
   },
 );
 
-test('every reason between two operations has an arrow with its number', () => {
+test('every constraint between two operations has a numbered arrow', () => {
   const [, scene] = scenes.find(([name]) => name.startsWith('transactions')) as [string, Scene];
   const { arrows } = layoutOf(scene, 1118, measure);
   expect(arrows.map(({ arrow }) => arrow.number)).toEqual([1, 2, 3]);

@@ -1,4 +1,4 @@
-/** Computes where everything in the drawing of an incident goes, in pixels. Nothing covers a text or a marked item. */
+/** Lays out the drawing of an incident, in pixels, so that nothing covers a label or a marked item. */
 import type { FaultBand, Item, Lane, Scene, Span } from '../../incidents/scene.ts';
 import { routes } from './arrows.ts';
 import { Occupied } from './occupied.ts';
@@ -45,7 +45,7 @@ export function layoutOf(scene: Scene, width: number, measure: Measure): Picture
   for (const { lane, barTop, barHeight } of lanes) {
     const middle = barTop + barHeight / 2;
     const room = left - edge;
-    texts.place(lane.name, 'name', lane.accused ? 'accused' : '', [
+    texts.place(lane.name, 'name', lane.offending ? 'offending' : '', [
       { x: edge, y: middle + (lane.more === '' ? 4.5 : -2), room },
     ]);
     texts.place(lane.more, 'more', '', [{ x: edge, y: middle + 14, room }]);
@@ -74,12 +74,15 @@ export function layoutOf(scene: Scene, width: number, measure: Measure): Picture
   };
 }
 
-/** Pixels for each instant to which the axis gives room. */
+/** The width in pixels that the axis needs per instant. */
 const roomForInstant = 34;
 
 const endsOf = (spans: readonly Span[]): readonly number[] => spans.flatMap(({ from, to }) => [from, to]);
 
-/** Those of roles only if there is room for all: some nodes change them all the time. */
+/**
+ * Returns the instants that the axis must keep apart. Role changes count only if all of them fit, because some nodes
+ * change roles constantly.
+ */
 function instantsOf({ faults }: Scene, items: readonly Item[], room: number): readonly number[] {
   const all = new Set(endsOf([...faults, ...items]));
   if (all.size * roomForInstant <= room) return [...all];
@@ -89,29 +92,32 @@ function instantsOf({ faults }: Scene, items: readonly Item[], room: number): re
 
 const isHit = ({ kind, name }: Lane, { nodes }: FaultBand): boolean => kind === 'node' && nodes.includes(name);
 
-/** Roles are a background on which other things may stand. */
+/** Whether an item blocks labels and arrows. Roles are background and do not. */
 const isSolid = ({ look }: Item): boolean => look === 'impossible' || look === 'also' || look === 'operation';
 
 const order: readonly Item['look'][] = ['impossible', 'also', 'operation', 'leads', 'down', 'role'];
 const importance = ({ look }: Item): number => order.indexOf(look);
 
-/** Above, in and below the bars of a lane, in pixels. Long stories have low lanes. */
+/** The heights above, of and below the bars of a lane, in pixels. Drawings with many operation lanes use `low`. */
 const heights = { roomy: [26, 18, 6], low: [20, 16, 4], node: [4, 15, 4] } as const;
 const longStory = 5;
 
 function placeLanes(lanes: readonly Lane[], from: number): readonly PlacedLane[] {
-  const story = lanes.filter(({ kind }) => kind === 'story').length > longStory ? heights.low : heights.roomy;
+  const story = lanes.filter(({ kind }) => kind === 'operations').length > longStory ? heights.low : heights.roomy;
   let top = from;
   return lanes.map((lane, index) => {
-    if (lane.kind === 'node' && lanes[index - 1]?.kind === 'story') top += 6;
-    const [above, barHeight, below] = lane.kind === 'story' ? story : heights.node;
+    if (lane.kind === 'node' && lanes[index - 1]?.kind === 'operations') top += 6;
+    const [above, barHeight, below] = lane.kind === 'operations' ? story : heights.node;
     const placed = { lane, top, height: above + barHeight + below, barTop: top + above, barHeight };
     top += placed.height;
     return placed;
   });
 }
 
-/** Bars that are too short to see are widened, and what would be covered by that or stand outside begins earlier. */
+/**
+ * Places the bars of a lane. Short bars are widened to stay visible, and moved left if they would overlap the next bar
+ * or the edge.
+ */
 function barsOf({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end: number): readonly PlacedBar[] {
   const place = { top: barTop, height: barHeight };
   const roles = lane.items.filter((item) => !isSolid(item));
@@ -140,8 +146,8 @@ function label(
     texts.place(item.label, 'role', item.look, [{ x: from + 6, y, room: right - from - 10 }]);
     return;
   }
-  const accused = item.look === 'impossible';
-  const colour = accused ? 'accused' : '';
+  const offending = item.look === 'impossible';
+  const colour = offending ? 'offending' : '';
   const above = (text: string) => ({
     x: Math.max(plot.left, Math.min(left, plot.right - texts.width(text, 'value'))),
     y: top - 5,
@@ -152,7 +158,7 @@ function label(
     { x: left - 6, y, side: 'end' as const, room: left - 6 - plot.left },
     above(text),
   ];
-  const crossed = accused || item.look === 'also';
+  const crossed = offending || item.look === 'also';
   const inside = right - left - (crossed ? 34 : 16);
   if (texts.width(item.label, 'value') <= inside) {
     const isLight = item.open || item.look === 'also';
@@ -165,7 +171,7 @@ function label(
   else texts.place(full, 'value', colour, spots(full));
 }
 
-/** The instants that matter most have their time below the axis, as far as there is room. */
+/** Labels the most important instants below the axis, as far as space allows. */
 function placeTicks(
   { faults }: Scene,
   items: readonly Item[],
@@ -174,11 +180,11 @@ function placeTicks(
   bottom: number,
   width: number,
 ): readonly number[] {
-  const accused = items.filter(({ look }) => look === 'impossible').map(({ from }) => from);
-  const ofFaults = faults.flatMap(({ from, to, begins, ends }) => [...(begins ? [from] : []), ...(ends ? [to] : [])]);
-  const starts = items.toSorted((one, other) => importance(one) - importance(other)).map(({ from }) => from);
+  const offending = items.filter(({ look }) => look === 'impossible').map(({ from }) => from);
+  const ofFaults = faults.flatMap(({ from, to, starts, ends }) => [...(starts ? [from] : []), ...(ends ? [to] : [])]);
+  const itemStarts = items.toSorted((one, other) => importance(one) - importance(other)).map(({ from }) => from);
   const first = Math.min(...items.filter((item) => !isSolid(item)).map(({ from }) => from));
-  const candidates = [...new Set([...accused, ...ofFaults, ...starts])].filter((at) => at !== first);
+  const candidates = [...new Set([...offending, ...ofFaults, ...itemStarts])].filter((at) => at !== first);
   return candidates.flatMap((seconds) => {
     const text = `${seconds.toFixed(3)} s`;
     const length = texts.width(text, 'tick');

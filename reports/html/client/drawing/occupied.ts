@@ -1,4 +1,4 @@
-/** Remembers what is where in a drawing, so that nothing covers anything else. */
+/** A rectangle in pixels. */
 export interface Box {
   readonly left: number;
   readonly top: number;
@@ -8,6 +8,7 @@ export interface Box {
 
 const distance = 2;
 
+/** Tracks the occupied areas of a drawing, to avoid overlaps. */
 export class Occupied {
   readonly #boxes: Box[] = [];
 

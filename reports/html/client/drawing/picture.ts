@@ -1,4 +1,4 @@
-/** Where everything in the drawing of an incident goes, in pixels. */
+/** The layout of an incident drawing, in pixels. */
 import type { Arrow, FaultBand, Item, Lane } from '../../incidents/scene.ts';
 import type { PlacedText } from './texts.ts';
 import type { Break } from './time-axis.ts';
@@ -6,7 +6,7 @@ import type { Break } from './time-axis.ts';
 export interface Picture {
   readonly width: number;
   readonly height: number;
-  /** The ends of the time axis, and its height. */
+  /** `left` and `right` are the ends of the time axis, and `bottom` is its y. */
   readonly left: number;
   readonly right: number;
   readonly bottom: number;
@@ -39,7 +39,7 @@ export interface PlacedFault {
   readonly fault: FaultBand;
   readonly left: number;
   readonly right: number;
-  /** The lanes of its nodes. */
+  /** The lanes of the affected nodes. */
   readonly lanes: readonly PlacedLane[];
 }
 
@@ -47,6 +47,6 @@ export interface PlacedArrow {
   readonly arrow: Arrow;
   readonly path: string;
   readonly tip: string;
-  /** The centre of its number; null if there is no room for it. */
+  /** The center of the arrow's number, or null if the number does not fit. */
   readonly badge: readonly [x: number, y: number] | null;
 }

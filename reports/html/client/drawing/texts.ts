@@ -1,7 +1,10 @@
-/** Finds places for texts. A text is cut or left out before it covers anything: its element explains itself anyway. */
+/**
+ * Places the labels of a drawing. A label is truncated or dropped if it would cover anything; the tooltip of its
+ * element has the full text.
+ */
 import type { Box, Occupied } from './occupied.ts';
 
-/** The classes of texts, and the sizes that the stylesheet gives them (style/lanes.ts). */
+/** The font size in pixels of each CSS class of labels. style/drawing.ts uses the same values. */
 export const sizes = { name: 13, more: 11.5, value: 12, role: 11, fault: 12, tick: 11, badge: 10 } as const;
 
 export type TextStyle = keyof typeof sizes;
@@ -9,25 +12,25 @@ export type TextStyle = keyof typeof sizes;
 export interface PlacedText {
   readonly text: string;
   readonly style: TextStyle;
-  /** The left end, and the line that the letters stand on. */
+  /** The left end of the baseline. */
   readonly x: number;
   readonly y: number;
   readonly colour: string;
 }
 
-/** The width of a text in pixels. */
+/** Returns the width of a text in pixels. */
 export type Measure = (text: string, style: TextStyle) => number;
 
 export interface Spot {
   readonly x: number;
   readonly y: number;
-  /** Where the text begins, or ends. */
+  /** Which end of the text is at `x`. */
   readonly side?: 'start' | 'end';
-  /** How wide the text may be. */
+  /** The maximum width of the text. */
   readonly room: number;
 }
 
-/** Letters with accents and descenders need a little more than the size of the font. */
+/** Returns the bounding box of a text. Accents and descenders need slightly more than the font size. */
 export const boxOf = (x: number, y: number, width: number, style: TextStyle): Box => ({
   left: x,
   right: x + width,
@@ -51,12 +54,12 @@ export class Texts {
     return this.#measure(text, style);
   }
 
-  /** Puts the text at the first spot that has room for all of it. */
+  /** Places the text at the first spot where all of it fits. */
   placeWhole(text: string, style: TextStyle, colour: string, spots: readonly Spot[]): boolean {
     return text !== '' && spots.some((spot) => this.#fits(text, style, colour, spot));
   }
 
-  /** The same, or else puts a part of the text at the first spot that has room for that. */
+  /** Like `placeWhole`, but falls back to a truncated text. */
   place(text: string, style: TextStyle, colour: string, spots: readonly Spot[]): boolean {
     return (
       this.placeWhole(text, style, colour, spots) ||
@@ -64,7 +67,7 @@ export class Texts {
     );
   }
 
-  /** Puts a text where only it can be: on its own bar. */
+  /** Places a text without checking for overlaps. This is for labels inside their own bar. */
   put(text: string, style: TextStyle, colour: string, x: number, y: number): void {
     this.placed.push({ text, style, x, y, colour });
   }
@@ -79,7 +82,7 @@ export class Texts {
     return true;
   }
 
-  /** As much as fits, with an ellipsis; nothing if that would be next to nothing. */
+  /** Truncates a text to `room` with an ellipsis. Returns '' if too little would remain. */
   #cut(text: string, style: TextStyle, room: number): string {
     const whole = this.#measure(text, style) || 1;
     const start = (length: number): string =>

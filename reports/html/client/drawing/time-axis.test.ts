@@ -5,7 +5,7 @@ const places = (axis: TimeAxis, instants: readonly number[]): readonly number[] 
   instants.map((instant) => Math.round(axis.x(instant)));
 
 describe('the time axis', () => {
-  test('is to scale where that shows everything', () => {
+  test('is linear if that keeps all instants apart', () => {
     const axis = new TimeAxis([10, 12, 15, 20], [], 0, 1000);
     const scale = (from: number, to: number): number => (axis.x(to) - axis.x(from)) / (to - from);
     expect(axis.breaks).toEqual([]);
@@ -13,7 +13,7 @@ describe('the time axis', () => {
     expect(places(axis, [10, 20])).toEqual([0, 1000]);
   });
 
-  test('keeps the order of instants, and apart what is a thousandth of the whole apart', () => {
+  test('keeps instants in order and apart, even if they differ by a thousandth of the range', () => {
     const instants = [0.1, 0.102, 1.2, 1.5, 1.62, 6.3, 6.302];
     const axis = new TimeAxis(instants, [], 0, 300);
     const gaps = places(axis, instants).map((place, index, all) => place - (all[index - 1] ?? -100));
@@ -21,13 +21,13 @@ describe('the time axis', () => {
     expect(places(axis, [0.1, 6.302])).toEqual([0, 300]);
   });
 
-  test('cuts quiet stretches, and says how long they were', () => {
+  test('cuts idle intervals and reports their length', () => {
     const axis = new TimeAxis([1, 2, 60, 61], [{ from: 2.5, to: 59 }], 0, 1000);
     expect(axis.breaks.map(({ length }) => length)).toEqual([58]);
     expect(axis.x(60) - axis.x(2)).toBeLessThan(axis.x(2) - axis.x(1));
   });
 
-  test('places what happens between two instants between them', () => {
+  test('interpolates between instants', () => {
     const axis = new TimeAxis([1, 3], [], 100, 300);
     expect(places(axis, [0, 1, 2, 3, 4])).toEqual([100, 100, 200, 300, 300]);
   });

@@ -1,22 +1,25 @@
 /**
- * Places instants on a line. It is to scale if that shows everything. Where the times between two instants differ too
- * much for that, long ones are compressed, and the strongest compressed, like all quiet ones, are marked as breaks.
+ * Maps times to x coordinates. The scale is linear if that keeps all instants apart. Otherwise long intervals are
+ * compressed. Strongly compressed intervals and idle intervals are marked as breaks.
  */
 import type { Span } from '../../incidents/scene.ts';
 
 export interface Break {
   readonly x: number;
-  /** The time that it stands for, in seconds. */
+  /** The duration of the interval, in seconds. */
   readonly length: number;
 }
 
-/** How much of the line one stretch may take before all are compressed more, and the exponents for that. */
+/** If one interval takes more than this fraction of the axis, all are compressed with the next exponent. */
 const longestShare = 0.58;
 const exponents = [1, 0.7, 0.5, 0.35] as const;
-/** Pixels between two instants, if there is room. */
+/** The minimum distance between two instants in pixels, if space allows. */
 const leastGap = 14;
 const quietShare = 0.12;
-/** A stretch is a break if another one that is easy to see has this many times its pixels per second. */
+/**
+ * An interval is a break if another interval, at least `wideFraction` of the axis wide, has this many times its pixels
+ * per second.
+ */
 const breakRatio = 4;
 const easyShare = 0.1;
 

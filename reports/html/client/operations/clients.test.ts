@@ -5,7 +5,7 @@ import { Clients } from './clients.ts';
 
 const none = new Set<number>();
 
-test('a client waits from its invocation until the answer, and for ever under its old number if none comes', () => {
+test('a client waits from invocation to completion, and continues as a new process after an indeterminate operation', () => {
   const { operations } = writtenHistory([
     { process: 0, f: 'write', key: 'x', from: 0, to: 2.5 },
     { process: 1, f: 'write', key: 'x', from: 1, to: 5, type: 'info' },
@@ -21,15 +21,15 @@ test('a client waits from its invocation until the answer, and for ever under it
     row.map((waiting) =>
       waiting === null
         ? '-'
-        : `${waiting.operation}${waiting.begins ? ' begins' : ''}${waiting.goesOn ? ' goes on' : ''}`,
+        : `${waiting.operation}${waiting.starts ? ' starts' : ''}${waiting.continues ? ' continues' : ''}`,
     ),
   );
   expect(drawn).toEqual([
-    ['0 begins goes on', '-', '-'],
-    ['0 goes on', '1 begins goes on', '-'],
-    ['0', '1 goes on', '2 begins'],
-    ['3 begins', '1', '-'],
-    ['-', '4 begins', '-'],
+    ['0 starts continues', '-', '-'],
+    ['0 continues', '1 starts continues', '-'],
+    ['0', '1 continues', '2 starts'],
+    ['3 starts', '1', '-'],
+    ['-', '4 starts', '-'],
   ]);
-  expect(clients.during('event', 3, 4, 6)).toEqual([null, { operation: 1, begins: false, goesOn: false }, null]);
+  expect(clients.during('event', 3, 4, 6)).toEqual([null, { operation: 1, starts: false, continues: false }, null]);
 });

@@ -1,23 +1,23 @@
-/** Says which clients were waiting for an answer at any time of the run. */
+/** Finds the clients that had an operation in flight at any time of the run. */
 import type { OperationColumns } from '../../../operations/columns.ts';
 import { firstFrom } from '../../../operations/first-from.ts';
 import type { Row } from './rows.ts';
 
-/** There is no room for more clients beside each other. */
+/** The maximum number of clients that fit side by side. */
 export const mostClients = 16;
 
-/** A client that waits for an answer while a row begins. */
+/** An operation that is in flight at the time of a row. */
 export interface Waiting {
   readonly operation: number;
-  /** Whether this is the row of the operation. */
-  readonly begins: boolean;
-  /** Whether it still waits when the next row begins. */
-  readonly goesOn: boolean;
+  /** Whether this row is the operation's own. */
+  readonly starts: boolean;
+  /** Whether the operation is still in flight at the next row. */
+  readonly continues: boolean;
 }
 
 export class Clients {
   readonly #operations: OperationColumns;
-  /** The operations of each client. A client whose operation stays open continues as another process. */
+  /** The operation indexes of each client. After an indeterminate operation, a client continues as a new process. */
   readonly #ofClient: readonly Uint32Array[];
 
   constructor(operations: OperationColumns, concurrency: number) {
@@ -28,8 +28,8 @@ export class Clients {
   }
 
   /**
-   * One entry for each client; null if it waits for nothing. `operation`: that of the row; for the row of an event, the
-   * last one that was invoked before it. `from`, `to`: when this row and the next one begin.
+   * Returns the operation in flight for each client, or null for an idle client. `operation` is the row's operation or,
+   * for an event row, the last one invoked before it. `from` and `to` are the times of this row and the next.
    */
   during(kind: Row['kind'], operation: number, from: number, to: number): readonly (Waiting | null)[] {
     const { invoked, latency } = this.#operations;
@@ -37,8 +37,8 @@ export class Clients {
       const latest = list[firstFrom(list, operation + 1) - 1];
       if (latest === undefined) return null;
       const end = (invoked[latest] as number) + (latency[latest] as number);
-      const begins = kind === 'operation' && latest === operation;
-      return begins || end > from ? { operation: latest, begins, goesOn: end > to } : null;
+      const starts = kind === 'operation' && latest === operation;
+      return starts || end > from ? { operation: latest, starts, continues: end > to } : null;
     });
   }
 }

@@ -3,7 +3,7 @@ import { duration } from '../../../wording.ts';
 import { leadersAt } from './leaders-at.ts';
 import { outcomeOf } from './outcome.ts';
 
-/** Everything about an operation, also what its row has no room for. */
+/** Describes an operation in full, including the details that do not fit in its row. */
 export function detailsOf({ operations, leaders, faults }: RunOperations, index: number): string {
   const { invoked, latency, process, key, node, text, error } = operations;
   const time = invoked[index] as number;
@@ -11,7 +11,7 @@ export function detailsOf({ operations, leaders, faults }: RunOperations, index:
   const answering = node.names[node.index[index] as number] as string;
   const on = key.names[key.index[index] as number] as string;
   const leader = leadersAt(leaders, time).find((one) => one.node === answering);
-  const term = leader?.term == null ? '' : ` of term ${leader.term}`;
+  const term = leader?.term == null ? '' : ` in term ${leader.term}`;
   const reason = error(index);
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   return [
@@ -20,7 +20,7 @@ export function detailsOf({ operations, leaders, faults }: RunOperations, index:
     ...(on === '' ? [] : [`key ${on}`]),
     text(index),
     `invoked at ${time.toFixed(4)} s`,
-    took === Infinity ? 'never answered' : duration(took * 1e9),
+    took === Infinity ? 'no response' : duration(took * 1e9),
     `${outcomeOf(operations, index).word}${reason === '' ? '' : `: ${reason}`}`,
     ...(active.length === 0 ? [] : [`during ${active.join(' and ')}`]),
   ].join(' · ');

@@ -4,7 +4,7 @@ import { FaultRail } from './fault-rail.ts';
 
 const fault = (from: number, to: number | null, kind: string): FaultSpan => ({ from, to, kind, name: kind });
 
-test('faults at the same time stand beside each other and keep their places', () => {
+test('concurrent faults get separate slots and keep them', () => {
   const rail = new FaultRail([fault(0, 4, 'kill'), fault(1, 3, 'pause'), fault(4, 6, 'disk'), fault(5, null, 'clock')]);
   expect([-1, 0, 2, 3, 4, 5, 7].map((time) => rail.at(time))).toEqual([
     [null, null, null],
@@ -17,7 +17,7 @@ test('faults at the same time stand beside each other and keep their places', ()
   ]);
 });
 
-test('more faults than places share the last one', () => {
+test('excess faults share the last slot', () => {
   const rail = new FaultRail(['kill', 'pause', 'disk', 'clock'].map((kind) => fault(0, 1, kind)));
   expect(rail.at(0)).toEqual(['kill', 'pause', 'clock']);
 });

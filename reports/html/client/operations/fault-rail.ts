@@ -1,13 +1,13 @@
 import type { FaultSpan } from '../../../operations/run-operations.ts';
 
-/** Faults at the same time stand beside each other. */
+/** The number of concurrent faults that are shown side by side. */
 const places = 3;
 
-/** Gives each fault a place at the edge of the list, which it keeps as long as it is active. */
+/** Assigns each fault a slot at the edge of the list, which it keeps while it is active. */
 export class FaultRail {
   readonly #faults: readonly { readonly fault: FaultSpan; readonly place: number }[];
 
-  /** `faults`: by their beginning. */
+  /** `faults` must be sorted by start time. */
   constructor(faults: readonly FaultSpan[]) {
     const free = Array<number>(places).fill(-Infinity);
     this.#faults = faults.map((fault) => {
@@ -18,7 +18,7 @@ export class FaultRail {
     });
   }
 
-  /** The kind of the active fault at each place; null where there is none. */
+  /** Returns the kind of the active fault in each slot, or null for an empty slot. */
   at(time: number): readonly (string | null)[] {
     const kinds = Array<string | null>(places).fill(null);
     for (const { fault, place } of this.#faults) {

@@ -2,11 +2,11 @@ import type { OperationColumns } from '../../../operations/columns.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { type Filter, type Outcome, everything } from './filter.ts';
 
-/** Browsers are slow with longer menus. The text field finds what they leave out. */
+/** Longer menus slow browsers down. The search field finds the omitted entries. */
 const mostOptions = 5000;
 const mostFunctions = 12;
 
-/** The controls above the list. */
+/** The filter controls above the list. */
 export class FilterView {
   readonly #document: PageDocument;
   readonly #root: PageElement;
@@ -43,7 +43,7 @@ export class FilterView {
     this.show(everything);
   }
 
-  /** Shows a filter that was not chosen with the controls. */
+  /** Sets the controls to match a filter. */
   show(filter: Filter): void {
     this.#filter = filter;
     for (const name of ['process', 'key', 'text'] as const) this.#field(name).value = String(filter[name] ?? '');
@@ -99,6 +99,6 @@ export class FilterView {
 
 const numberOf = ({ value }: PageElement): number | null => (value === '' ? null : Number(value));
 
-/** k2 comes before k10. */
+/** Compares by length first, so that k2 sorts before k10. */
 const inUsualOrder = (one: string, other: string): number =>
   one.length - other.length || (one < other ? -1 : Number(one > other));

@@ -23,14 +23,14 @@ describe('a filter finds operations', () => {
     ['all of them', {}, [0, 1, 2, 3, 4]],
     ['by process', { process: 2 }, [1, 3]],
     ['by key', { key: 2 }, [3, 4]],
-    ['by function', { f: 1 }, [1, 2]],
+    ['by operation type', { f: 1 }, [1, 2]],
     ['by outcome: ok', { outcome: 'ok' }, [0, 1, 2]],
     ['by outcome: failed', { outcome: 'fail' }, [3]],
-    ['by outcome: open', { outcome: 'info' }, [4]],
+    ['by outcome: indeterminate', { outcome: 'info' }, [4]],
     ['by outcome: stale', { outcome: 'stale' }, [1, 2]],
     ['by outcome: impossible', { outcome: 'impossible' }, [1]],
-    ['by text in values, keys and errors, in any case', { text: ' bLUE ' }, [0, 1, 2, 3]],
-    ['by the node', { text: 'n2' }, [1, 2]],
+    ['by text in values, keys and errors, ignoring case', { text: ' bLUE ' }, [0, 1, 2, 3]],
+    ['by node', { text: 'n2' }, [1, 2]],
     ['by all of these at once', { process: 2, text: 'blue', outcome: 'fail' }, [3]],
     ['or none', { text: 'green' }, []],
   ])('%s', (_, filter, expected) => {
@@ -38,7 +38,7 @@ describe('a filter finds operations', () => {
   });
 });
 
-test('to show an operation, only what hides it is cleared', () => {
+test('revealing an operation clears only the filters that hide it', () => {
   const filter: Filter = { process: 2, key: 0, f: null, outcome: 'ok', text: 'blue' };
   expect(showing(columns, filter, 2)).toEqual({ ...filter, process: null, key: null });
   expect(showing(columns, filter, 1)).toEqual(filter);

@@ -1,14 +1,14 @@
-/** Finds the operations that a reader asks for. */
+/** Filters the list of operations. */
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
 
-/** What the reader chose; null or '' for everything. */
+/** The selected filters. Null or '' matches everything. */
 export interface Filter {
   readonly process: number | null;
-  /** Indexes of the names. */
+  /** `key` and `f` are indexes into the names of their columns. */
   readonly key: number | null;
   readonly f: number | null;
   readonly outcome: Outcome | null;
-  /** Part of the operation, its key, node or error, in any case. */
+  /** A case-insensitive substring of the operation, its key, its node or its error. */
   readonly text: string;
 }
 
@@ -16,7 +16,7 @@ export type Outcome = (typeof outcomes)[number] | keyof typeof flags;
 
 export const everything: Filter = { process: null, key: null, f: null, outcome: null, text: '' };
 
-/** The indexes of the operations that match, by invocation. */
+/** Returns the indexes of the matching operations, in invocation order. */
 export function matching(operations: OperationColumns, filter: Filter): Uint32Array {
   const tests = testsOf(operations, filter);
   const found = new Uint32Array(operations.length);
@@ -27,7 +27,7 @@ export function matching(operations: OperationColumns, filter: Filter): Uint32Ar
   return found.subarray(0, count);
 }
 
-/** The filter without what hides the operation. */
+/** Returns the filter without the conditions that hide the operation at `index`. */
 export function showing(operations: OperationColumns, filter: Filter, index: number): Filter {
   const hiding = testsOf(operations, filter).filter(([, matches]) => !matches(index));
   return { ...filter, ...Object.fromEntries(hiding.map(([name]) => [name, everything[name]])) };
@@ -35,7 +35,7 @@ export function showing(operations: OperationColumns, filter: Filter, index: num
 
 type Test = readonly [name: keyof Filter, matches: (index: number) => boolean];
 
-/** The cheapest first. */
+/** Returns the conditions of a filter, cheapest first. */
 function testsOf(operations: OperationColumns, { process, key, f, outcome, text }: Filter): readonly Test[] {
   const tests: Test[] = [];
   const wanted = text.trim().toLowerCase();

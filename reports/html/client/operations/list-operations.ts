@@ -2,16 +2,16 @@ import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PageWindow } from '../dom.ts';
 import { OperationsView } from './operations-view.ts';
 
-/** Shows the list as soon as its data is unpacked, and the sentence that stands in for it if there is none. */
+/** Shows the list once its data is unpacked, or the fallback text if there is no data. */
 export async function listOperations(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
   const root = page.document.querySelector('[data-operations]');
-  const instead = page.document.querySelector('[data-instead]');
+  const instead = page.document.querySelector('[data-fallback]');
   if (root === null || instead === null) return;
   const show = (hasList: boolean): void => {
     root.hidden = !hasList;
     instead.hidden = hasList;
   };
-  // The empty list keeps the place, so that nothing below it moves.
+  // Show the empty list right away, so that the content below it does not move later.
   show(true);
   const run = await data;
   show(run !== null);

@@ -2,15 +2,15 @@ import type { PageElement, PageEvent } from '../dom.ts';
 import type { Row, Rows } from './rows.ts';
 import type { RowView } from './row-view.ts';
 
-/** In pixels, as in the stylesheet. */
+/** The row height in pixels. It must match the stylesheet. */
 const rowHeight = 28;
 
-/** Rows above and below the visible part, so that slow scrolling shows no gaps. */
+/** The number of extra rows rendered above and below the viewport, so that slow scrolling shows no gaps. */
 const margin = 8;
 
 /**
- * A list of any length, of which only the visible rows are elements. The list itself has the focus and names its current
- * row, because rows disappear when they are scrolled away.
+ * A virtualized list: only the visible rows exist in the DOM. Because rows are removed when they scroll out of view,
+ * the list itself keeps the focus and sets aria-activedescendant.
  */
 export class ListView {
   readonly #list: PageElement;
@@ -21,7 +21,7 @@ export class ListView {
   #rows: Rows;
   #current: number | null = null;
 
-  /** `onCurrent` is called with the row that becomes the current one, or null if there is none any more. */
+  /** `onCurrent` is called with the newly selected row, or with null if the selection is cleared. */
   constructor(list: PageElement, rows: Rows, view: RowView, onCurrent: (row: Row | null) => void) {
     this.#list = list;
     this.#space = list.querySelector('[data-rows]') as PageElement;
@@ -33,7 +33,7 @@ export class ListView {
     this.show(rows);
   }
 
-  /** Keeps the current row if it is still listed. */
+  /** Replaces the rows. The selection is kept if its operation is still listed. */
   show(rows: Rows): void {
     const current = this.#current === null ? null : this.#rows.at(this.#current);
     for (const element of this.#drawn.values()) element.remove();
@@ -45,7 +45,7 @@ export class ListView {
     this.select(current?.kind === 'operation' ? rows.of(current.operation) : null, true);
   }
 
-  /** Makes a row the current one, and scrolls to it if it is not visible: after a jump it is in the middle. */
+  /** Selects a row and scrolls it into view. If `isJump` is set and the row was not visible, it is centered. */
   select(row: number | null, isJump = false): void {
     if (row !== null) this.#reveal(row, isJump);
     this.#mark(false);

@@ -1,4 +1,4 @@
-/** The list of all operations: filters, rows, and the way to one of them from anywhere in the page. */
+/** Controls the list of operations: its filters, its rows, and navigation to an operation. */
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
@@ -39,7 +39,7 @@ export class OperationsView {
     this.#filters = new FilterView(document, root, operations, (filter) => this.#apply(filter));
   }
 
-  /** Begins at the first impossible operation, or at the one that the address names. */
+  /** Selects the operation in the URL fragment, or else the first impossible operation. */
   start(): void {
     this.#page.addEventListener('resize', () => this.#list.draw());
     this.#page.addEventListener('hashchange', () => this.#follow());
@@ -65,17 +65,18 @@ export class OperationsView {
     const listed = this.#rows.operations.length;
     this.#part('count').textContent =
       listed === all ? pluralize(all, 'operation') : `${formatCount(listed)} of ${pluralize(all, 'operation')}`;
-    this.#part('nothing').hidden = listed > 0;
+    this.#part('empty').hidden = listed > 0;
   }
 
-  /** Goes to the operation that the address names. */
+  /** Navigates to the operation in the URL fragment. */
   #follow(): void {
     const id = operationIn(this.#page.location.hash);
     if (id === null) return;
     const { operations } = this.#run;
     const index = operations.id.indexOf(id);
     if (index === -1) {
-      this.#part('details').textContent = `Operation ${id} is not in this page, but it may be in the history.`;
+      this.#part('details').textContent = `Operation ${id} is not included in this page. Look for it in history.jsonl.`;
+      `Operation ${id} is not in this page, but it may be in the history.`;
       this.#part('details').scrollIntoView({ block: 'nearest' });
       return;
     }
@@ -93,7 +94,7 @@ export class OperationsView {
 
   #describe(row: Row | null): void {
     const details = this.#part('details');
-    if (row === null) details.textContent = 'Choose an operation to see all about it.';
+    if (row === null) details.textContent = 'Select an operation to see its details.';
     else if (row.kind === 'event') details.textContent = row.event.text;
     else {
       const link = this.#page.document.createElement('a');
@@ -105,7 +106,7 @@ export class OperationsView {
     }
   }
 
-  #part(name: 'list' | 'count' | 'nothing' | 'details'): PageElement {
+  #part(name: 'list' | 'count' | 'empty' | 'details'): PageElement {
     return this.#root.querySelector(`[data-${name}]`) as PageElement;
   }
 }

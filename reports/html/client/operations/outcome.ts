@@ -1,13 +1,12 @@
-/** What a row says about the outcome of its operation. */
+/** The icon and label that a row shows for the outcome of its operation. */
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
 
 export interface ShownOutcome {
-  /** Each has its own mark. */
   readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'impossible';
   readonly word: string;
 }
 
-const words = { ok: 'ok', fail: 'failed', info: 'open' } as const;
+const words = { ok: 'ok', fail: 'failed', info: 'indeterminate' } as const;
 
 export function outcomeOf({ type, marked }: OperationColumns, index: number): ShownOutcome {
   const outcome = outcomes[type[index] as number] ?? 'info';

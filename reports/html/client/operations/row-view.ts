@@ -1,4 +1,4 @@
-/** Makes the elements of the rows. Text of the run only ever becomes text nodes. */
+/** Creates the row elements. Text from the run is only ever inserted as text nodes. */
 import { firstFrom } from '../../../operations/first-from.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import { duration } from '../../../wording.ts';
@@ -16,10 +16,10 @@ export class RowView {
   readonly #run: RunOperations;
   readonly #clients: Clients | null;
   readonly #rail: FaultRail;
-  /** By outcome. */
+  /** The icon of each outcome. */
   readonly #marks: ReadonlyMap<string, PageElement>;
 
-  /** `clients`: null if there are too many to show them beside each other. */
+  /** `clients` is null if there are too many clients to show side by side. */
   constructor(
     document: PageDocument,
     run: RunOperations,
@@ -33,7 +33,7 @@ export class RowView {
     this.#marks = marks;
   }
 
-  /** `next`: the time of the next row. */
+  /** Creates the element of a row. `next` is the time of the following row. */
   of(row: Row, next: number): PageElement {
     return row.kind === 'event' ? this.#event(row.event, next) : this.#operation(row.operation, next);
   }
@@ -78,19 +78,19 @@ export class RowView {
     return row;
   }
 
-  /** A place for each client, with a line while it waits for an answer. */
+  /** Creates a column per client, with a line while its operation is in flight. */
   #waiting(kind: Row['kind'], index: number, from: number, to: number): PageElement {
     const { f } = this.#run.operations;
     const places = (this.#clients?.during(kind, index, from, to) ?? []).map((waiting) => {
       if (waiting === null) return this.#part('');
-      const { operation, begins, goesOn } = waiting;
+      const { operation, starts, continues } = waiting;
       const colour = functionClass(f.names[f.index[operation] as number] as string);
-      return this.#part('', this.#part(`${colour} ${begins ? 'begins' : ''} ${goesOn ? 'goes-on' : ''}`));
+      return this.#part('', this.#part(`${colour} ${starts ? 'starts' : ''} ${continues ? 'continues' : ''}`));
     });
     return this.#part('clients', ...places);
   }
 
-  /** On a scale from 0.1 ms to 10 s, in which each step is ten times as long. */
+  /** Creates a latency bar on a logarithmic scale from 0.1 ms to 10 s. */
   #bar(latency: number): PageElement {
     const bar = this.#part('bar');
     bar.style.setProperty('width', `${Math.max(2, Math.min(100, 20 * (Math.log10(latency) + 4)))}%`);

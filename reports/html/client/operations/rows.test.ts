@@ -16,7 +16,7 @@ const cluster: Pick<RunOperations, 'faults' | 'leaders'> = {
   ],
 };
 
-/** Operations as their numbers, events as their texts. */
+/** Returns the index of each operation row and the text of each event row. */
 const shown = (rows: Rows): readonly (number | string)[] =>
   Array.from({ length: rows.length }, (_, place) => {
     const row = rows.at(place);
@@ -27,25 +27,25 @@ const listed = (...operations: readonly number[]): Rows =>
   new Rows(Uint32Array.from(operations), invoked, eventsOf(cluster));
 
 describe('the rows', () => {
-  test('are all operations and events by time', () => {
+  test('list all operations and events in time order', () => {
     expect(shown(listed(0, 1, 2, 3, 4, 5))).toMatchInlineSnapshot(`
       [
         "n1 becomes leader of term 1",
         0,
         1,
-        "kill n1 begins",
+        "kill n1 starts",
         "n2 becomes head",
         2,
         3,
         "kill n1 ends",
         4,
-        "partition n1 | n2 begins",
+        "partition n1 | n2 starts",
         5,
       ]
     `);
   });
 
-  test('leave out events that matter to no listed operation', () => {
+  test('omit events that are relevant to no listed operation', () => {
     expect(shown(listed(1, 4))).toMatchInlineSnapshot(`
       [
         "n1 becomes leader of term 1",
@@ -54,11 +54,11 @@ describe('the rows', () => {
         4,
       ]
     `);
-    expect(shown(listed(3))).toEqual(['kill n1 begins', 'n2 becomes head', 3, 'kill n1 ends']);
+    expect(shown(listed(3))).toEqual(['kill n1 starts', 'n2 becomes head', 3, 'kill n1 ends']);
     expect(shown(listed())).toEqual([]);
   });
 
-  test('are found by their operation, and know when they begin', () => {
+  test('can be looked up by operation, and have a time', () => {
     const rows = listed(0, 1, 2, 3, 4, 5);
     const places = Array.from(invoked.keys(), (operation) => rows.of(operation));
     expect(places).toEqual([1, 2, 5, 6, 8, 10]);

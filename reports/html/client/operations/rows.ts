@@ -1,4 +1,4 @@
-/** The rows of the list: operations, with the events of the cluster between them. */
+/** The rows of the list: operations interleaved with cluster events. */
 import { firstFrom } from '../../../operations/first-from.ts';
 import type { ClusterEvent } from './events.ts';
 
@@ -7,17 +7,17 @@ export type Row =
   | { readonly kind: 'event'; readonly event: ClusterEvent };
 
 export class Rows {
-  /** Indexes of the listed operations. */
+  /** The indexes of the listed operations. */
   readonly operations: Uint32Array;
   readonly #invoked: Float64Array;
   readonly #events: readonly ClusterEvent[];
-  /** By event: how many listed operations come before it. */
+  /** For each event, the number of listed operations before it. */
   readonly #before: Uint32Array;
   readonly #eventRows: Uint32Array;
 
   /**
-   * `invoked`: the times of all operations, not only of the listed ones. If some operations are not listed, events during
-   * which no listed one was invoked are left out.
+   * `invoked` has the times of all operations, including unlisted ones. If the list is filtered, an event is omitted
+   * unless a listed operation was invoked while it was relevant.
    */
   constructor(operations: Uint32Array, invoked: Float64Array, events: readonly ClusterEvent[]) {
     const isWhole = operations.length === invoked.length;
@@ -40,14 +40,14 @@ export class Rows {
     return { kind: 'operation', operation: this.operations[row - earlier] as number };
   }
 
-  /** When a row begins; Infinity behind the last one. */
+  /** Returns the time of a row, or Infinity past the last row. */
   timeOf(row: number): number {
     if (row >= this.length) return Infinity;
     const found = this.at(row);
     return found.kind === 'event' ? found.event.at : (this.#invoked[found.operation] as number);
   }
 
-  /** The row of an operation; null if it is not listed. */
+  /** Returns the row of an operation, or null if it is not listed. */
   of(operation: number): number | null {
     const place = firstFrom(this.operations, operation);
     return this.operations[place] === operation ? place + firstFrom(this.#before, place + 1) : null;

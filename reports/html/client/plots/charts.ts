@@ -1,4 +1,4 @@
-/** Only the parts of chart.js that the plots need, because every page carries them. */
+/** Registers only the parts of chart.js that the plots need, because every page embeds them. */
 import {
   Chart,
   Filler,

@@ -1,6 +1,6 @@
 /**
- * Turns what readers do with mouse, fingers and keys into a part of the time. chartjs-plugin-zoom would do some of it, but
- * it keeps phones from scrolling past a plot, and knows no keys.
+ * Translates mouse, touch and keyboard input into a time range. chartjs-plugin-zoom covers part of this, but it blocks
+ * scrolling past a plot on phones and has no keyboard support.
  */
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 import type { PageElement, PageEvent } from '../dom.ts';
@@ -8,16 +8,16 @@ import { type Hold, held, moved, zoomed } from './time-range.ts';
 
 export interface Plots {
   readonly shown: TimeSpan;
-  /** Null: the whole run. */
+  /** Shows a time range, or the whole run if `span` is null. */
   show(span: TimeSpan | null): void;
-  /** Where a point of the screen is between the left and the right edge of the plots, from 0 to 1. */
+  /** Returns the horizontal position of an event, from 0 at the left edge of the plots to 1 at the right. */
   placeOf(event: PageEvent): number;
-  /** The places between which somebody drags the mouse; null when that is over. */
+  /** Highlights the range between two positions during a drag. Null clears the highlight. */
   mark(places: readonly [number, number] | null): void;
   click(event: PageEvent): void;
 }
 
-/** Less is no drag but a click that trembled; in pixels. */
+/** A movement of fewer pixels than this is a click, not a drag. */
 const slack = 5;
 
 interface Pointer {
@@ -85,7 +85,7 @@ export class Gestures {
     this.#plots.mark(null);
   }
 
-  /** Touchpads report two fingers that part as a wheel with the control key. Without it, the wheel scrolls the page. */
+  /** Touchpads report a pinch as a wheel event with the control key. A plain vertical wheel event scrolls the page. */
   #wheel(event: PageEvent): void {
     const { shown } = this.#plots;
     const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);

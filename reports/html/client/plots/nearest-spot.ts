@@ -1,7 +1,7 @@
 import type { Spot } from '../../../plots/latency-plot.ts';
 import type { PageChart } from './charts.ts';
 
-/** In pixels. */
+/** The maximum distance from the pointer to a point, in pixels. */
 const reach = 12;
 
 export interface NearestSpot {
@@ -11,7 +11,7 @@ export interface NearestSpot {
   readonly operation: number;
 }
 
-/** The operation whose mark is the nearest to a point of the latency plot; null if there is none within reach. */
+/** Returns the point of the latency plot that is nearest to (x, y), or null if none is within `maxDistance`. */
 export function nearestSpot({ data, scales }: PageChart, x: number, y: number): NearestSpot | null {
   let nearest: NearestSpot | null = null;
   let least = reach;

@@ -1,4 +1,6 @@
-/** The plots of the page: all of them show the same part of the run, and lead from a mark to its operation. */
+/**
+ * Controls the plots of the page. All plots show the same time range, and clicking a point navigates to its operation.
+ */
 import type { Plot, View } from '../../../plots/frame.ts';
 import { latencyPlot } from '../../../plots/latency-plot.ts';
 import type { Look } from '../../../plots/look.ts';
@@ -17,7 +19,7 @@ import { type NearestSpot, nearestSpot } from './nearest-spot.ts';
 import { momentText, noteOn } from './texts.ts';
 import { surrounded, within } from './time-range.ts';
 
-/** From the top to the bottom. */
+/** The plots from top to bottom. */
 const definitions: readonly ((run: PlottedRun, view: View) => Plot)[] = [latencyPlot, quantilesPlot, ratePlot];
 
 export class PlotsView implements Plots {
@@ -88,11 +90,11 @@ export class PlotsView implements Plots {
     else if (spot !== null) goTo(this.#page, this.#run.operations.id[spot.operation] as number);
   }
 
-  /** Says what is under the mouse. Null: it has left. */
+  /** Describes the item under the pointer. `event` is null when the pointer is outside the plots. */
   #read(event: PageEvent | null): void {
     const cross = this.#part('cross');
     const ring = this.#part('ring');
-    const reading = this.#part('reading');
+    const reading = this.#part('status');
     const under = event === null ? null : this.#under(event);
     cross.hidden = event === null;
     ring.hidden = under?.spot == null;
@@ -103,7 +105,7 @@ export class PlotsView implements Plots {
     const { left, right, offset } = this.#area();
     const place = this.placeOf(event);
     cross.style.setProperty('left', `${left - offset + place * (right - left)}px`);
-    this.#part('track').classList.toggle('leads', under.spot !== null || under.surrounding !== null);
+    this.#part('track').classList.toggle('clickable', under.spot !== null || under.surrounding !== null);
     const time = this.#shown.from + place * (this.#shown.to - this.#shown.from);
     const { spot, surrounding } = under;
     if (spot !== null) {
@@ -112,7 +114,7 @@ export class PlotsView implements Plots {
     }
     reading.textContent =
       spot !== null
-        ? `${detailsOf(this.#run, spot.operation)} · click to see it in the list`
+        ? `${detailsOf(this.#run, spot.operation)} · click to show in the list`
         : (surrounding?.names[0] ?? momentText(this.#run, time));
   }
 
@@ -129,7 +131,7 @@ export class PlotsView implements Plots {
     };
   }
 
-  /** The edges of the plots on the screen. `offset`: that of their parent. */
+  /** Returns the screen coordinates of the plot edges. `offset` is the left edge of their container. */
   #area(): { readonly left: number; readonly right: number; readonly offset: number } {
     const offset = this.#part('track').getBoundingClientRect().left;
     const { left = 0 } = this.#canvases[0]?.getBoundingClientRect() ?? {};
@@ -174,7 +176,7 @@ export class PlotsView implements Plots {
     this.#read(null);
   }
 
-  #part(name: 'track' | 'cross' | 'ring' | 'selection' | 'reading' | 'whole' | 'zoom-to'): PageElement {
+  #part(name: 'track' | 'cross' | 'ring' | 'selection' | 'status' | 'whole' | 'zoom-to'): PageElement {
     return this.#root.querySelector(`[data-${name}]`) as PageElement;
   }
 }

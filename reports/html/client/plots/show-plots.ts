@@ -3,7 +3,7 @@ import type { Outline } from '../../../plots/plotted-run.ts';
 import type { PageWindow } from '../dom.ts';
 import { PlotsView } from './plots-view.ts';
 
-/** Draws the plots as soon as the operations are there. Without them, the section says where else the plots are. */
+/** Draws the plots once the operations are unpacked. If that is not possible, the fallback text stays visible. */
 export async function showPlots(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
   const root = page.document.querySelector('[data-plots]');
   const outline = page.document.querySelector('[data-outline]')?.textContent;

@@ -5,7 +5,7 @@ import { momentText, noteOn } from './texts.ts';
 const reads = Array.from({ length: 2000 }, (_, index) => read(index, index / 200, 10));
 const whole = { from: 0, to: 10 };
 
-test('the note says how many operations the marks stand for, and whether the page has them all', () => {
+test('the status line reports how many operations the points represent, and whether the page has all operations', () => {
   expect(noteOn(plotted(reads), { from: 1, to: 2 }, 200)).toBe('200 operations in view.');
   expect(noteOn(plotted(reads), whole, 1234)).toMatchInlineSnapshot(
     `"2,000 operations in view as 1,234 marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each."`,
@@ -15,7 +15,7 @@ test('the note says how many operations the marks stand for, and whether the pag
   );
 });
 
-test('a time has its faults and its leaders', () => {
+test('the text for a time lists the active faults and leaders', () => {
   const run = plotted([], {
     faults: [
       { from: 1, to: 3, kind: 'kill', name: 'kill n1' },
@@ -26,6 +26,6 @@ test('a time has its faults and its leaders', () => {
       { from: 1, to: null, node: 'n2', role: 'head', term: null },
     ],
   });
-  expect(momentText(run, 2.25)).toBe('2.2500 s · kill n1 · partition n1 | n2 · n1 leader of term 3 · n2 head');
-  expect(momentText(run, 0.5)).toBe('0.5000 s · n1 leader of term 3');
+  expect(momentText(run, 2.25)).toBe('2.2500 s · kill n1 · partition n1 | n2 · n1 leader in term 3 · n2 head');
+  expect(momentText(run, 0.5)).toBe('0.5000 s · n1 leader in term 3');
 });

@@ -3,7 +3,7 @@ import { held, moved, surrounded, within, zoomed } from './time-range.ts';
 
 const whole = { from: 0, to: 60 };
 
-test('the plots never leave the run, and keep their length at its ends', () => {
+test('the range stays within the run and keeps its length at the ends', () => {
   expect(within({ from: -5, to: 5 }, whole)).toEqual({ from: 0, to: 10 });
   expect(within({ from: 55, to: 65 }, whole)).toEqual({ from: 50, to: 60 });
   expect(within({ from: -5, to: 90 }, whole)).toEqual(whole);
@@ -11,7 +11,7 @@ test('the plots never leave the run, and keep their length at its ends', () => {
   expect(to - from).toBeCloseTo(0.001, 6);
 });
 
-test('zooming keeps the time under the mouse where it is', () => {
+test('zooming keeps the time under the pointer in place', () => {
   expect(zoomed({ from: 10, to: 20 }, 0.5, 12)).toEqual({ from: 11, to: 16 });
   expect(zoomed({ from: 10, to: 20 }, 2)).toEqual({ from: 5, to: 25 });
   expect(moved({ from: 10, to: 20 }, -0.2)).toEqual({ from: 8, to: 18 });
@@ -19,7 +19,7 @@ test('zooming keeps the time under the mouse where it is', () => {
   expect(surrounded({ from: 10, to: 10 })).toEqual({ from: 9.9, to: 10.1 });
 });
 
-test('one finger moves the plots, and two stretch them', () => {
+test('one finger pans, and two fingers zoom', () => {
   const shown = { from: 10, to: 20 };
   expect(held(shown, [])).toEqual(shown);
   // The time 12 was at 0.2 and is now at 0.5.

@@ -1,41 +1,41 @@
-/** Which part of a run the plots show. */
+/** Pans and zooms the time range of the plots. */
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 
-/** Seconds. Latencies have this order of magnitude, so there is nothing to see in less. */
+/** The shortest range in seconds. Latencies are of this order, so zooming further shows nothing new. */
 const shortest = 1e-3;
 
-/** The nearest stretch of the same length within the whole run. */
+/** Moves a range into `whole`, keeping its length if possible. */
 export function within({ from, to }: TimeSpan, whole: TimeSpan): TimeSpan {
   const length = Math.min(Math.max(to - from, shortest), whole.to - whole.from);
   const begin = Math.max(whole.from, Math.min((from + to - length) / 2, whole.to - length));
   return { from: begin, to: begin + length };
 }
 
-/** `factor`: 0.5 shows half as much. The time `around` stays where it is. */
+/** Scales a range by `factor` (0.5 shows half as much), keeping the time `around` in place. */
 export const zoomed = ({ from, to }: TimeSpan, factor: number, around: number = (from + to) / 2): TimeSpan => ({
   from: around - (around - from) * factor,
   to: around + (to - around) * factor,
 });
 
-/** `share`: of what is shown; negative for earlier times. */
+/** Moves a range by a fraction of its length. A negative fraction moves it to earlier times. */
 export const moved = ({ from, to }: TimeSpan, share: number): TimeSpan => ({
   from: from + (to - from) * share,
   to: to + (to - from) * share,
 });
 
-/** A fault or an incident with what came before and after. */
+/** Adds a margin on both sides of a fault or an incident. */
 export function surrounded({ from, to }: TimeSpan): TimeSpan {
   const margin = Math.max((to - from) / 4, 0.1);
   return { from: from - margin, to: to + margin };
 }
 
-/** A finger, or a mouse that holds the plots: the time that it took hold of, and the place where it is now, from 0 to 1. */
+/** A finger or mouse that drags the plots: the time where the drag started, and its current position from 0 to 1. */
 export interface Hold {
   readonly time: number;
   readonly place: number;
 }
 
-/** Moves the plots with one hold, and stretches them with two. */
+/** Returns the range after a drag. One pointer pans, and two pointers zoom. */
 export function held({ from, to }: TimeSpan, [one, two]: readonly Hold[]): TimeSpan {
   if (one === undefined) return { from, to };
   const isStretched = two !== undefined && two.place !== one.place && two.time !== one.time;
