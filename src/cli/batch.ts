@@ -1,59 +1,103 @@
-/** `--test-count`: many seeds of one plan. */
+/** A batch is a campaign in which every seed runs the same plan: `test --test-count`, or one cell of a matrix. */
 import { identityOf } from '../../reports/rows/summary.ts';
-import { notableSeed } from '../harness/batch.ts';
-import type { SeedResult } from '../harness/seed-result.ts';
+import { type BatchReport, batchReport, checkedAgain, notableSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
-import { inTurn, leftOf, simulate } from './batch-runs.ts';
-import { batchText } from './batch-text.ts';
+import { breakingNames } from '../harness/plan/plan.ts';
+import type { FinishedRun } from '../harness/run.ts';
+import { type SeedResult, seedResult } from '../harness/seed-result.ts';
+import type { SeedTotals } from '../harness/seed-totals.ts';
+import { type Campaign, type CampaignResult, logProgress, runCampaign } from './campaign.ts';
+import { formatBatch } from './campaign-text.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
-import { keptRow, rowOfSeeds } from './seeds-row.ts';
-import { type TestCommand, namedStoreOf, showRun, testOf } from './test-command.ts';
+import { type SeedsLeft, keptRow, rowOfSeeds } from './seeds-row.ts';
+import { type RunCommand, type TestCommand, namedStoreOf, testOf } from './test-command.ts';
 import { requireFolder } from './writable.ts';
 
-export async function runBatch(command: TestCommand, count: number, signal: AbortSignal): Promise<number> {
-  const { request, chosen, terminal, json, rows } = command;
+export interface BatchOptions extends Pick<Campaign<BatchReport>, 'onResult' | 'printSummary'> {
+  readonly count: number;
+  /** Null for real nodes. */
+  readonly pool: SeedPool | null;
+}
+
+export interface BatchResult extends Omit<CampaignResult<BatchReport>, 'saved'> {
+  /** The failed run, or else the first run. Null if it could not be run. */
+  readonly run: FinishedRun | null;
+  /** Why a run folder is missing or incomplete; null if all are complete. */
+  readonly saveError: string | null;
+  /** The seeds that were not run; null if all were. */
+  readonly left: SeedsLeft | null;
+}
+
+export async function runBatch(
+  command: RunCommand,
+  { count, pool, ...callbacks }: BatchOptions,
+  signal: AbortSignal,
+): Promise<BatchResult> {
+  const { request } = command;
+  const campaign: Campaign<BatchReport> = {
+    seeds: { first: request.seed, count },
+    requestFor: (seed) => ({ ...request, seed }),
+    judge: (totals) => batchReport(totals, count, breakingNames(testOf(command, request.seed))),
+    selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first],
+    ...callbacks,
+  };
+  const {
+    saved: [saved],
+    report,
+    ...rest
+  } = await runCampaign(command, campaign, pool, signal);
+  return {
+    ...rest,
+    // Saving a simulated run ran its seed a second time, which doubles as a determinism check.
+    report:
+      pool === null || saved?.run == null
+        ? report
+        : checkedAgain(report, saved.result, seedResult(saved.run, saved.result.nemeses)),
+    run: saved?.run ?? null,
+    saveError: saved?.error ?? null,
+    left: remainingSeeds(command, rest.totals, count),
+  };
+}
+
+function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total: number): SeedsLeft | null {
+  const count = total - done;
+  if (count === 0) return null;
+  const next = repeatCommand(testOf(command, command.request.seed + done), programName(), namedStoreOf(command));
+  return { count, why: '', repeat: count === 1 ? next : `${next} --test-count ${count}` };
+}
+
+/** Runs `test --test-count` and resolves to the exit code. */
+export async function batchCommand(command: TestCommand, count: number, signal: AbortSignal): Promise<number> {
+  const { request, terminal, json, rows } = command;
   requireFolder(command.store, '--store');
-  const begun = performance.now();
-  const simulated = chosen.environment.name === 'sim';
-  const startedAt = new Date().toISOString();
   const print = json ? terminal.note : (text: string) => rows.print(text);
-  const batch = simulated
-    ? await onAllProcessors(command, count, signal)
-    : await inTurn(command, { count, print, onResult: (result) => terminal.note(seedLine(result)), signal });
-  const { report, totals, stored } = batch;
-  const elapsed = (performance.now() - begun) / 1000;
-  if (stored !== null && simulated && report.failing !== null && !json) await showRun(command, stored);
-  if (json)
-    terminal.print(JSON.stringify({ ...report, version: stored?.report.versions.store, seconds: elapsed }, null, 2));
-  else print(batchText(report, elapsed, request.nemesis ?? 'none', stored));
+  const start = performance.now();
+  const batch = await runWithProgress(command, count, print, signal);
+  const seconds = (performance.now() - start) / 1000;
+  const { report, totals, run, saveError } = batch;
+  if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
+  else print(formatBatch(report, seconds, request.nemesis ?? 'none', run));
   const test = testOf(command, totals.count === 0 ? request.seed : notableSeed(report, totals));
   const repeat = repeatCommand(test, programName(), namedStoreOf(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
-  const tested = { ...test.plan, nemesis: test.plan.nemeses.join(',') };
-  const left = leftOf(command, totals, count);
-  rows.add(rowOfSeeds({ ...batch, identity: identityOf(tested, repeat), startedAt, kept: keptRow(stored), left }));
-  if (batch.unkept !== null) rows.lose(`run of seed ${test.plan.seed}`, batch.unkept);
+  const identity = identityOf({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
+  rows.add(rowOfSeeds({ ...batch, identity, kept: keptRow(run) }));
+  if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
   return (await rows.end(report.outcome.exitCode)).exitCode;
 }
 
-async function onAllProcessors(command: TestCommand, count: number, signal: AbortSignal) {
-  const { chosen, terminal, rows } = command;
-  await using pool = new SeedPool(chosen.reason, count);
-  const onResult = batchProgress(terminal.note, rows.progressEvery, count);
-  return await simulate(command, { count, onResult, signal }, pool);
-}
-
-const seedLine = ({ seed, headline, reasons }: SeedResult): string =>
-  [`Seed ${seed}: ${headline}`, ...reasons.slice(0, 1)].join(' ');
-
-function batchProgress(note: (text: string) => void, lineEvery: number, count: number): (result: SeedResult) => void {
-  let done = 0;
-  let next = performance.now() + lineEvery;
-  return () => {
-    done++;
-    if (performance.now() < next) return;
-    next = performance.now() + lineEvery;
-    note(`${done} of ${count} seeds`);
-  };
+async function runWithProgress(
+  command: TestCommand,
+  count: number,
+  print: (text: string) => void,
+  signal: AbortSignal,
+): Promise<BatchResult> {
+  const { chosen, terminal, json, rows } = command;
+  await using pool = chosen.environment.name === 'sim' ? new SeedPool(chosen.reason, count) : null;
+  const logSeed = ({ seed, headline, reasons }: SeedResult): void =>
+    terminal.note([`Seed ${seed}: ${headline}`, ...reasons.slice(0, 1)].join(' '));
+  const onResult = pool === null ? logSeed : logProgress(terminal.note, rows.progressEvery, count);
+  const printSummary = json && pool !== null ? null : print;
+  return await runBatch(command, { count, pool, onResult, printSummary }, signal);
 }

@@ -45,6 +45,11 @@ export class CommandRows {
     this.#settings = settings;
   }
 
+  /** Whether the log shows one row per run, as in CI, and hides or folds the long text. */
+  get isQuiet(): boolean {
+    return this.#settings.isQuiet;
+  }
+
   /** Milliseconds between two lines about the progress of a run, where the log is no terminal. */
   get progressEvery(): number {
     return this.#settings.isQuiet ? 60_000 : 5_000;

@@ -1,4 +1,5 @@
 /** Judges the shards of one command together, and shows and keeps the result as that command does. */
+import { exploration } from '../explore/exploration.ts';
 import { joinParts, readPart, type ExploredPart } from '../explore/part.ts';
 import { shardName } from '../harness/plan/shard.ts';
 import { type Moved, withFolders } from '../harness/results/join.ts';
@@ -7,12 +8,13 @@ import { type MatrixPlan, Progress } from '../matrix/progress.ts';
 import type { Campaign, StoredShard } from '../matrix/shards.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
 import type { CommandRows } from './command-rows.ts';
-import { showExplored } from './explored.ts';
+import { type SavedFailure, formatDetails, formatJson, formatVerdict } from './campaign-text.ts';
+import { programName } from './program.ts';
 import { type Texts, defaultStore, textOf } from './flags.ts';
 import { resumeCommand, showMatrix } from './matrix-run.ts';
 import { commandRows } from './row-reporters.ts';
 import { type SeedsLeft, rowOfSeeds } from './seeds-row.ts';
-import { commandWith } from './shared-work.ts';
+import { commandWith, singleSeedCommand } from './shared-work.ts';
 import type { Terminal } from './terminal.ts';
 
 /** `moved`: by store. Resolves to the exit code. */
@@ -39,7 +41,11 @@ export async function judgeShards(
   const rows = commandRows(command, flags, terminal);
   const json = flags['json'] === true;
   if (command !== 'matrix')
-    return await judgeExploration(here, campaign, rows, begun, { store: target, json: json ? terminal.print : null });
+    return await judgeExploration(here, campaign, rows, begun, {
+      store: target,
+      verbose: flags['verbose'] === true || rows.isQuiet,
+      json: json ? terminal.print : null,
+    });
   const repeat = resumeCommand(target);
   const asked = { ...first.record.matrix?.asked, ...(flags['fail-on-skip'] === true ? { 'fail-on-skip': true } : {}) };
   const record = await judgeMatrix(here, rows, begun, {
@@ -86,7 +92,11 @@ async function judgeExploration(
   campaign: Campaign,
   rows: CommandRows,
   begun: Begun,
-  { store, json }: { readonly store: string; readonly json: ((text: string) => void) | null },
+  {
+    store,
+    verbose,
+    json,
+  }: { readonly store: string; readonly verbose: boolean; readonly json: ((text: string) => void) | null },
 ): Promise<number> {
   const { totals, seconds, commands } = joinParts(partsOf(shards));
   const deciding = shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
@@ -95,13 +105,21 @@ async function judgeExploration(
   const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
   if (part === undefined || row === undefined) return 2;
   const { wanted, checksDeterminism } = part;
-  const commandOf = (seed: number): string => commands[seed] ?? '';
-  const explored = showExplored({ totals, wanted, seconds, checksDeterminism, commandOf }, rows, json);
+  const fullCommand = (seed: number): string => commands[seed] ?? '';
+  const explored = exploration(totals, wanted);
   const all = shards.flatMap(({ record }) => record.rows);
   const folders = all.flatMap(({ folder, others = [] }) => [...(folder === null ? [] : [folder]), ...others]);
   const kept = deciding === undefined ? null : row;
-  if (json === null && typeof kept?.folder === 'string')
-    rows.print(`\nReport of the first failure: ${store}/${kept.folder}/index.html`);
+  if (json === null) {
+    // A shard's row describes only its first failure.
+    const saved = new Map<number, SavedFailure>();
+    if (explored.failing !== null && kept?.folder != null)
+      saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence });
+    const shortCommand = (seed: number): string => singleSeedCommand(part.asked, seed);
+    const details = { exploration: explored, requested: wanted, seconds, checksDeterminism, verbose, saved };
+    rows.print(formatVerdict(explored));
+    rows.print(formatDetails({ ...details, program: programName(), shortCommand, fullCommand }));
+  } else json(formatJson(explored, seconds, fullCommand));
   const left = seedsLeft(campaign, part, totals.count);
   rows.add(rowOfSeeds({ identity: row, startedAt: begun.startedAt, report: explored, totals, kept, folders, left }));
   return (await rows.end(explored.outcome.exitCode, (whole) => ({ ...whole, ...begun }))).exitCode;

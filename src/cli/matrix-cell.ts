@@ -6,11 +6,11 @@ import { repeatCommand } from '../harness/plan/command.ts';
 import type { Test } from '../harness/plan/plan.ts';
 import { removeRun } from '../harness/results/old-runs.ts';
 import type { RunSummary } from '../report/run-summary.ts';
-import { type Batch, inTurn, leftOf, simulate } from './batch-runs.ts';
+import { runBatch } from './batch.ts';
 import { programName } from './program.ts';
 import type { SeedPool } from './seed-pool.ts';
 import { keptRow, rowOfError, rowOfSeeds } from './seeds-row.ts';
-import { type RunCommand, showRun, testOf } from './test-command.ts';
+import { type RunCommand, testOf } from './test-command.ts';
 
 export type CellResult =
   | {
@@ -49,17 +49,14 @@ export async function runCell({ command, planned, seeds, pool, signal }: CellRun
   try {
     // Only an open environment knows everything that it does not support.
     testOf(command, seed);
-    const extent = { count: seeds, print, onResult: () => {}, signal };
-    const batch: Batch = pool === null ? await inTurn(command, extent) : await simulate(command, extent, pool);
-    const { report, totals, stored } = batch;
-    if (pool !== null && stored !== null && report.failing !== null)
-      await showRun({ ...command, json: false, rows: { print } }, stored);
+    const batch = await runBatch(command, { count: seeds, pool, onResult: () => {}, printSummary: print }, signal);
+    const { report, totals, run } = batch;
     const about = begun(totals.count === 0 ? seed : notableSeed(report, totals));
-    const row = rowOfSeeds({ ...batch, ...about, kept: keptRow(stored), left: leftOf(command, totals, seeds) });
+    const row = rowOfSeeds({ ...batch, ...about, kept: keptRow(run) });
     const isCut = signal.aborted && row.exitCode !== 1;
     // The cell runs again, so its run would be there twice. A run on real nodes stays, because it may show what hangs.
     if (isCut && pool !== null) for (const name of batch.folders) removeRun(command.store, { name });
-    return { kind: 'row', row, details: details.join('\n'), unkept: batch.unkept, isCut };
+    return { kind: 'row', row, details: details.join('\n'), unkept: batch.saveError, isCut };
   } catch (error) {
     if (error instanceof UnsupportedError) return { kind: 'skipped', reason: error.message };
     const row = rowOfError(begun(seed), seed, messageOf(error));

@@ -44,6 +44,10 @@ export function commandWith(command: string, asked: Texts, changed: Texts): stri
   return [programName(), command, ...words].join(' ');
 }
 
+/** Returns the `explore` command that runs only `seed`. The same flags and seed draw the same options. */
+export const singleSeedCommand = (flags: Texts, seed: number): string =>
+  commandWith('explore', flags, { seed, seeds: 1, 'keep-going': undefined });
+
 /** Throws a UsageError if the shards would draw different seeds. */
 export function shardFrom(flags: Texts): Shard | null {
   const given = textOf(flags, 'shard');

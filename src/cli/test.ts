@@ -11,7 +11,7 @@ import { timeLimitFor } from '../harness/plan/scheduled-faults.ts';
 import { readSchedule } from '../harness/results/schedule-file.ts';
 import { summaryOf } from '../../reports/rows/summary.ts';
 import type { System } from '../protocol/system.ts';
-import { runBatch } from './batch.ts';
+import { batchCommand } from './batch.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configured } from './configuration.ts';
 import { chooseEnvironment, environmentNames } from './environments.ts';
@@ -63,7 +63,7 @@ export async function testCommand(given: Texts, terminal: Terminal): Promise<num
     const store = textOf(flags, 'store') ?? defaultStore;
     const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows };
     const test = testOf(command, request.seed);
-    return count === 1 ? single(command, test, signal) : runBatch(command, count, signal);
+    return count === 1 ? single(command, test, signal) : batchCommand(command, count, signal);
   });
 }
 
