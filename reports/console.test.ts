@@ -4,7 +4,16 @@ import { consoleReport, summaryText } from './console.ts';
 import { fixtures } from './testing/fixtures.ts';
 import { diverged } from './testing/incident-runs.ts';
 import { hostile } from './testing/hostile.ts';
-import { calm, finding, forgetful, inconclusive, missed, planted, unpromised, violated } from './testing/runs.ts';
+import {
+  faultFree,
+  finding,
+  weakerClaimViolated,
+  inconclusive,
+  missed,
+  planted,
+  weakerClaim,
+  violated,
+} from './testing/runs.ts';
 
 const plain = { folder: 'store/raft-register-partition+kill+pause/20261120T134502.123Z', colour: false };
 
@@ -40,18 +49,18 @@ test('lost writes are counted', () => {
 });
 
 test('a weaker promise that was kept is reported with what held, what did not, and how stale reads were', () => {
-  expect(summaryText(unpromised().run, plain)).toContain(`
+  expect(summaryText(weakerClaim().run, plain)).toContain(`
   models      ✗ linearizable  not claimed, not kept: 21 of 51 keys violated
               ✓ sequential    claimed, held: nothing in the whole history breaks it
               held: 1 weaker (pram)
   staleness   380 of 4,410 reads behind; writes missed p50 0, p99 3, max 9; late by p50 0 ns, p99 44.2 ms, max 165 ms
               Had all reads begun 188 ms earlier, the run would be linearizable (Delta-atomicity).
 `);
-  expect(summaryText(unpromised().run, plain)).toContain('\n  example     Process 7 read 41');
+  expect(summaryText(weakerClaim().run, plain)).toContain('\n  example     Process 7 read 41');
 });
 
 test('a promise that is broken as a whole is explained in one sentence, with the node and the fault', () => {
-  expect(summaryText(forgetful().run, plain)).toContain(`
+  expect(summaryText(weakerClaimViolated().run, plain)).toContain(`
   because     Process 7 read 41 from key 17, although the same process had already read 42.
               18.94 s, node n1, during partition n1 (primary) n2 | n3 n4 n5
               so even read-your-writes is broken
@@ -76,7 +85,7 @@ test('the reasons of failed and unknown operations come with their numbers', () 
 });
 
 test('figures from the counters of the nodes come below the operations', () => {
-  const { run } = calm();
+  const { run } = faultFree();
   const figures = ['Of 100 reads 20.0% were answered at the tail.'];
 
   expect(summaryText({ ...run, figures }, plain)).toMatch(
@@ -99,7 +108,7 @@ test('a planted bug that did not show is said to be missing, instead of a promis
 });
 
 test('a run without faults says so', () => {
-  expect(summaryText(calm().run, plain)).toContain('\n  faults      none\n');
+  expect(summaryText(faultFree().run, plain)).toContain('\n  faults      none\n');
 });
 
 describe('colour', () => {
@@ -138,7 +147,7 @@ test('every state fits on a screen', () => {
 
 test('the reporter prints and writes no file', async () => {
   const printed: string[] = [];
-  const { run, history } = calm();
+  const { run, history } = faultFree();
   await consoleReport.write(run, history, {
     write: () => Promise.reject(new Error('no file was expected')),
     print: (text) => printed.push(text),

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { incidentsOf } from './incidents.ts';
-import { finding, forgetful, older, unpromised, valid, violated } from './testing/runs.ts';
+import { finding, weakerClaimViolated, older, weakerClaim, valid, violated } from './testing/runs.ts';
 
 const told = ({ run }: ReturnType<typeof valid>): readonly unknown[] =>
   incidentsOf(run).map(({ evidence, models, promised, nodes, faults, keyCount }) => [
@@ -20,7 +20,7 @@ test('the incidents of a report are taken as they are', () => {
 test('an older report gets an incident for each broken promise, with the faults of that time', () => {
   const during = [{ id: 2, state: 'active' }];
   expect(told(older())).toEqual([['key', ['linearizable'], true, ['n1'], during, 21]]);
-  expect(told(forgetful())).toEqual([['cycle', ['sequential'], true, ['n1'], during, 0]]);
+  expect(told(weakerClaimViolated())).toEqual([['cycle', ['sequential'], true, ['n1'], during, 0]]);
   expect(told(valid())).toEqual([]);
 });
 
@@ -34,5 +34,5 @@ test('where no fault was active, the last one before is named', () => {
 });
 
 test('what nobody promised is an incident only where every promise was kept', () => {
-  expect(told(unpromised())).toEqual([['key', ['linearizable'], false, ['n1'], [{ id: 2, state: 'active' }], 21]]);
+  expect(told(weakerClaim())).toEqual([['key', ['linearizable'], false, ['n1'], [{ id: 2, state: 'active' }], 21]]);
 });

@@ -4,7 +4,7 @@ import type { RunReport } from '../../src/report/run-report.ts';
 import { type Content, html } from './markup.ts';
 import { mark } from './marks.ts';
 
-const most = 50;
+const maxEntries = 50;
 
 export const hasGaps = ({ coverage }: RunReport): boolean => coverage.some(({ met }) => !met);
 
@@ -19,7 +19,7 @@ export function coverageSection(run: RunReport): Content {
       </div>
     </div>
     <ul class="card list">
-      ${sorted.slice(0, most).map(
+      ${sorted.slice(0, maxEntries).map(
         ({ name, met, text }) =>
           html`<li>
             ${mark(met ? 'ok' : 'open')}<span
@@ -46,7 +46,7 @@ export function errorsSection(run: RunReport): Content {
       </div>
     </div>
     <ul class="card list">
-      ${(run.operationErrors ?? []).slice(0, most).map(
+      ${(run.operationErrors ?? []).slice(0, maxEntries).map(
         ({ type, text, count: times }) =>
           html`<li>
             ${mark('open')}<span><b>${formatCount(times)} ${type}</b><span class="why">${text}</span></span>

@@ -6,24 +6,24 @@
 import { createHash } from 'node:crypto';
 import { type Content, type Markup, html, scriptElement, styleElement } from './markup.ts';
 
-export interface PageParts {
+export interface PageContent {
   readonly title: string;
   /** The CSS class of the body element. */
-  readonly kind: string;
+  readonly bodyClass: string;
   readonly stylesheet: string;
   readonly script: string;
   /** Whether the script may send requests to the server that served the page. */
   readonly isServed?: boolean;
   /** The text of the skip link for keyboard users. */
-  readonly skip: string;
+  readonly skipLink: string;
   /** The breadcrumb next to the logo. */
-  readonly crumb: string;
-  readonly parts: readonly (readonly [id: string, title: string])[];
+  readonly breadcrumb: string;
+  readonly sections: readonly (readonly [id: string, title: string])[];
   readonly main: Markup;
   readonly footer: Content;
 }
 
-export function documentText(page: PageParts): string {
+export function renderDocument(page: PageContent): string {
   const requests = page.isServed === true ? "connect-src 'self'; " : '';
   const document = html`<!doctype html>
     <html lang="en">
@@ -39,13 +39,13 @@ export function documentText(page: PageParts): string {
         <link rel="icon" href="data:," />
         ${styleElement(page.stylesheet)}
       </head>
-      <body class="${page.kind}">
-        <a class="sr" href="#main">${page.skip}</a>
+      <body class="${page.bodyClass}">
+        <a class="sr" href="#main">${page.skipLink}</a>
         <header class="top">
           <div class="wrap">
             <a class="brand" href="#main">${logo}harness</a>
-            <span class="crumb">${page.crumb}</span>
-            <nav aria-label="Sections">${page.parts.map(([id, title]) => html`<a href="#${id}">${title}</a>`)}</nav>
+            <span class="crumb">${page.breadcrumb}</span>
+            <nav aria-label="Sections">${page.sections.map(([id, title]) => html`<a href="#${id}">${title}</a>`)}</nav>
           </div>
         </header>
         <main id="main" class="wrap">${page.main}</main>

@@ -23,8 +23,8 @@ export function facts(run: RunReport): Markup {
   </dl>`;
 }
 
-const fact = (name: string, value: string, more: string): Markup =>
+const fact = (name: string, value: string, detail: string): Markup =>
   html`<div>
     <dt>${name}</dt>
-    <dd>${value}<small>${more}</small></dd>
+    <dd>${value}<small>${detail}</small></dd>
   </div>`;

@@ -6,10 +6,10 @@ import { type Markup, html } from './markup.ts';
 import { faultClass, mark } from './marks.ts';
 import { meter } from './meter.ts';
 
-const mostRows = 100;
+const maxRows = 100;
 
 export function faultsSection({ faults: all, plan }: RunReport): Markup {
-  const rows = all.slice(0, mostRows);
+  const rows = all.slice(0, maxRows);
   const table = html`<table class="faults">
     <thead>
       <tr>
@@ -25,7 +25,7 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
       ${rows.map(row)}
     </tbody>
   </table>`;
-  const asked =
+  const emptyText =
     plan.nemeses.length === 0 ? 'The run had no nemesis.' : `The nemesis ${plan.nemeses.join(', ')} never acted.`;
   return html`<section id="faults" aria-labelledby="faults-title">
     <div class="section-head">
@@ -36,28 +36,28 @@ export function faultsSection({ faults: all, plan }: RunReport): Markup {
         </p>
       </div>
     </div>
-    <div class="card">${all.length === 0 ? html`<p class="empty">${asked}</p>` : table}</div>
+    <div class="card">${all.length === 0 ? html`<p class="empty">${emptyText}</p>` : table}</div>
     ${all.length > rows.length && html`<p class="sub">${pluralize(all.length - rows.length, 'more fault')} in results.json.</p>`}
   </section>`;
 }
 
-function row({ nemesis, variant, kind, targets, begunAt, endedAt, proof, healed, ...meanwhile }: FaultReport): Markup {
+function row({ nemesis, variant, kind, targets, begunAt, endedAt, proof, healed, ...counts }: FaultReport): Markup {
   return html`<tr>
     <td>
       <span class="fault"><span class="swatch ${faultClass(kind)}" aria-hidden="true"></span>${nemesis}</span
       >${variant !== '' && html`<div class="sub">${variant}</div>`}
     </td>
     <td data-label="Targets"><span class="mono">${targets}</span></td>
-    <td data-label="When">${when(begunAt, endedAt)}</td>
-    <td data-label="Confirmation">${proved(proof)}</td>
-    <td data-label="Healed">${proved(healed)}</td>
+    <td data-label="When">${interval(begunAt, endedAt)}</td>
+    <td data-label="Confirmation">${confirmation(proof)}</td>
+    <td data-label="Healed">${confirmation(healed)}</td>
     <td data-label="Availability">
-      ${meanwhile.served === undefined ? servedBefore(meanwhile) : servedOf(meanwhile.served, meanwhile.writes)}
+      ${counts.served === undefined ? legacyAvailability(counts) : availability(counts.served, counts.writes)}
     </td>
   </tr>`;
 }
 
-type Counted = Pick<FaultReport, 'during' | 'writes'>;
+type FaultCounts = Pick<FaultReport, 'during' | 'writes'>;
 
 type Served = NonNullable<FaultReport['served']>;
 
@@ -65,7 +65,7 @@ type Served = NonNullable<FaultReport['served']>;
  * Renders the operations that completed during a fault, the time that clients waited, and the time to the first write
  * after healing.
  */
-function servedOf({ reads, writes, waited }: Served, { againAfter }: Counted['writes']): Markup {
+function availability({ reads, writes, waited }: Served, { againAfter }: FaultCounts['writes']): Markup {
   const again =
     againAfter === null ? 'No write succeeded after healing.' : `First write ${duration(againAfter)} after healing.`;
   const lines = [
@@ -78,29 +78,29 @@ function servedOf({ reads, writes, waited }: Served, { againAfter }: Counted['wr
 }
 
 /** Renders availability for older reports, which count the operations that started during a fault. */
-function servedBefore({ during, writes }: Counted): Markup {
+function legacyAvailability({ during, writes }: FaultCounts): Markup {
   const total = during.ok + during.fail + during.info;
   return html`${meter(during.ok, total)} ${formatPercent(during.ok, total)}
     <div class="sub">${formatCount(during.ok)} of ${formatCount(total)} ok</div>
-    ${writes.all > 0 && html`<div class="sub">${writesMeanwhile(writes)}</div>`}`;
+    ${writes.all > 0 && html`<div class="sub">${describeWrites(writes)}</div>`}`;
 }
 
 /** Describes how many writes succeeded during a fault, and when the first one succeeded after healing. */
-function writesMeanwhile({ ok, all, againAfter }: FaultReport['writes']): string {
+function describeWrites({ ok, all, againAfter }: FaultReport['writes']): string {
   const again = againAfter === null ? 'none after healing' : `next write ${duration(againAfter)} after healing`;
   return `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded, ${again}`;
 }
 
 const inSeconds = (nanoseconds: number): string => (nanoseconds / 1e9).toFixed(2);
 
-const when = (from: number, to: number | null): Markup =>
+const interval = (from: number, to: number | null): Markup =>
   to === null
     ? html`from ${inSeconds(from)} s
         <div class="sub">until the end</div>`
     : html`${inSeconds(from)} – ${inSeconds(to)} s
         <div class="sub">${duration(to - from)}</div>`;
 
-const proved = ({ held, text }: FaultReport['proof']): Markup =>
+const confirmation = ({ held, text }: FaultReport['proof']): Markup =>
   html`<span class="proof ${held ? 'ok' : 'open'}"
     >${mark(held ? 'ok' : 'open')}<span>${!held && html`<b>not confirmed: </b>`}${text}</span></span
   >`;

@@ -22,7 +22,7 @@ export class Markup {
 
 export type Content = Markup | string | number | null | false | readonly Content[];
 
-const longestText = 2000;
+const maxTextLength = 2000;
 
 const entities: { readonly [character: string]: string } = {
   '&': '&amp;',
@@ -35,7 +35,7 @@ const entities: { readonly [character: string]: string } = {
 
 /** Escapes text for HTML. Newlines and tabs are kept, and other invisible characters are shown as code points. */
 export const escapeText = (text: string): string =>
-  clip(text, longestText)
+  clip(text, maxTextLength)
     .split(/([\n\t])/)
     .map((part) => (part === '\n' || part === '\t' ? part : printable(part)))
     .join('')
@@ -45,14 +45,14 @@ export const escapeText = (text: string): string =>
  * The template tag for HTML. It omits `null` and `false` and joins lists. Attribute values must be in double quotes.
  */
 export function html(strings: TemplateStringsArray, ...contents: readonly Content[]): Markup {
-  return new Markup(strings.reduce((text, string, index) => text + textOf(contents[index - 1] ?? null) + string));
+  return new Markup(strings.reduce((text, string, index) => text + render(contents[index - 1] ?? null) + string));
 }
 
-function textOf(content: Content): string {
+function render(content: Content): string {
   if (content === null || content === false) return '';
   if (typeof content === 'number') return String(content);
   if (typeof content === 'string') return escapeText(content);
-  return content instanceof Markup ? content.toString() : content.map(textOf).join('');
+  return content instanceof Markup ? content.toString() : content.map(render).join('');
 }
 
 /**
@@ -71,7 +71,9 @@ function asset(text: string): string {
 
 /** Embeds JSON for the page script, which finds it by `attribute`. */
 export function dataElement(attribute: string, data: unknown): Markup {
-  const text = JSON.stringify(data, (_, part: unknown) => (typeof part === 'string' ? clip(part, longestText) : part));
+  const text = JSON.stringify(data, (_, part: unknown) =>
+    typeof part === 'string' ? clip(part, maxTextLength) : part,
+  );
   const escaped = text.replace(
     /[<>&\u2028\u2029]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,

@@ -53,8 +53,8 @@ function entry(report: ModelReport, run: RunReport): Markup {
             claimed ? 'violated' : 'not satisfied',
           ];
   // Skip the example if an incident or a weaker model already explains the violation.
-  const isTold = impliedBy !== undefined || incidentsOf(run).some(({ models }) => models.includes(model));
-  const example = isTold ? undefined : refutation?.sentence;
+  const isExplained = impliedBy !== undefined || incidentsOf(run).some(({ models }) => models.includes(model));
+  const example = isExplained ? undefined : refutation?.sentence;
   const standing = claimed ? `, ${standingOf(report, run)}` : '';
   return html`<li>
     ${mark(tone)}<span
@@ -68,15 +68,15 @@ function entry(report: ModelReport, run: RunReport): Markup {
 const line = (text: Content): Markup => html`<span class="why">${text}</span>`;
 
 /** Renders a histogram of stale reads. Bins below `min` are merged into the first bin shown. */
-function bars({ histogram }: Distribution, least: number, named: (from: number, upTo: number) => string): Markup[] {
+function bars({ histogram }: Distribution, min: number, label: (from: number, upTo: number) => string): Markup[] {
   const stale = histogram.filter(({ upTo }) => upTo > 0);
   const all = stale.reduce((sum, bin) => sum + bin.count, 0);
-  const small = stale.filter(({ upTo }) => upTo < least).reduce((sum, bin) => sum + bin.count, 0);
-  const shown = stale.filter(({ upTo }) => upTo >= least);
-  return shown.flatMap(({ upTo, count: own }, place) => {
-    const many = place === 0 ? own + small : own;
-    const from = place === 0 ? 0 : (shown[place - 1]?.upTo ?? 0);
-    return many === 0 ? [] : [line(html`${meter(many, all)} ${named(from, upTo)}: ${formatCount(many)}`)];
+  const small = stale.filter(({ upTo }) => upTo < min).reduce((sum, bin) => sum + bin.count, 0);
+  const shown = stale.filter(({ upTo }) => upTo >= min);
+  return shown.flatMap(({ upTo, count: own }, index) => {
+    const total = index === 0 ? own + small : own;
+    const from = index === 0 ? 0 : (shown[index - 1]?.upTo ?? 0);
+    return total === 0 ? [] : [line(html`${meter(total, all)} ${label(from, upTo)}: ${formatCount(total)}`)];
   });
 }
 

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import type { Room } from '../operations/fit.ts';
+import type { Budget } from '../operations/fit.ts';
 import { runOperations } from '../operations/run-operations.ts';
 import { unpack } from '../operations/unpack.ts';
-import { type Fixture, calm, valid } from '../testing/runs.ts';
+import { type Fixture, faultFree, valid } from '../testing/runs.ts';
 import { type StrictElement, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
 import { operationsSection } from './operations.ts';
 
-const section = ({ run, history }: Fixture, room?: Room): StrictElement =>
-  parseStrictly(`<!doctype html>\n${operationsSection(run, runOperations(run, history), room).toString()}`);
+const section = ({ run, history }: Fixture, budget?: Budget): StrictElement =>
+  parseStrictly(`<!doctype html>\n${operationsSection(run, runOperations(run, history), budget).toString()}`);
 
 const having = (root: StrictElement, attribute: string): readonly StrictElement[] =>
   elements(root).filter(({ attributes }) => attributes.has(attribute));
@@ -19,13 +19,13 @@ test('the section embeds every operation and links to the history', async () => 
   const { operations } = await unpack(data!.text);
   expect(operations.length).toBe(25);
   expect(textOf(root)).toContain('25 operations in invocation order.');
-  const [instead] = having(root, 'data-fallback');
-  expect(textOf(instead!)).toContain('This browser cannot show the list');
-  expect(having(instead!, 'href').map(textOf)).toEqual(['history.jsonl']);
+  const [fallback] = having(root, 'data-fallback');
+  expect(textOf(fallback!)).toContain('This browser cannot show the list');
+  expect(having(fallback!, 'href').map(textOf)).toEqual(['history.jsonl']);
 });
 
 test('a run without operations shows a message instead of a list', () => {
-  const root = section({ run: calm().run, history: [] });
+  const root = section({ run: faultFree().run, history: [] });
   expect(textOf(root)).toMatchInlineSnapshot(
     `"Operations There is nothing to list. The clients invoked no operation."`,
   );

@@ -2,19 +2,19 @@
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { incidentsOf } from '../incidents.ts';
-import { type Fitted, type Room, fit } from '../operations/fit.ts';
+import { type Fitted, type Budget, fit } from '../operations/fit.ts';
 import type { WholeRun } from '../operations/run-operations.ts';
-import { mostClients } from './client/operations/clients.ts';
+import { maxClients } from './client/operations/clients.ts';
 import { type Markup, html, packedElement } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
 
 /** Keeps the page below 3 MB, and the list below the maximum element height of Firefox. */
-const roomInPage: Room = { characters: 2_300_000, operations: 600_000 };
+const pageBudget: Budget = { characters: 2_300_000, operations: 600_000 };
 
-export function operationsSection(run: RunReport, all: WholeRun, room: Room = roomInPage): Markup {
+export function operationsSection(run: RunReport, all: WholeRun, budget: Budget = pageBudget): Markup {
   const windows = incidentsOf(run).map(({ window: { from, to } }) => ({ from: from / 1e9, to: to / 1e9 }));
   const total = all.operations.length;
-  const fitted = fit(all, windows, room);
+  const fitted = fit(all, windows, budget);
   return html`<section id="operations" aria-labelledby="operations-title">
     <div class="section-head">
       <div>
@@ -28,7 +28,7 @@ export function operationsSection(run: RunReport, all: WholeRun, room: Room = ro
 
 function introduction({ shown, isComplete }: Fitted, total: number, concurrency: number): string {
   if (total === 0) return 'There is nothing to list.';
-  const lines = concurrency > mostClients ? '' : ' The vertical lines show which operations were concurrent.';
+  const lines = concurrency > maxClients ? '' : ' The vertical lines show which operations were concurrent.';
   const order = `in invocation order.${lines}`;
   if (shown === total) return `${total === 1 ? '' : 'All '}${pluralize(total, 'operation')} ${order}`;
   const kept = isComplete
@@ -39,8 +39,8 @@ function introduction({ shown, isComplete }: Fitted, total: number, concurrency:
 
 function list(packed: string, run: RunReport): Markup {
   const { name, files } = run;
-  const isKept = files.some(({ path }) => path === 'history.jsonl');
-  const elsewhere = isKept
+  const isSaved = files.some(({ path }) => path === 'history.jsonl');
+  const elsewhere = isSaved
     ? html`See <a href="history.jsonl">history.jsonl</a> in the run folder <span class="mono">${name}</span>.`
     : 'The history of this run was not saved.';
   return html`<p class="card empty" data-fallback>
@@ -94,9 +94,9 @@ const rows = ({ plan: { concurrency } }: RunReport): Markup => {
     <p class="details" data-details></p>`;
 };
 
-const broken = (isPromised: boolean): Tone => (isPromised ? 'bad' : 'quiet');
+const violationTone = (isClaimed: boolean): Tone => (isClaimed ? 'bad' : 'quiet');
 
-const own = (tone: Tone, shape: Markup): Markup =>
+const customMark = (tone: Tone, shape: Markup): Markup =>
   html`<span class="mark ${tone}" aria-hidden="true"><svg viewBox="0 0 10 10">${shape}</svg></span>`;
 
 /**
@@ -104,13 +104,13 @@ const own = (tone: Tone, shape: Markup): Markup =>
  * linearizability.
  */
 function marks(run: RunReport): Markup {
-  const impossible = broken(incidentsOf(run).some(({ promised }) => promised));
-  const stale = broken(run.models.some(({ model, claimed }) => model === 'linearizable' && claimed));
+  const impossible = violationTone(incidentsOf(run).some(({ promised }) => promised));
+  const stale = violationTone(run.models.some(({ model, claimed }) => model === 'linearizable' && claimed));
   const all: readonly (readonly [outcome: string, mark: Markup])[] = [
     ['ok', mark('ok')],
-    ['fail', own('quiet', html`<path d="M2.5 5h5" />`)],
+    ['fail', customMark('quiet', html`<path d="M2.5 5h5" />`)],
     ['info', mark('open')],
-    ['stale', own(stale, html`<path d="M2 3.5h6L5 7.5z" />`)],
+    ['stale', customMark(stale, html`<path d="M2 3.5h6L5 7.5z" />`)],
     ['impossible', mark(impossible)],
   ];
   return html`<div hidden>${all.map(([outcome, shape]) => html`<span data-mark="${outcome}">${shape}</span>`)}</div>`;

@@ -16,7 +16,7 @@ export interface OrderCard {
   readonly skipped: number;
 }
 
-const mostCards = 40;
+const maxCards = 40;
 
 interface Step {
   readonly operations: readonly Operation[];
@@ -25,10 +25,10 @@ interface Step {
 
 export function orderCards(counterexample: Counterexample): readonly OrderCard[] {
   const byId = new Map(counterexample.operations.map((operation) => [operation.id, operation]));
-  const steps = stepsOf(counterexample, byId);
+  const steps = groupSteps(counterexample, byId);
   const cards: OrderCard[] = [];
-  const shown = steps.slice(-mostCards);
-  const skipped = steps.slice(0, -mostCards).reduce((sum, { operations }) => sum + operations.length, 0);
+  const shown = steps.slice(-maxCards);
+  const skipped = steps.slice(0, -maxCards).reduce((sum, { operations }) => sum + operations.length, 0);
   let placed = skipped;
   for (const { operations, state } of shown) {
     const [first] = operations as readonly [Operation, ...Operation[]];
@@ -50,7 +50,7 @@ export function orderCards(counterexample: Counterexample): readonly OrderCard[]
   return [...cards, lastCard(counterexample, byId, steps.at(-1)?.state)];
 }
 
-function stepsOf({ order }: Counterexample, byId: ReadonlyMap<number, Operation>): readonly Step[] {
+function groupSteps({ order }: Counterexample, byId: ReadonlyMap<number, Operation>): readonly Step[] {
   const steps: Step[] = [];
   for (const { operation: id, state } of order) {
     const operation = byId.get(id);

@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { fixtures } from '../testing/fixtures.ts';
 import { attacks, hostile } from '../testing/hostile.ts';
 import {
-  calm,
+  faultFree,
   finding,
-  forgetful,
+  weakerClaimViolated,
   inconclusive,
   missed,
   planted,
   unknown,
-  unpromised,
+  weakerClaim,
   valid,
   violated,
 } from '../testing/runs.ts';
@@ -28,7 +28,7 @@ const pill = (root: StrictElement): readonly [string, string] => {
   const [element] = elements(root).filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('pill '));
   return [element?.attributes.get('class') ?? '', element === undefined ? '' : textOf(element)];
 };
-const rungs = (root: StrictElement): readonly string[] =>
+const claims = (root: StrictElement): readonly string[] =>
   named(root, 'li')
     .filter(({ attributes }) => (attributes.get('class') ?? '').startsWith('claim '))
     .map(textOf);
@@ -55,15 +55,15 @@ describe('each outcome has its label, its tone and its non-empty sections', () =
     ],
     ['finding', finding, 'pill finding', 'Finding', ['verdict', 'incidents', 'plots', 'faults', 'operations', 'files']],
     [
-      'unpromised',
-      unpromised,
+      'weaker claim',
+      weakerClaim,
       'pill ok',
       'Valid',
       ['verdict', 'incidents', 'plots', 'models', 'faults', 'operations', 'files'],
     ],
     [
-      'forgetful',
-      forgetful,
+      'weaker claim violated',
+      weakerClaimViolated,
       'pill bad',
       'Invalid',
       ['verdict', 'incidents', 'plots', 'models', 'faults', 'operations', 'files'],
@@ -81,14 +81,14 @@ test('models are listed with their verdicts, and implied verdicts share one line
     const [section] = named(read(fixture), 'section').filter(({ attributes }) => attributes.get('id') === 'models');
     return named(section!, 'li').map(textOf);
   };
-  expect(models(unpromised()).slice(0, 3)).toMatchInlineSnapshot(`
+  expect(models(weakerClaim()).slice(0, 3)).toMatchInlineSnapshot(`
     [
       "Linearizable: not kept 21 of 51 keys violated",
       "Sequential: held, claimed nothing in the whole history breaks it",
       "held: 1 weaker (pram)",
     ]
   `);
-  const [, sequential, least, staleness, convergence] = models(forgetful());
+  const [, sequential, least, staleness, convergence] = models(weakerClaimViolated());
   expect(sequential).toBe('Sequential: violated, claimed read-your-writes is broken');
   expect(least).toMatchInlineSnapshot(
     `"Read-your-writes: not kept broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
@@ -120,7 +120,7 @@ describe('the summary', () => {
   });
 
   test('has the same order in a run without incidents', () => {
-    expect(order(calm()).slice(1, 5)).toMatchInlineSnapshot(`
+    expect(order(faultFree()).slice(1, 5)).toMatchInlineSnapshot(`
       [
         "Raft kept its promise: linearizable.",
         "All 51 keys have an order that explains them. 3,615 operatio",
@@ -133,14 +133,14 @@ describe('the summary', () => {
 
 describe('the list of claims', () => {
   test('shows the violated claim and the strongest satisfied model', () => {
-    expect(rungs(read(violated()))).toEqual([
+    expect(claims(read(violated()))).toEqual([
       'Linearizable claimed, violated 21 of 51 keys violated',
       'Strongest satisfied: sequential',
     ]);
   });
 
   test('shows no other model if every claim is satisfied', () => {
-    expect(rungs(read(valid()))).toEqual(['Linearizable claimed, satisfied 51 of 51 keys proven']);
+    expect(claims(read(valid()))).toEqual(['Linearizable claimed, satisfied 51 of 51 keys proven']);
   });
 
   test('is red only for a violated claim, not for a planted bug or an unjudged model', () => {
@@ -178,7 +178,7 @@ describe('the faults', () => {
   });
 
   test('are replaced by a message if there were none', () => {
-    const root = read(calm());
+    const root = read(faultFree());
     expect(named(root, 'table')).toEqual([]);
     expect(textOf(root)).toContain('No fault was injected.');
   });

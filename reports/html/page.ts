@@ -6,10 +6,10 @@ import { day, versionText } from '../wording.ts';
 import { coverageSection, errorsSection, hasErrors, hasGaps } from './checks.ts';
 import { hasIncidents, incidentsSection, incidentsTitle } from './incidents/section.ts';
 import { hasModels, modelsSection } from './models.ts';
-import { documentText } from './document.ts';
+import { renderDocument } from './document.ts';
 import { facts } from './facts.ts';
 import { faultsSection } from './faults.ts';
-import { head, toneOf, verdictWord } from './head.ts';
+import { verdictSection, verdictTone, verdictLabel } from './head.ts';
 import { type Markup, html } from './markup.ts';
 import { operationsSection } from './operations.ts';
 import { pageScript } from './page-script.ts';
@@ -21,15 +21,15 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
   const all = runOperations(run, history);
   const system = versionText({ system: plan.system, version: run.versions.store }) || plan.system;
   const nemeses = plan.nemeses.join(',') || 'no nemesis';
-  return documentText({
-    title: `${verdictWord(run)} · ${plan.system} · ${nemeses} · seed ${plan.seed}`,
-    kind: `outcome-${toneOf(run)}`,
+  return renderDocument({
+    title: `${verdictLabel(run)} · ${plan.system} · ${nemeses} · seed ${plan.seed}`,
+    bodyClass: `outcome-${verdictTone(run)}`,
     stylesheet,
     script: pageScript,
-    skip: 'Skip to the verdict',
-    crumb: `${system} · ${plan.workload} · ${nemeses} · ${day(run.startedAt)}`,
-    parts: parts(run, all),
-    main: html`${head(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
+    skipLink: 'Skip to the verdict',
+    breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${day(run.startedAt)}`,
+    sections: navigation(run, all),
+    main: html`${verdictSection(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
     ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run)}
     ${operationsSection(run, all)} ${files(run)}`,
     footer: html`This page is self-contained and works offline.
@@ -39,7 +39,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
   });
 }
 
-function parts(run: RunReport, { operations }: RunOperations): readonly (readonly [id: string, title: string])[] {
+function navigation(run: RunReport, { operations }: RunOperations): readonly (readonly [id: string, title: string])[] {
   const all: readonly (readonly [boolean, string, string])[] = [
     [hasIncidents(run), 'incidents', incidentsTitle(run)],
     [operations.length > 0, 'plots', 'Plots'],
@@ -50,17 +50,17 @@ function parts(run: RunReport, { operations }: RunOperations): readonly (readonl
     [true, 'operations', 'Operations'],
     [run.files.length > 0, 'files', 'Files'],
   ];
-  return all.filter(([there]) => there).map(([, id, title]) => [id, title]);
+  return all.filter(([isPresent]) => isPresent).map(([, id, title]) => [id, title]);
 }
 
-const mostFiles = 40;
+const maxFiles = 40;
 
 const files = ({ files: all }: RunReport): Markup | false =>
   all.length > 0 &&
   html`<section id="files" aria-labelledby="files-title">
     <h2 id="files-title">Files</h2>
     <ul class="files">
-      ${all.slice(0, mostFiles).map(({ path, summary }) => html`<li>${isInFolder(path) ? html`<a href="${path}">${path}</a>` : html`<span class="mono">${path}</span>`}<small>${summary}</small></li>`)}
+      ${all.slice(0, maxFiles).map(({ path, summary }) => html`<li>${isInFolder(path) ? html`<a href="${path}">${path}</a>` : html`<span class="mono">${path}</span>`}<small>${summary}</small></li>`)}
     </ul>
   </section>`;
 

@@ -37,7 +37,7 @@ test('the outline has the incidents, the end time and the counts of all complete
   const outline = JSON.parse(data!.text) as Outline;
   expect(outline).toMatchObject({ end: 53.171, promisesFreshReads: true, total: 25 });
   expect(outline.incidents[1]).toEqual({ from: 33.1043, to: 38.6244, name: 'key 23' });
-  expect(outline.summary?.ended.flat(2).reduce((sum, count) => sum + count)).toBe(24);
+  expect(outline.summary?.completed.flat(2).reduce((sum, count) => sum + count)).toBe(24);
 });
 
 test('the fallback text links to the PNG files', () => {

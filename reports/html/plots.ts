@@ -1,7 +1,7 @@
 /** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
-import { latencyFinding, quantilesFinding, rateFinding } from '../plots/findings.ts';
+import { latencyCaption, quantilesCaption, rateCaption } from '../plots/findings.ts';
 import { type Outline, type PlottedRun, type TimeSpan, plottedRun } from '../plots/plotted-run.ts';
 import { quantilesIn, ratesIn } from '../plots/summary.ts';
 import { clip, moment } from '../wording.ts';
@@ -10,12 +10,12 @@ import { type Markup, dataElement, html } from './markup.ts';
 export function plotsSection(run: RunReport, all: RunOperations): Markup | false {
   if (all.operations.length === 0) return false;
   const plotted = plottedRun(run, all);
-  const { end, incidents, promisesFreshReads, total } = plotted;
+  const { end, incidents, claimsLinearizability: promisesFreshReads, total } = plotted;
   const whole: TimeSpan = { from: 0, to: end };
   const outline: Outline = {
     end,
     incidents,
-    promisesFreshReads,
+    claimsLinearizability: promisesFreshReads,
     total,
     summary: { ...quantilesIn(plotted, whole), ...ratesIn(plotted, whole) },
   };
@@ -38,34 +38,34 @@ export function plotsSection(run: RunReport, all: RunOperations): Markup | false
         role="group"
         aria-label="Plots. Use the arrow keys to pan, plus and minus to zoom, and Escape to reset."
       >
-        ${figure('latency', 'Latency', latencyFinding(plotted))}
-        ${figure('quantiles', 'Latency quantiles of successful operations', quantilesFinding(plotted))}
-        ${figure('rate', 'Throughput and availability', rateFinding(plotted, run.faults))}
+        ${figure('latency', 'Latency', latencyCaption(plotted))}
+        ${figure('quantiles', 'Latency quantiles of successful operations', quantilesCaption(plotted))}
+        ${figure('rate', 'Throughput and availability', rateCaption(plotted, run.faults))}
         <span class="cross" data-cross hidden></span><span class="ring" data-ring hidden></span
         ><span class="selection" data-selection hidden></span>
       </div>
       <p class="details" data-status></p>
     </div>
-    <p class="card empty" data-no-plots>${instead(run)}</p>
+    <p class="card empty" data-no-plots>${fallbackText(run)}</p>
     ${dataElement('data-outline', outline)}
   </section>`;
 }
 
-const figure = (name: string, title: string, finding: string): Markup =>
+const figure = (name: string, title: string, caption: string): Markup =>
   html`<figure>
     <figcaption>
       <h3>${title}</h3>
-      <p>${finding}</p>
+      <p>${caption}</p>
     </figcaption>
     <div class="plot ${name}"><canvas role="img" aria-label="${title}"></canvas></div>
   </figure>`;
 
 /** Limits each group of the zoom menu to a usable length. */
-const mostOptions = 200;
+const maxOptions = 200;
 
 const options = (all: readonly (TimeSpan & { readonly name: string })[]): readonly Markup[] =>
   all
-    .slice(0, mostOptions)
+    .slice(0, maxOptions)
     .map(
       ({ from, to, name }) => html`<option value="${from} ${to}">${moment(from * 1e9, 2)}: ${clip(name, 60)}</option>`,
     );
@@ -82,7 +82,7 @@ function controls({ incidents, faults, end }: PlottedRun): Markup {
   </div>`;
 }
 
-function instead({ files }: RunReport): Markup {
+function fallbackText({ files }: RunReport): Markup {
   const drawn = files.filter(({ path }) => path.endsWith('.png'));
   return html`This browser cannot draw the plots, which need JavaScript and
   DecompressionStream.${drawn.length > 0 && html` See ${drawn.map(({ path }) => html`<a href="${path}">${path}</a> `)}.`}`;

@@ -2,13 +2,13 @@ import type { Counterexample } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { staleReadCounterexample } from '../testing/counterexamples.ts';
 import { writtenHistory } from '../testing/written-history.ts';
-import { sentenceParts } from './sentence.ts';
+import { splitSentence } from './sentence.ts';
 
 const counterexample = staleReadCounterexample();
 
 /** Returns the tokens as `value@process`. */
 const tokens = (sentence: string, of: Counterexample = counterexample): readonly string[] =>
-  sentenceParts(sentence, of).flatMap((part) =>
+  splitSentence(sentence, of).flatMap((part) =>
     typeof part === 'string' ? [] : [`${part.text}@${part.operation.process}`],
   );
 
@@ -23,7 +23,7 @@ test('numbers that are not values stay plain text', () => {
 
 test('joining the parts restores the sentence', () => {
   for (const sentence of [counterexample.sentence, '', '41', '41 42', 'no value at all']) {
-    const parts = sentenceParts(sentence, counterexample);
+    const parts = splitSentence(sentence, counterexample);
     expect(parts.map((part) => (typeof part === 'string' ? part : part.text)).join('')).toBe(sentence);
   }
 });

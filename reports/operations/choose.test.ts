@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type WrittenOperation, writtenHistory } from '../testing/written-history.ts';
 import { chooseOperations } from './choose.ts';
-import { type OperationColumns, columnsOf } from './columns.ts';
+import { type OperationColumns, toColumns } from './columns.ts';
 
 /** Returns one read per second. The reads at the indexes in `failed` fail. */
 const reads = (count: number, failed: readonly number[]): readonly WrittenOperation[] =>
@@ -17,7 +17,7 @@ const reads = (count: number, failed: readonly number[]): readonly WrittenOperat
 const columns = (count: number, failed: readonly number[], impossible: readonly number[] = []): OperationColumns => {
   const { operations } = writtenHistory(reads(count, failed));
   const marks = { impossible: new Set(impossible.map((at) => 2 * at)), stale: new Set<number>() };
-  return columnsOf(operations, marks);
+  return toColumns(operations, marks);
 };
 
 test('keeps failed and marked operations, operations in a window, and their neighbors', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { writtenHistory } from '../testing/written-history.ts';
-import { columnsOf } from './columns.ts';
+import { toColumns } from './columns.ts';
 
 const { operations } = writtenHistory([
   { process: 1, f: 'write', key: 'x', input: 42, from: 0.5, to: 0.75, node: 'n2' },
@@ -12,7 +12,7 @@ const { operations } = writtenHistory([
 
 test('each operation has an entry in every column', () => {
   const marks = { impossible: new Set([4, 7]), stale: new Set([7]) };
-  const { text, error, ...columns } = columnsOf(operations, marks, new Map([[4, 'no\nleader']]));
+  const { text, error, ...columns } = toColumns(operations, marks, new Map([[4, 'no\nleader']]));
   expect(columns).toEqual({
     length: 5,
     id: Float64Array.of(0, 1, 4, 6, 7),
@@ -40,7 +40,7 @@ test('a transaction has no key, and is shown with all of its parts', () => {
   const { operations: transactions } = writtenHistory([
     { process: 1, f: 'txn', key: null, input: parts, from: 0, to: null },
   ]);
-  const { key, text } = columnsOf(transactions, { impossible: new Set(), stale: new Set() });
+  const { key, text } = toColumns(transactions, { impossible: new Set(), stale: new Set() });
   expect(key.names).toEqual(['']);
   expect(text(0)).toBe('txn alice := 70, bob := 70, carol := 70, dave := 70');
 });

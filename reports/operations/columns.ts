@@ -48,7 +48,7 @@ export type Marks = { readonly [flag in keyof typeof flags]: ReadonlySet<number>
  * `errors` is keyed by operation id. Columns that the plots do not need are built on first access, to save memory in
  * long runs.
  */
-export function columnsOf(
+export function toColumns(
   operations: readonly Operation[],
   marks: Marks,
   errors: ReadonlyMap<number, string> = new Map(),
@@ -56,7 +56,7 @@ export function columnsOf(
   const { length } = operations;
   const [invoked, latency] = [new Float64Array(length), new Float64Array(length)];
   const [type, marked] = [new Uint8Array(length), new Uint8Array(length)];
-  const f = new Naming(length, plainName);
+  const f = new NamedColumnBuilder(length, plainName);
   let index = 0;
   for (const operation of operations) {
     const { id, invokedAt, completedAt } = operation;
@@ -93,29 +93,29 @@ export function columnsOf(
     },
     type,
     marked,
-    text(place) {
-      const operation = operations[place] as Operation;
-      return call(operation, operation.f === 'txn' ? longestTransaction : longestValue);
+    text(position) {
+      const operation = operations[position] as Operation;
+      return call(operation, operation.f === 'txn' ? maxTransactionLength : maxValueLength);
     },
-    error: (place) => clip(printable(errors.get((operations[place] as Operation).id) ?? ''), 200),
+    error: (position) => clip(printable(errors.get((operations[position] as Operation).id) ?? ''), 200),
   };
 }
 
 /** The maximum lengths in characters. A transaction gets more because it has several values. */
-const longestValue = 40;
-const longestTransaction = 300;
+const maxValueLength = 40;
+const maxTransactionLength = 300;
 
 /** Formats the name of an operation type or a node for display. */
 export const plainName = (name: string): string => clip(printable(name), 40);
 
 /** Returns a function that computes a value on its first call and caches it. */
-function onDemand<T>(make: () => T): () => T {
+function lazy<T>(make: () => T): () => T {
   let made: T | undefined;
   return () => (made ??= make());
 }
 
 const numbers = (operations: readonly Operation[], numberOf: (operation: Operation) => number): (() => Float64Array) =>
-  onDemand(() => {
+  lazy(() => {
     const column = new Float64Array(operations.length);
     let index = 0;
     for (const operation of operations) column[index++] = numberOf(operation);
@@ -125,16 +125,16 @@ const numbers = (operations: readonly Operation[], numberOf: (operation: Operati
 const named = <T extends Value>(
   operations: readonly Operation[],
   valueOf: (operation: Operation) => T,
-  nameOf: (value: T) => string,
+  format: (value: T) => string,
 ): (() => NamedColumn) =>
-  onDemand(() => {
-    const naming = new Naming(operations.length, nameOf);
-    for (const operation of operations) naming.add(valueOf(operation));
-    return naming.column;
+  lazy(() => {
+    const builder = new NamedColumnBuilder(operations.length, format);
+    for (const operation of operations) builder.add(valueOf(operation));
+    return builder.column;
   });
 
 /** Builds a `NamedColumn`, numbering values in order of first appearance. */
-class Naming<T extends Value> {
+class NamedColumnBuilder<T extends Value> {
   readonly #names: string[] = [];
   readonly #index: Uint32Array;
   readonly #nameOf: (value: T) => string;
@@ -142,18 +142,18 @@ class Naming<T extends Value> {
   readonly #composed = new Map<Value, number>();
   #length = 0;
 
-  constructor(length: number, nameOf: (value: T) => string) {
+  constructor(length: number, format: (value: T) => string) {
     this.#index = new Uint32Array(length);
-    this.#nameOf = nameOf;
+    this.#nameOf = format;
   }
 
   add(value: T): void {
     const isComposed = typeof value === 'object' && value !== null;
     const identity = isComposed ? shown(value, Infinity) : value;
-    const places = isComposed ? this.#composed : this.#plain;
-    let place = places.get(identity);
-    if (place === undefined) places.set(identity, (place = this.#names.push(this.#nameOf(value)) - 1));
-    this.#index[this.#length++] = place;
+    const indexes = isComposed ? this.#composed : this.#plain;
+    let position = indexes.get(identity);
+    if (position === undefined) indexes.set(identity, (position = this.#names.push(this.#nameOf(value)) - 1));
+    this.#index[this.#length++] = position;
   }
 
   get column(): NamedColumn {

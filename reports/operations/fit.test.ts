@@ -1,7 +1,7 @@
 import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { writtenHistory } from '../testing/written-history.ts';
-import { columnsOf } from './columns.ts';
+import { toColumns } from './columns.ts';
 import { fit } from './fit.ts';
 import type { WholeRun } from './run-operations.ts';
 import { unpack } from './unpack.ts';
@@ -22,9 +22,9 @@ const run: WholeRun = {
   concurrency: 1,
   faults: [],
   leaders: [],
-  operations: columnsOf(operations, { impossible: none, stale: none }),
+  operations: toColumns(operations, { impossible: none, stale: none }),
   pick: (indexes) =>
-    columnsOf(
+    toColumns(
       Array.from(indexes, (index) => operations[index] as Operation),
       { impossible: none, stale: none },
     ),
@@ -37,13 +37,13 @@ test('packs all operations if they fit', () => {
 test.each([
   ['characters', { characters: 5000, operations: 2000 }],
   ['operations', { characters: 1e6, operations: 300 }],
-])('otherwise packs as many as the limit on %s allows, including the failed one', async (_, room) => {
-  const { packed, shown, isComplete } = fit(run, [], room);
+])('otherwise packs as many as the limit on %s allows, including the failed one', async (_, budget) => {
+  const { packed, shown, isComplete } = fit(run, [], budget);
   const { operations: read } = await unpack(packed);
-  expect(packed.length).toBeLessThanOrEqual(room.characters);
+  expect(packed.length).toBeLessThanOrEqual(budget.characters);
   expect(read.length).toBe(shown);
   expect(shown).toBeGreaterThan(200);
-  expect(shown).toBeLessThanOrEqual(Math.min(room.operations, 1999));
+  expect(shown).toBeLessThanOrEqual(Math.min(budget.operations, 1999));
   expect(read.id).toContain(2 * 1234);
   expect(isComplete).toBe(true);
 });

@@ -22,15 +22,15 @@ export class IntegerWriter {
   add(values: ArrayLike<number>): void {
     const count = values.length;
     const unsigned = new Float64Array(count);
-    let most = 0;
+    let max = 0;
     for (let index = 0; index < count; index++) {
       const value = values[index] as number;
       const code = value < 0 ? -2 * value - 1 : 2 * value;
       unsigned[index] = code;
-      if (code > most) most = code;
+      if (code > max) max = code;
     }
     let width = 0;
-    for (let rest = most; rest > 0; rest = Math.floor(rest / 256)) {
+    for (let rest = max; rest > 0; rest = Math.floor(rest / 256)) {
       const bytes = new Uint8Array(count);
       for (let index = 0; index < count; index++) {
         const code = unsigned[index] as number;

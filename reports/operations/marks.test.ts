@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Incident } from '../../src/report/incident.ts';
 import { valid } from '../testing/runs.ts';
 import { writtenHistory } from '../testing/written-history.ts';
-import { marksOf } from './marks.ts';
+import { findMarks } from './marks.ts';
 
 const { operations } = writtenHistory([
   { process: 1, f: 'write', key: 'x', input: 1, from: 1, to: 2 },
@@ -34,7 +34,7 @@ test('every impossible operation of an incident is marked, and every stale read'
     { ...about, evidence: { kind: 'cycle', ...evidence } },
     { ...about, evidence: { kind: 'crash', text: 'out of memory', line: null } },
   ];
-  expect(marksOf({ ...valid().run, incidents }, operations)).toEqual({
+  expect(findMarks({ ...valid().run, incidents }, operations)).toEqual({
     impossible: new Set([stale.id, thinAir.id]),
     stale: new Set([stale.id]),
   });

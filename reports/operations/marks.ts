@@ -4,7 +4,7 @@ import { incidentsOf } from '../incidents.ts';
 import type { Marks } from './columns.ts';
 
 /** Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. */
-export const marksOf = (run: RunReport, operations: readonly Operation[]): Marks => ({
+export const findMarks = (run: RunReport, operations: readonly Operation[]): Marks => ({
   impossible: new Set(
     incidentsOf(run).flatMap(({ evidence }) =>
       'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],

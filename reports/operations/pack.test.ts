@@ -1,7 +1,7 @@
 import type { Value } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { type WrittenOperation, writtenHistory } from '../testing/written-history.ts';
-import { type OperationColumns, columnsOf } from './columns.ts';
+import { type OperationColumns, toColumns } from './columns.ts';
 import { pack } from './pack.ts';
 import type { RunOperations } from './run-operations.ts';
 import { unpack } from './unpack.ts';
@@ -25,7 +25,7 @@ test('packing round-trips a run, except that times are rounded', async () => {
     { process: 1, f: 'write', key: 'z', input: 5, from: 2000.000004, to: null },
   ]);
   const marks = { impossible: new Set([6]), stale: new Set([2, 6]) };
-  const columns = columnsOf(operations, marks, new Map([[3, 'no leader for 431 ms']]));
+  const columns = toColumns(operations, marks, new Map([[3, 'no leader for 431 ms']]));
 
   const { operations: read, ...rest } = await unpack(pack({ ...around, operations: columns }));
 
@@ -72,7 +72,7 @@ test('packing round-trips arbitrary text', async () => {
     to: at + 0.5,
   }));
   const { operations } = writtenHistory(written);
-  const columns = columnsOf(operations, { impossible: none, stale: none }, new Map([[2, '\0 1 \ud800 02']]));
+  const columns = toColumns(operations, { impossible: none, stale: none }, new Map([[2, '\0 1 \ud800 02']]));
 
   const { operations: read } = await unpack(pack({ ...around, operations: columns }));
 
@@ -81,7 +81,7 @@ test('packing round-trips arbitrary text', async () => {
 });
 
 test('a run without operations has empty columns', async () => {
-  const operations = columnsOf([], { impossible: none, stale: none });
+  const operations = toColumns([], { impossible: none, stale: none });
   const { operations: read } = await unpack(pack({ ...around, operations }));
   expect(read).toMatchObject({ length: 0, f: { names: [] }, id: new Float64Array() });
 });

@@ -7,7 +7,7 @@ import type { NamedColumn } from './columns.ts';
 import { IntegerWriter } from './integers.ts';
 import type { RunOperations } from './run-operations.ts';
 import { writeTexts } from './texts.ts';
-import { type PackedHead, unitsPerSecond } from './unpack.ts';
+import { type PackedHeader, unitsPerSecond } from './unpack.ts';
 
 export function pack({ operations, ...rest }: RunOperations): string {
   const { length, id, invoked, latency, process, f, key, node, type, marked, text, error } = operations;
@@ -15,17 +15,17 @@ export function pack({ operations, ...rest }: RunOperations): string {
   const all = (textOf: (index: number) => string): string[] => Array.from({ length }, (_, index) => textOf(index));
   integers.add(differences(id));
   integers.add(differences(invoked.map((seconds) => Math.round(seconds * unitsPerSecond))));
-  integers.add(latency.map(threeDigits));
+  integers.add(latency.map(encodeLatency));
   integers.add(process);
   integers.add(f.index);
-  integers.add(fromNewest(key));
+  integers.add(encodeKeys(key));
   integers.add(node.index);
   integers.add(type);
   integers.add(marked);
   const texts = writeTexts(all(text), key.index, integers);
   const errors = writeTexts(all(error), key.index, integers);
   const { layouts, parts } = integers;
-  const head: PackedHead = { ...rest, f: f.names, key: key.names, node: node.names, texts, errors, layouts };
+  const head: PackedHeader = { ...rest, f: f.names, key: key.names, node: node.names, texts, errors, layouts };
   // A zero byte ends the header, since JSON never contains one.
   return deflateSync(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\0`), ...parts])).toString('base64');
 }
@@ -37,11 +37,11 @@ const differences = (values: Float64Array): Float64Array =>
  * Encodes each key as its distance from the newest key so far. Workloads rotate through a few keys at a time, so the
  * distances are small.
  */
-function fromNewest({ index }: NamedColumn): Float64Array {
+function encodeKeys({ index }: NamedColumn): Float64Array {
   let newest = -1;
-  return Float64Array.from(index, (place) => {
-    const distance = newest - place;
-    newest = Math.max(newest, place);
+  return Float64Array.from(index, (key) => {
+    const distance = newest - key;
+    newest = Math.max(newest, key);
     return distance;
   });
 }
@@ -50,7 +50,7 @@ function fromNewest({ index }: NamedColumn): Float64Array {
  * Encodes a latency in nanoseconds as 1024 * exponent + three significant digits, or as -1 if the operation never
  * completed.
  */
-function threeDigits(seconds: number): number {
+function encodeLatency(seconds: number): number {
   if (seconds === Infinity) return -1;
   const nanoseconds = Math.round(seconds * 1e9);
   const zeros = Math.max(0, Math.floor(Math.log10(nanoseconds)) - 2);

@@ -3,8 +3,8 @@ import { type HistoryEvent, type Operation, operationsIn, printable } from 'knos
 import type { RoleChange } from '../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { clip, faultName } from '../wording.ts';
-import { type OperationColumns, columnsOf, plainName } from './columns.ts';
-import { marksOf } from './marks.ts';
+import { type OperationColumns, toColumns, plainName } from './columns.ts';
+import { findMarks } from './marks.ts';
 
 export interface RunOperations {
   readonly operations: OperationColumns;
@@ -43,14 +43,14 @@ export interface LeaderSpan extends Span {
 
 export function runOperations(run: RunReport, history: readonly HistoryEvent[]): WholeRun {
   const operations = operationsIn(history);
-  const marks = marksOf(run, operations);
-  const errors = errorsOf(history);
+  const marks = findMarks(run, operations);
+  const errors = collectErrors(history);
   return {
-    operations: columnsOf(operations, marks, errors),
-    pick: (indexes) => columnsOf(chosen(operations, indexes), marks, errors),
+    operations: toColumns(operations, marks, errors),
+    pick: (indexes) => toColumns(chosen(operations, indexes), marks, errors),
     concurrency: run.plan.concurrency,
     faults: run.faults.map(faultSpan).toSorted((one, other) => one.from - other.from),
-    leaders: leadersOf(run.roles ?? []),
+    leaders: leaderSpans(run.roles ?? []),
   };
 }
 
@@ -58,7 +58,7 @@ const chosen = (operations: readonly Operation[], indexes: Uint32Array): readonl
   Array.from(indexes, (index) => operations[index] as Operation);
 
 /** Returns the error messages by operation id. */
-function errorsOf(history: readonly HistoryEvent[]): ReadonlyMap<number, string> {
+function collectErrors(history: readonly HistoryEvent[]): ReadonlyMap<number, string> {
   const errors = new Map<number, string>();
   const invocations = new Map<HistoryEvent['process'], number>();
   for (const { process, type, index, error } of history) {
@@ -78,7 +78,7 @@ const faultSpan = (fault: FaultReport): FaultSpan => ({
   name: clip(printable(faultName(fault)), 120),
 });
 
-function leadersOf(roles: readonly RoleChange[]): readonly LeaderSpan[] {
+function leaderSpans(roles: readonly RoleChange[]): readonly LeaderSpan[] {
   const leaders: LeaderSpan[] = [];
   const open = new Map<string, RoleChange>();
   const end = (node: string, to: number | null): void => {

@@ -6,7 +6,7 @@
 import type { IntegerReader, IntegerWriter } from './integers.ts';
 
 /** The placeholder for a number. Printable text never contains it. */
-const gap = '\0';
+const placeholder = '\0';
 
 /** Matches numbers that survive parsing and printing unchanged, and whose differences are safe integers. */
 const number = /(?<!\d)(?:0|[1-9]\d{0,14})(?!\d)/g;
@@ -17,7 +17,7 @@ export function writeTexts(
   topics: ArrayLike<number>,
   integers: IntegerWriter,
 ): readonly string[] {
-  const places = new Map<string, number>();
+  const templateIndexes = new Map<string, number>();
   const last = new Map<number, number>();
   const differences: number[] = [];
   const used = texts.map((text, index) => {
@@ -26,15 +26,15 @@ export function writeTexts(
       const value = Number(digits);
       differences.push(value - (last.get(topic) ?? 0));
       last.set(topic, value);
-      return gap;
+      return placeholder;
     });
-    const place = places.get(template) ?? places.size;
-    places.set(template, place);
-    return place;
+    const position = templateIndexes.get(template) ?? templateIndexes.size;
+    templateIndexes.set(template, position);
+    return position;
   });
   integers.add(used);
   integers.add(differences);
-  return [...places.keys()];
+  return [...templateIndexes.keys()];
 }
 
 /** Returns a function that reconstructs the string at an index. */
@@ -45,7 +45,7 @@ export function readTexts(
 ): (index: number) => string {
   const used = integers.take();
   const numbers = integers.take();
-  const parts = templates.map((template) => template.split(gap));
+  const parts = templates.map((template) => template.split(placeholder));
   const last = new Map<number, number>();
   const starts = new Uint32Array(used.length);
   let at = 0;
@@ -61,7 +61,7 @@ export function readTexts(
   }
   return (index) => {
     const [first = '', ...rest] = parts[used[index] as number] as readonly string[];
-    const begin = starts[index] as number;
-    return rest.reduce((text, part, place) => `${text}${numbers[begin + place]}${part}`, first);
+    const start = starts[index] as number;
+    return rest.reduce((text, part, position) => `${text}${numbers[start + position]}${part}`, first);
   };
 }

@@ -5,7 +5,7 @@ import type { RunOperations } from './run-operations.ts';
 import { readTexts } from './texts.ts';
 
 /** The JSON header that precedes the integer columns. */
-export interface PackedHead extends Omit<RunOperations, 'operations'> {
+export interface PackedHeader extends Omit<RunOperations, 'operations'> {
   readonly f: readonly string[];
   readonly key: readonly string[];
   readonly node: readonly string[];
@@ -18,17 +18,17 @@ export interface PackedHead extends Omit<RunOperations, 'operations'> {
 export const unitsPerSecond = 1e5;
 
 export async function unpack(text: string): Promise<RunOperations> {
-  const bytes = await inflated(decoded(text));
+  const bytes = await inflate(decodeBase64(text));
   const end = bytes.indexOf(0);
-  const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end))) as PackedHead;
+  const head = JSON.parse(new TextDecoder().decode(bytes.subarray(0, end))) as PackedHeader;
   const { f, key, node, texts, errors, layouts, ...rest } = head;
   const integers = new IntegerReader(layouts, bytes.subarray(end + 1));
-  const id = sums(integers.take());
-  const invoked = sums(integers.take()).map((units) => units / unitsPerSecond);
-  const latency = integers.take().map(secondsOf);
+  const id = prefixSums(integers.take());
+  const invoked = prefixSums(integers.take()).map((units) => units / unitsPerSecond);
+  const latency = integers.take().map(decodeLatency);
   const process = integers.take();
   const functions = named(f, integers.take());
-  const keys = named(key, fromNewest(integers.take()));
+  const keys = named(key, decodeKeys(integers.take()));
   const nodes = named(node, integers.take());
   const type = new Uint8Array(integers.take());
   const marked = new Uint8Array(integers.take());
@@ -55,14 +55,14 @@ const named = (names: readonly string[], index: Float64Array): NamedColumn => ({
 });
 
 /** Decodes base64 with a plain loop, which avoids the copies that shorter idioms make. */
-function decoded(text: string): Uint8Array<ArrayBuffer> {
+function decodeBase64(text: string): Uint8Array<ArrayBuffer> {
   const characters = atob(text);
   const bytes = new Uint8Array(characters.length);
   for (let index = 0; index < bytes.length; index++) bytes[index] = characters.charCodeAt(index);
   return bytes;
 }
 
-async function inflated(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+async function inflate(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   const { readable, writable } = new DecompressionStream('deflate');
   const writer = writable.getWriter();
   const [all] = await Promise.all([new Response(readable).arrayBuffer(), writer.write(bytes), writer.close()]);
@@ -70,7 +70,7 @@ async function inflated(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
 }
 
 /** Reverses `differences`, in place. */
-function sums(values: Float64Array): Float64Array {
+function prefixSums(values: Float64Array): Float64Array {
   for (let index = 1; index < values.length; index++) {
     values[index] = (values[index] as number) + (values[index - 1] as number);
   }
@@ -78,12 +78,12 @@ function sums(values: Float64Array): Float64Array {
 }
 
 /** Reverses the key encoding of `pack.ts`, in place. */
-function fromNewest(distances: Float64Array): Float64Array {
+function decodeKeys(distances: Float64Array): Float64Array {
   let newest = -1;
   for (let index = 0; index < distances.length; index++) {
-    const place = newest - (distances[index] as number);
-    distances[index] = place;
-    if (place > newest) newest = place;
+    const key = newest - (distances[index] as number);
+    distances[index] = key;
+    if (key > newest) newest = key;
   }
   return distances;
 }
@@ -91,7 +91,7 @@ function fromNewest(distances: Float64Array): Float64Array {
 const powersOfTen = Array.from({ length: 20 }, (_, power) => 10 ** power);
 
 /** Reverses `encodeLatency`. */
-function secondsOf(code: number): number {
+function decodeLatency(code: number): number {
   if (code < 0) return Infinity;
   const zeros = Math.floor(code / 1024);
   return ((code - 1024 * zeros) * (powersOfTen[zeros] as number)) / 1e9;

@@ -1,7 +1,7 @@
 /** The axes of the plots: a shared time axis and a logarithmic latency axis. */
 import type { Scale, ScaleOptions, Tick } from 'chart.js';
 import type { OperationColumns } from '../operations/columns.ts';
-import { type Look, colour, tickStyle } from './look.ts';
+import { type Appearance, colour, tickStyle } from './look.ts';
 import type { TimeSpan } from './plotted-run.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { TimeSpan } from './plotted-run.ts';
 export const gutter = 58;
 
 /** Returns the time axis. Of several stacked plots, only the lowest sets `isLabelled`. */
-export const timeAxis = ({ from, to }: TimeSpan, look: Look, isLabelled: boolean): ScaleOptions<'linear'> => ({
+export const timeAxis = ({ from, to }: TimeSpan, look: Appearance, isLabelled: boolean): ScaleOptions<'linear'> => ({
   type: 'linear',
   position: 'bottom',
   min: from,
@@ -58,7 +58,7 @@ const roundSteps = Array.from({ length: 30 }, (_, index) => {
   return Number(`${factor}e${Math.floor(index / 3) - 6}`);
 });
 
-export const latencyAxis = ({ lowest, highest }: LatencyRange, look: Look): ScaleOptions<'logarithmic'> => ({
+export const latencyAxis = ({ lowest, highest }: LatencyRange, look: Appearance): ScaleOptions<'logarithmic'> => ({
   type: 'logarithmic',
   min: lowest,
   // Leave space above the points with the highest latency.

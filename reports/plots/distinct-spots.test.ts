@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { distinctSpots } from './distinct-spots.ts';
+import { downsample } from './distinct-spots.ts';
 import { plotted, read, write } from './testing/plotted.ts';
 
 const grid = { columns: 10, rows: 3, lowest: 0.001, highest: 1 };
@@ -13,13 +13,13 @@ test('overlapping operations of the same kind are drawn once', () => {
     read(5, 0.8, 0.82),
     read(6, 1.1, 1.102),
   ]);
-  expect([...distinctSpots(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2, 3, 4, 5]);
+  expect([...downsample(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2, 3, 4, 5]);
 });
 
 test('all marked operations in view are drawn', () => {
   const same = Array.from({ length: 6 }, (_, process) => read(process, 2 + process / 100, 2.05 + process / 100));
   const run = plotted([read(9, 0.1, 0.2), ...same], { impossible: [3], stale: [4, 5] });
-  expect([...distinctSpots(run, { from: 1, to: 11 }, grid, 0)]).toEqual([1, 3, 4, 5]);
+  expect([...downsample(run, { from: 1, to: 11 }, grid, 0)]).toEqual([1, 3, 4, 5]);
 });
 
 test('incomplete and out-of-range operations are clamped to the edges', () => {
@@ -29,7 +29,7 @@ test('incomplete and out-of-range operations are clamped to the edges', () => {
     read(3, 0.3, 0.3, 'info'),
     read(4, 0.4, 0.402, 'info'),
   ]);
-  expect([...distinctSpots(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2]);
+  expect([...downsample(run, { from: 0, to: 10 }, grid, 0)]).toEqual([0, 2]);
 });
 
 test('all operations near incidents are drawn, and all failures if there are few', () => {
@@ -40,7 +40,7 @@ test('all operations near incidents are drawn, and all failures if there are few
     incidents: [{ from: 0, to: 4.8, name: 'key x' }],
   });
   const whole = { from: 0, to: 10 };
-  expect(distinctSpots(run, whole, grid, 2)).toHaveLength(1 + 3 + 1 + 2);
-  const calm = { ...run, incidents: [] };
-  expect([2, 1].map((few) => distinctSpots(calm, whole, grid, few).length)).toEqual([5, 4]);
+  expect(downsample(run, whole, grid, 2)).toHaveLength(1 + 3 + 1 + 2);
+  const healthy = { ...run, incidents: [] };
+  expect([2, 1].map((few) => downsample(healthy, whole, grid, few).length)).toEqual([5, 4]);
 });

@@ -3,7 +3,7 @@ import type { ChartConfiguration } from 'chart.js';
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { runOperations } from '../operations/run-operations.ts';
-import { latencyFinding, quantilesFinding, rateFinding } from './findings.ts';
+import { latencyCaption, quantilesCaption, rateCaption } from './findings.ts';
 import type { Plot, View } from './frame.ts';
 import { latencyPlot } from './latency-plot.ts';
 import { colour } from './look.ts';
@@ -27,33 +27,33 @@ export function* plotFiles(report: RunReport, history: readonly HistoryEvent[]):
     to: run.end,
     look: { theme: 'light', font: fonts.regular },
     width: size.width,
-    isNamed: true,
-    isTimed: true,
+    hasAnnotations: true,
+    hasTimeLabels: true,
   };
   const painter = new PngPainter(size);
   const { system, workload, seed } = report.plan;
-  const draw = (plot: Plot, title: string, finding: string): Uint8Array =>
-    painter.draw(titled(plot, [`${title} · ${system} · ${workload} · seed ${seed}`, finding], view));
+  const draw = (plot: Plot, title: string, caption: string): Uint8Array =>
+    painter.draw(addTitle(plot, [`${title} · ${system} · ${workload} · seed ${seed}`, caption], view));
   yield {
     path: 'latency-raw.png',
     summary: 'latency of every operation',
-    content: draw(latencyPlot(run, view), 'Latency', latencyFinding(run)),
+    content: draw(latencyPlot(run, view), 'Latency', latencyCaption(run)),
   };
   yield {
     path: 'latency-quantiles.png',
     summary: 'latency quantiles',
-    content: draw(quantilesPlot(run, view), 'Latency quantiles', quantilesFinding(run)),
+    content: draw(quantilesPlot(run, view), 'Latency quantiles', quantilesCaption(run)),
   };
   yield {
     path: 'rate.png',
     summary: 'throughput and availability',
-    content: draw(ratePlot(run, view), 'Throughput and availability', rateFinding(run, report.faults)),
+    content: draw(ratePlot(run, view), 'Throughput and availability', rateCaption(run, report.faults)),
   };
 }
 
-function titled(
+function addTitle(
   { options, ...plot }: Plot,
-  [title, finding]: readonly [string, string],
+  [title, caption]: readonly [string, string],
   { look }: View,
 ): ChartConfiguration {
   const line = (text: string, name: 'ink' | 'ink-2', height: number, family: string, bottom: number) => ({
@@ -71,7 +71,7 @@ function titled(
       plugins: {
         ...options?.plugins,
         title: line(title, 'ink', 15, fonts.bold, 2),
-        subtitle: line(finding, 'ink-2', 13, fonts.regular, 6),
+        subtitle: line(caption, 'ink-2', 13, fonts.regular, 6),
       },
     },
   };

@@ -1,20 +1,20 @@
 /** The parts shared by all plots: the time axis, the annotations and the legend. */
 import type { ChartConfiguration, ChartDataset, ChartOptions, LegendItem, ScaleOptions } from 'chart.js';
 import { timeAxis } from './axes.ts';
-import { type Look, colour, faultColour } from './look.ts';
+import { type Appearance, colour, faultColour } from './look.ts';
 import type { PlottedRun, TimeSpan } from './plotted-run.ts';
-import { rowsOf } from './surroundings.ts';
-import { rowHeight, rowsAxis, surroundingsPlugin } from './surroundings-plugin.ts';
+import { annotationRows } from './surroundings.ts';
+import { rowHeight, rowsAxis, annotationsPlugin } from './surroundings-plugin.ts';
 
 /** The time range and appearance of a plot. */
 export interface View extends TimeSpan {
-  readonly look: Look;
+  readonly look: Appearance;
   /** The width of the whole plot, in pixels. */
   readonly width: number;
   /** Whether faults, leaders and incidents are labeled above the plot. */
-  readonly isNamed: boolean;
+  readonly hasAnnotations: boolean;
   /** Whether the time axis is labeled. */
-  readonly isTimed: boolean;
+  readonly hasTimeLabels: boolean;
 }
 
 export interface Contents {
@@ -45,8 +45,8 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
     events: [],
     layout: { padding: margins },
     scales: {
-      x: timeAxis(view, look, view.isTimed),
-      ...(view.isNamed ? { [rowsAxis]: roomForRows(run, view) } : {}),
+      x: timeAxis(view, look, view.hasTimeLabels),
+      ...(view.hasAnnotations ? { [rowsAxis]: annotationAxis(run, view) } : {}),
       ...axes,
     },
     plugins: {
@@ -59,22 +59,22 @@ export function plot(run: PlottedRun, view: View, { datasets, axes, legend }: Co
           usePointStyle: true,
           boxHeight: 7,
           padding: 12,
-          generateLabels: () => [...legend, ...legendOfFaults(run, view)].map((entry) => legendItem(entry, look)),
+          generateLabels: () => [...legend, ...faultLegend(run, view)].map((entry) => legendItem(entry, look)),
         },
       },
     },
   };
-  return { type: 'line', data: { datasets: [...datasets] }, options, plugins: [surroundingsPlugin(run, look)] };
+  return { type: 'line', data: { datasets: [...datasets] }, options, plugins: [annotationsPlugin(run, look)] };
 }
 
 /** Returns a legend entry per kind of fault, because a long run leaves no space for the labels above the plot. */
-const legendOfFaults = ({ faults }: PlottedRun, { isNamed, look }: View): readonly LegendEntry[] =>
-  [...new Set(isNamed ? faults.map(({ kind }) => kind) : [])].map((kind) => {
+const faultLegend = ({ faults }: PlottedRun, { hasAnnotations, look }: View): readonly LegendEntry[] =>
+  [...new Set(hasAnnotations ? faults.map(({ kind }) => kind) : [])].map((kind) => {
     const own = colour(look, faultColour(kind));
     return { text: kind, pointStyle: 'rect', stroke: own, fill: own };
   });
 
-const legendItem = ({ stroke, fill, ...entry }: LegendEntry, look: Look): LegendItem => ({
+const legendItem = ({ stroke, fill, ...entry }: LegendEntry, look: Appearance): LegendItem => ({
   lineWidth: 1.5,
   ...entry,
   strokeStyle: stroke,
@@ -84,7 +84,7 @@ const legendItem = ({ stroke, fill, ...entry }: LegendEntry, look: Look): Legend
 });
 
 /** Returns an invisible axis that reserves space for the annotation rows. */
-const roomForRows = (run: PlottedRun, { from, to }: View): ScaleOptions<'linear'> => ({
+const annotationAxis = (run: PlottedRun, { from, to }: View): ScaleOptions<'linear'> => ({
   type: 'linear',
   axis: 'x',
   position: 'top',
@@ -94,6 +94,6 @@ const roomForRows = (run: PlottedRun, { from, to }: View): ScaleOptions<'linear'
   border: { display: false },
   ticks: { display: false },
   afterFit: (axis) => {
-    axis.height = rowsOf(run).length * rowHeight + 4;
+    axis.height = annotationRows(run).length * rowHeight + 4;
   },
 });

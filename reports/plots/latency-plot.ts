@@ -1,13 +1,13 @@
 /** The scatter plot of the latency of every operation. */
 import { flags, outcomes } from '../operations/columns.ts';
 import { latencyAxis, latencyRange } from './axes.ts';
-import { distinctSpots } from './distinct-spots.ts';
+import { downsample } from './distinct-spots.ts';
 import { type Contents, type LegendEntry, type Plot, type View, plot } from './frame.ts';
-import { type Look, colour, functionsOf, outcomeNames, outcomeShapes } from './look.ts';
+import { type Appearance, colour, plottedFunctions, outcomeNames, outcomeShapes } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
 
 /** A point in the plot. */
-export interface Spot {
+export interface Point {
   readonly x: number;
   readonly y: number;
   /** The index of the operation. */
@@ -15,34 +15,34 @@ export interface Spot {
 }
 
 /** The size of a point, in pixels. */
-const spotSize = 2.5;
+const pointSize = 2.5;
 const rows = 100;
 
 export function latencyPlot(run: PlottedRun, view: View): Plot {
   const { operations } = run;
   const { look, width } = view;
   const range = latencyRange(operations);
-  const series = new Map<string, Spot[]>();
-  for (const operation of distinctSpots(run, view, { columns: Math.ceil(width / spotSize), rows, ...range })) {
-    const name = seriesOf(run, operation);
+  const series = new Map<string, Point[]>();
+  for (const operation of downsample(run, view, { columns: Math.ceil(width / pointSize), rows, ...range })) {
+    const name = seriesName(run, operation);
     const y = Math.min(operations.latency[operation] as number, range.highest);
-    const spots = series.get(name) ?? [];
-    spots.push({ x: operations.invoked[operation] as number, y, operation });
-    series.set(name, spots);
+    const points = series.get(name) ?? [];
+    points.push({ x: operations.invoked[operation] as number, y, operation });
+    series.set(name, points);
   }
   return plot(run, view, {
     // chart.js draws the first dataset last, on top of the others.
-    datasets: [...stylesOf(run, look)]
+    datasets: [...seriesStyles(run, look)]
       .filter(([name]) => series.has(name))
       .map(([label, style]) => ({ label, data: series.get(label) ?? [], showLine: false, clip: 4, ...style })),
     axes: { y: latencyAxis(range, look) },
-    legend: legendOf(run, look),
+    legend: buildLegend(run, look),
   });
 }
 
 const [impossible, stale] = ['impossible', 'stale'] as const;
 
-function seriesOf({ operations, promisesFreshReads }: PlottedRun, index: number): string {
+function seriesName({ operations, claimsLinearizability: promisesFreshReads }: PlottedRun, index: number): string {
   const marked = operations.marked[index] as number;
   if ((marked & flags.impossible) !== 0) return impossible;
   if ((marked & flags.stale) !== 0) return promisesFreshReads ? impossible : stale;
@@ -63,7 +63,7 @@ const markStyle = (fill: string, border: string): Style => ({
 });
 
 /** Returns the style of each series, most important first. */
-function stylesOf({ operations }: PlottedRun, look: Look): ReadonlyMap<string, Style> {
+function seriesStyles({ operations }: PlottedRun, look: Appearance): ReadonlyMap<string, Style> {
   const styles = new Map<string, Style>([
     [impossible, markStyle(colour(look, 'bad'), colour(look, 'card'))],
     [stale, markStyle(colour(look, 'card'), colour(look, 'ink'))],
@@ -71,7 +71,7 @@ function stylesOf({ operations }: PlottedRun, look: Look): ReadonlyMap<string, S
   const byOutcome = [...outcomes.entries()].toReversed();
   for (const [type, outcome] of byOutcome) {
     const isOk = outcome === 'ok';
-    for (const { index, colour: own } of functionsOf(operations.f)) {
+    for (const { index, colour: own } of plottedFunctions(operations.f)) {
       styles.set(`${index} ${type}`, {
         pointStyle: outcomeShapes[outcome],
         pointRadius: isOk ? 1.5 : 3,
@@ -84,12 +84,15 @@ function stylesOf({ operations }: PlottedRun, look: Look): ReadonlyMap<string, S
   return styles;
 }
 
-function legendOf({ operations, promisesFreshReads }: PlottedRun, look: Look): readonly LegendEntry[] {
+function buildLegend(
+  { operations, claimsLinearizability: promisesFreshReads }: PlottedRun,
+  look: Appearance,
+): readonly LegendEntry[] {
   const { f, type, marked } = operations;
   const has = (flag: number): boolean => marked.some((flagged) => (flagged & flag) !== 0);
   const [grey, bad] = [colour(look, 'ink-2'), colour(look, 'bad')];
   return [
-    ...functionsOf(f).map(({ name, colour: own }): LegendEntry => {
+    ...plottedFunctions(f).map(({ name, colour: own }): LegendEntry => {
       const stroke = colour(look, own);
       return { text: name, pointStyle: 'circle', stroke, fill: stroke };
     }),

@@ -2,18 +2,18 @@
 import { type Colour, colours } from '../colours.ts';
 import type { OperationColumns, outcomes } from '../operations/columns.ts';
 
-export interface Look {
+export interface Appearance {
   readonly theme: 'light' | 'dark';
   readonly font: string;
 }
 
 /** Returns a theme color as a hex string. `alpha` ranges from 0 to 1. */
-export function colour({ theme }: Look, name: Colour, alpha = 1): string {
+export function colour({ theme }: Appearance, name: Colour, alpha = 1): string {
   const opacity = Math.round(alpha * 255);
   return `${colours[name][theme === 'light' ? 0 : 1]}${opacity.toString(16).padStart(2, '0')}`;
 }
 
-const ofFunctions = ['read', 'write', 'cas'] as const;
+const knownFunctions = ['read', 'write', 'cas'] as const;
 
 export interface PlottedFunction {
   readonly name: string;
@@ -26,20 +26,20 @@ export interface PlottedFunction {
  * Returns the operation types in legend order. A type without its own color borrows the color of a type that the run
  * does not use.
  */
-export function functionsOf({ names }: OperationColumns['f']): readonly PlottedFunction[] {
-  const free = ofFunctions.filter((name) => !names.includes(name));
+export function plottedFunctions({ names }: OperationColumns['f']): readonly PlottedFunction[] {
+  const free = knownFunctions.filter((name) => !names.includes(name));
   const all = names.map((name, index): PlottedFunction => {
-    const own = ofFunctions.find((known) => known === name);
+    const own = knownFunctions.find((known) => known === name);
     return { name, index, colour: own ?? free.shift() ?? 'ink-2' };
   });
-  const place = ({ name, index }: PlottedFunction): number => {
-    const known = ofFunctions.findIndex((one) => one === name);
-    return known === -1 ? ofFunctions.length + index : known;
+  const rank = ({ name, index }: PlottedFunction): number => {
+    const known = knownFunctions.findIndex((one) => one === name);
+    return known === -1 ? knownFunctions.length + index : known;
   };
-  return all.toSorted((one, other) => place(one) - place(other));
+  return all.toSorted((one, other) => rank(one) - rank(other));
 }
 
-const ofFaults: { readonly [kind: string]: Colour | undefined } = {
+const faultColours: { readonly [kind: string]: Colour | undefined } = {
   partition: 'partition',
   packets: 'partition',
   kill: 'kill',
@@ -48,7 +48,7 @@ const ofFaults: { readonly [kind: string]: Colour | undefined } = {
   clock: 'clock',
 };
 
-export const faultColour = (kind: string): Colour => ofFaults[kind] ?? 'ink-2';
+export const faultColour = (kind: string): Colour => faultColours[kind] ?? 'ink-2';
 
 type Outcome = (typeof outcomes)[number];
 
@@ -76,11 +76,11 @@ const fontSize = 11;
 
 /** Returns the style of axis labels. */
 export const tickStyle = (
-  look: Look,
+  look: Appearance,
 ): { readonly color: string; readonly font: { readonly size: number; readonly family: string } } => ({
   color: colour(look, 'ink-3'),
   font: { size: fontSize, family: look.font },
 });
 
 /** Returns the label font in the format of a canvas context. */
-export const smallFont = ({ font }: Look): string => `${fontSize}px ${font}`;
+export const smallFont = ({ font }: Appearance): string => `${fontSize}px ${font}`;

@@ -51,7 +51,7 @@ describe('the latency plot', () => {
       'indeterminate',
       'impossible',
     ]);
-    const allowed = latencyPlot(plotted(operations, { ...stale, promisesFreshReads: false }), wholeRun);
+    const allowed = latencyPlot(plotted(operations, { ...stale, claimsLinearizability: false }), wholeRun);
     expect(legend(allowed)).toEqual(['read', 'write', 'failed', 'indeterminate', 'stale']);
     expect(Object.keys(series(allowed))).toContain('stale');
   });

@@ -21,7 +21,7 @@ export interface Outline {
   /** The incidents, sorted by start time. */
   readonly incidents: readonly IncidentSpan[];
   /** Whether the system claims linearizability, which rules out stale reads. */
-  readonly promisesFreshReads: boolean;
+  readonly claimsLinearizability: boolean;
   /** The number of operations in the run. The page may include fewer. */
   readonly total: number;
   /** The statistics of all operations if the page includes only some; otherwise null. */
@@ -35,9 +35,9 @@ export type Edges = readonly number[];
 export interface Summary {
   readonly edges: Edges;
   /** The number of completed operations, indexed by operation type, outcome and bucket. */
-  readonly ended: readonly (readonly (readonly number[])[])[];
+  readonly completed: readonly (readonly (readonly number[])[])[];
   /** The availability from 0 to 1, indexed by operation type and bucket. Null if there were no operations. */
-  readonly served: readonly (readonly (number | null)[])[];
+  readonly availability: readonly (readonly (number | null)[])[];
   /**
    * The latency in seconds of successful operations, indexed by quantile and by bucket of invocation. Null if there
    * were none.
@@ -51,9 +51,9 @@ export interface IncidentSpan extends TimeSpan {
   readonly name: string;
 }
 
-export const plottedRun = (run: RunReport, all: RunOperations): PlottedRun => ({ ...all, ...outlineOf(run, all) });
+export const plottedRun = (run: RunReport, all: RunOperations): PlottedRun => ({ ...all, ...buildOutline(run, all) });
 
-export function outlineOf(run: RunReport, { operations, faults }: RunOperations): Outline {
+export function buildOutline(run: RunReport, { operations, faults }: RunOperations): Outline {
   let end = 0;
   for (const [index, invoked] of operations.invoked.entries()) {
     const latency = operations.latency[index] as number;
@@ -63,19 +63,19 @@ export function outlineOf(run: RunReport, { operations, faults }: RunOperations)
   const incidents = incidentsOf(run).map((incident) => ({
     from: incident.window.from / 1e9,
     to: incident.window.to / 1e9,
-    name: nameOf(incident),
+    name: incidentLabel(incident),
   }));
   return {
     // Round up, so that the last operation is inside the plots.
     end: Math.floor(end * 1e3 + 1) / 1e3,
     incidents: incidents.toSorted((one, other) => one.from - other.from),
-    promisesFreshReads: run.models.some(({ model, claimed }) => model === 'linearizable' && claimed),
+    claimsLinearizability: run.models.some(({ model, claimed }) => model === 'linearizable' && claimed),
     total: operations.length,
     summary: null,
   };
 }
 
-function nameOf({ evidence, keys, keyCount, nodes }: Incident): string {
+function incidentLabel({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;
   const where = keyCount === 1 ? `key ${shownKey(key, 20)}` : pluralize(keyCount, 'key');
   const who = clip(printable(nodes.slice(0, 3).join(', ')), 30);

@@ -5,10 +5,10 @@ import { clip } from '../wording.ts';
 import { fitGutter } from './axes.ts';
 import { type Contents, type LegendEntry, type Plot, type View, plot } from './frame.ts';
 import {
-  type Look,
+  type Appearance,
   type PlottedFunction,
   colour,
-  functionsOf,
+  plottedFunctions,
   outcomeDashes,
   outcomeNames,
   tickStyle,
@@ -16,35 +16,35 @@ import {
 import type { PlottedRun, Summary } from './plotted-run.ts';
 import { ratesIn, steps } from './summary.ts';
 
-type Rates = Pick<Summary, 'edges' | 'ended' | 'served'>;
+type Rates = Pick<Summary, 'edges' | 'completed' | 'availability'>;
 
 /** The maximum number of operation types that get an availability row. */
-const mostShares = 4;
+const maxAvailabilityRows = 4;
 
 export function ratePlot(run: PlottedRun, view: View): Plot {
   const { look } = view;
-  const all = functionsOf(run.operations.f);
+  const all = plottedFunctions(run.operations.f);
   const summary = ratesIn(run, view);
-  const shown = all.slice(0, mostShares);
+  const shown = all.slice(0, maxAvailabilityRows);
   return plot(run, view, {
     datasets: [
       ...all.flatMap((one) => rates(summary, one, look)),
-      ...shown.flatMap((one) => shares(summary, one, look)),
+      ...shown.flatMap((one) => availabilityAreas(summary, one, look)),
     ],
     axes: {
       // Axes are stacked from bottom to top.
-      ...Object.fromEntries(shown.toReversed().map((one) => [shareAxisOf(one), shareAxis(one, look)])),
+      ...Object.fromEntries(shown.toReversed().map((one) => [availabilityAxisId(one), availabilityAxis(one, look)])),
       y: rateAxis(look),
     },
-    legend: legendOf(summary, all, look),
+    legend: buildLegend(summary, all, look),
   });
 }
 
-const shareAxisOf = ({ index }: PlottedFunction): string => `availability-${index}`;
+const availabilityAxisId = ({ index }: PlottedFunction): string => `availability-${index}`;
 
 const stack = 'rates';
 
-const rateAxis = (look: Look): ScaleOptions<'linear'> => ({
+const rateAxis = (look: Appearance): ScaleOptions<'linear'> => ({
   type: 'linear',
   stack,
   stackWeight: 5,
@@ -55,7 +55,7 @@ const rateAxis = (look: Look): ScaleOptions<'linear'> => ({
   ticks: { ...tickStyle(look), maxTicksLimit: 4, callback: (value) => `${value}/s` },
 });
 
-const shareAxis = ({ name }: PlottedFunction, look: Look): ScaleOptions<'linear'> => ({
+const availabilityAxis = ({ name }: PlottedFunction, look: Appearance): ScaleOptions<'linear'> => ({
   type: 'linear',
   axis: 'y',
   stack,
@@ -71,14 +71,14 @@ const shareAxis = ({ name }: PlottedFunction, look: Look): ScaleOptions<'linear'
   ticks: { ...tickStyle(look), callback: () => clip(name, 10) },
 });
 
-function rates({ edges, ended }: Rates, one: PlottedFunction, look: Look): Contents['datasets'] {
-  const lengths = edges.slice(1).map((to, part) => to - (edges[part] as number));
+function rates({ edges, completed: ended }: Rates, one: PlottedFunction, look: Appearance): Contents['datasets'] {
+  const lengths = edges.slice(1).map((to, bucket) => to - (edges[bucket] as number));
   return outcomes.flatMap((outcome, type) => {
     const counts = ended[one.index]?.[type] ?? [];
     if (counts.every((count) => count === 0)) return [];
     // Failures are rare, so leave a gap instead of drawing a line at 0.
     const isGap = (count: number): boolean => outcome !== 'ok' && count === 0;
-    const perSecond = counts.map((count, part) => (isGap(count) ? null : count / (lengths[part] as number)));
+    const perSecond = counts.map((count, bucket) => (isGap(count) ? null : count / (lengths[bucket] as number)));
     return {
       label: `${one.name} ${outcome}`,
       yAxisID: 'y',
@@ -92,22 +92,30 @@ function rates({ edges, ended }: Rates, one: PlottedFunction, look: Look): Conte
 }
 
 /** Returns two areas: the availability, and behind it a lighter area wherever there were operations. */
-function shares({ edges, served }: Rates, one: PlottedFunction, look: Look): Contents['datasets'] {
+function availabilityAreas(
+  { edges, availability: served }: Rates,
+  one: PlottedFunction,
+  look: Appearance,
+): Contents['datasets'] {
   const own = served[one.index] ?? [];
   const area = (values: readonly (number | null)[], alpha: number): Contents['datasets'][number] => ({
     label: `${one.name} served`,
-    yAxisID: shareAxisOf(one),
+    yAxisID: availabilityAxisId(one),
     data: steps(edges, values),
     pointRadius: 0,
     borderWidth: 0,
     fill: 'origin',
     backgroundColor: colour(look, one.colour, alpha),
   });
-  const asked = own.map((share) => (share === null ? null : 1));
-  return [area(own, 0.7), area(asked, 0.15)];
+  const active = own.map((fraction) => (fraction === null ? null : 1));
+  return [area(own, 0.7), area(active, 0.15)];
 }
 
-function legendOf({ ended }: Rates, all: readonly PlottedFunction[], look: Look): readonly LegendEntry[] {
+function buildLegend(
+  { completed: ended }: Rates,
+  all: readonly PlottedFunction[],
+  look: Appearance,
+): readonly LegendEntry[] {
   const shown = outcomes.filter((_, type) => ended.some((ofFunction) => ofFunction[type]?.some((count) => count > 0)));
   const ofOutcomes = shown.length < 2 ? [] : shown;
   return [

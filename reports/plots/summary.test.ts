@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { TimeSpan } from './plotted-run.ts';
 import { quantilesIn, ratesIn } from './summary.ts';
 import { plotted, read, write } from './testing/plotted.ts';
-import { partWidth, placesIn, timeEdges } from './time-edges.ts';
+import { bucketWidth, bucketLocator, bucketEdges } from './time-edges.ts';
 
 const whole: TimeSpan = { from: 0, to: 10 };
 const seconds = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
@@ -14,7 +14,7 @@ const reads = (): ReturnType<typeof read>[] =>
     .map((at) => read(1, at, at === 3 ? 4.999 : at + 0.01));
 
 test('operations are counted at completion, and availability is 0 while clients only wait', () => {
-  const { edges, ended, served } = ratesIn(plotted(reads()), whole);
+  const { edges, completed: ended, availability: served } = ratesIn(plotted(reads()), whole);
   expect(edges).toEqual(seconds);
   expect(ended).toEqual([[[25, 25, 25, 0, 1, 25, 25, 25, 25, 25], Array(10).fill(0), Array(10).fill(0)]]);
   // The slow read completed in the last tenth of the fifth second.
@@ -40,7 +40,7 @@ test('an incomplete operation waits until the end of the run, and failures count
     write(2, 0.95, null, 'info'),
     ...Array.from({ length: 9 }, (_, at) => write(3, at + 1.02, at + 1.04, 'fail')),
   ];
-  const { ended, served } = ratesIn(plotted([...reads(), ...writes]), whole);
+  const { completed: ended, availability: served } = ratesIn(plotted([...reads(), ...writes]), whole);
   const none = Array(10).fill(0);
   expect(ended[1]).toEqual([none, [0, 1, 1, 1, 1, 1, 1, 1, 1, 1], none]);
   expect(served[1]).toEqual([null, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
@@ -49,8 +49,8 @@ test('an incomplete operation waits until the end of the run, and failures count
 test('a run with only some of its operations uses the precomputed summary', () => {
   const summary = {
     edges: [0, 10],
-    ended: [[[1000], [0], [0]]],
-    served: [[1]],
+    completed: [[[1000], [0], [0]]],
+    availability: [[1]],
     latencies: [[0.1], [0.2], [0.3], [0.4]],
   };
   const run = plotted(reads(), { summary });
@@ -58,19 +58,19 @@ test('a run with only some of its operations uses the precomputed summary', () =
 });
 
 test('there are at most 125 buckets, with a round width and 20 operations on average', () => {
-  expect(partWidth(whole, 1000)).toBe(0.2);
-  expect(partWidth(whole, 1_000_000)).toBe(0.1);
-  expect(partWidth({ from: 0, to: 600.003 }, 300_000)).toBe(5);
-  expect(partWidth({ from: 18.2, to: 18.3 }, 0)).toBe(0.1);
+  expect(bucketWidth(whole, 1000)).toBe(0.2);
+  expect(bucketWidth(whole, 1_000_000)).toBe(0.1);
+  expect(bucketWidth({ from: 0, to: 600.003 }, 300_000)).toBe(5);
+  expect(bucketWidth({ from: 18.2, to: 18.3 }, 0)).toBe(0.1);
 });
 
 test('buckets stay fixed while panning, and the last one absorbs the remainder', () => {
-  expect(timeEdges({ from: 2.5, to: 5.2 }, 100, 1)).toEqual([2, 3, 4, 5, 6]);
-  expect(timeEdges({ from: 98.1, to: 100.3 }, 100.3, 1)).toEqual([98, 99, 100.3]);
-  expect(timeEdges({ from: 98.1, to: 100.7 }, 100.7, 1)).toEqual([98, 99, 100, 100.7]);
-  expect(timeEdges({ from: 0, to: 0.3 }, 0.3, 1)).toEqual([0, 0.3]);
-  const placeOf = placesIn([2, 3, 4, 5]);
-  expect([1.5, 2, 2.25, 4.99, 6].map((time) => Math.round(100 * placeOf(time)) / 100)).toEqual([
+  expect(bucketEdges({ from: 2.5, to: 5.2 }, 100, 1)).toEqual([2, 3, 4, 5, 6]);
+  expect(bucketEdges({ from: 98.1, to: 100.3 }, 100.3, 1)).toEqual([98, 99, 100.3]);
+  expect(bucketEdges({ from: 98.1, to: 100.7 }, 100.7, 1)).toEqual([98, 99, 100, 100.7]);
+  expect(bucketEdges({ from: 0, to: 0.3 }, 0.3, 1)).toEqual([0, 0.3]);
+  const position = bucketLocator([2, 3, 4, 5]);
+  expect([1.5, 2, 2.25, 4.99, 6].map((time) => Math.round(100 * position(time)) / 100)).toEqual([
     -0.5, 0, 0.25, 2.99, 4,
   ]);
 });

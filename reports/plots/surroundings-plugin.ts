@@ -1,8 +1,8 @@
 /** A chart.js plugin that draws the faults, leaders and incidents of a run behind and above a plot. */
 import type { Chart, Plugin } from 'chart.js';
-import { type Look, colour, faultColour, smallFont } from './look.ts';
+import { type Appearance, colour, faultColour, smallFont } from './look.ts';
 import type { PlottedRun } from './plotted-run.ts';
-import { type Surrounding, mostAtOnce, rowsOf } from './surroundings.ts';
+import { type Annotation, maxConcurrent, annotationRows } from './surroundings.ts';
 
 export const rowHeight = 17;
 
@@ -10,22 +10,22 @@ export const rowHeight = 17;
 export const rowsAxis = 'rows';
 
 /** With more leader changes than this in view, their lines are omitted because they would hide the plot. */
-const mostLines = 40;
+const maxLeaderLines = 40;
 
 type Context = Chart['ctx'];
 
-export function surroundingsPlugin(run: PlottedRun, look: Look): Plugin {
-  const rows = rowsOf(run);
+export function annotationsPlugin(run: PlottedRun, look: Appearance): Plugin {
+  const rows = annotationRows(run);
   const all = rows.flatMap(({ items }) => items);
   // The shading of concurrent faults adds up and must not hide the plot.
-  const strength = (look.theme === 'light' ? 0.18 : 0.26) / Math.max(2, mostAtOnce(run.faults));
+  const strength = (look.theme === 'light' ? 0.18 : 0.26) / Math.max(2, maxConcurrent(run.faults));
   return {
     id: 'surroundings',
     beforeDatasetsDraw: (chart) => {
       const { min = 0, max = 0 } = chart.scales['x'] ?? {};
       const changes = all.filter(({ kind, from }) => kind === 'leader' && from >= min && from <= max);
       for (const item of all) if (item.kind === 'fault') drawFault(chart, item, look, strength);
-      if (changes.length > mostLines) return;
+      if (changes.length > maxLeaderLines) return;
       for (const { from } of changes) drawLine(chart, from, colour(look, 'ink-3', 0.6), [1, 3]);
     },
     afterDatasetsDraw: (chart) => {
@@ -49,7 +49,7 @@ export function surroundingsPlugin(run: PlottedRun, look: Look): Plugin {
   };
 }
 
-function drawFault(chart: Chart, { from, to, fault }: Surrounding, look: Look, strength: number): void {
+function drawFault(chart: Chart, { from, to, fault }: Annotation, look: Appearance, strength: number): void {
   const [left, right] = extent(chart, from, to);
   const { top, bottom } = chart.chartArea;
   chart.ctx.fillStyle = colour(look, faultColour(fault), strength);
@@ -73,33 +73,33 @@ function drawLine(chart: Chart, time: number, style: string, dashes: number[]): 
 
 /** Returns the visible part of a time interval, in pixels. */
 function extent({ scales, chartArea }: Chart, from: number, to: number): readonly [left: number, right: number] {
-  const place = (time: number): number =>
+  const toPixel = (time: number): number =>
     Math.max(chartArea.left, Math.min(scales['x']?.getPixelForValue(time) ?? 0, chartArea.right));
-  return [place(from), place(to)];
+  return [toPixel(from), toPixel(to)];
 }
 
 /** Draws a bar for each item, and its label if it fits before the next item. */
-function drawRow(chart: Chart, items: readonly Surrounding[], middle: number, look: Look): void {
+function drawRow(chart: Chart, items: readonly Annotation[], middle: number, look: Appearance): void {
   const { ctx, chartArea } = chart;
-  const places = items.map(({ from, to }) => extent(chart, from, to));
+  const extents = items.map(({ from, to }) => extent(chart, from, to));
   for (const [index, item] of items.entries()) {
-    const [left = 0, right = 0] = places[index] ?? [];
+    const [left = 0, right = 0] = extents[index] ?? [];
     if (right <= chartArea.left || left >= chartArea.right) continue;
-    const next = places[index + 1]?.[0] ?? chartArea.right;
+    const next = extents[index + 1]?.[0] ?? chartArea.right;
     ctx.fillStyle = colour(look, barColour(item));
     ctx.fillRect(left, middle + rowHeight / 2 - 4, Math.max(1.5, right - left - 1), 2.5);
-    const name = item.names.map((text) => fitted(ctx, text, next - left - 6)).find((text) => text !== '') ?? '';
+    const name = item.names.map((text) => truncate(ctx, text, next - left - 6)).find((text) => text !== '') ?? '';
     ctx.fillText(name, left + 1, middle - 1.5);
   }
 }
 
-function barColour({ kind, fault }: Surrounding): Parameters<typeof colour>[1] {
+function barColour({ kind, fault }: Annotation): Parameters<typeof colour>[1] {
   if (kind === 'incident') return 'bad';
   return kind === 'fault' ? faultColour(fault) : 'ink-2';
 }
 
 /** Truncates a text to `width`. Returns '' if less than half of it would remain. */
-function fitted(ctx: Context, text: string, width: number): string {
+function truncate(ctx: Context, text: string, width: number): string {
   if (ctx.measureText(text).width <= width) return text;
   let length = text.length - 1;
   while (length > 0 && ctx.measureText(`${text.slice(0, length)}…`).width > width) length--;
@@ -107,8 +107,8 @@ function fitted(ctx: Context, text: string, width: number): string {
 }
 
 /** Returns the annotation at a point above the plot, or null. */
-export function surroundingAt(chart: Chart<'line'>, run: PlottedRun, x: number, y: number): Surrounding | null {
+export function annotationAt(chart: Chart<'line'>, run: PlottedRun, x: number, y: number): Annotation | null {
   const above = chart.scales[rowsAxis];
-  const row = rowsOf(run)[Math.floor((y - (above?.top ?? Infinity)) / rowHeight)];
+  const row = annotationRows(run)[Math.floor((y - (above?.top ?? Infinity)) / rowHeight)];
   return row?.items.findLast(({ from }) => (chart.scales['x']?.getPixelForValue(from) ?? Infinity) <= x + 3) ?? null;
 }

@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
-import { mostAtOnce, rowsOf } from './surroundings.ts';
+import { maxConcurrent, annotationRows } from './surroundings.ts';
 import { plotted } from './testing/plotted.ts';
 
 const fault = (from: number, to: number | null, name: string) => ({ from, to, kind: 'kill', name });
-const names = (run: Parameters<typeof rowsOf>[0]): unknown =>
-  rowsOf(run).map(({ title, items }) => [title, ...items.map((item) => `${item.names[0]} ${item.from}-${item.to}`)]);
+const names = (run: Parameters<typeof annotationRows>[0]): unknown =>
+  annotationRows(run).map(({ title, items }) => [
+    title,
+    ...items.map((item) => `${item.names[0]} ${item.from}-${item.to}`),
+  ]);
 
 test('incidents, faults and leaders have separate rows, and overlapping items are stacked', () => {
   const run = plotted([], {
@@ -25,12 +28,12 @@ test('incidents, faults and leaders have separate rows, and overlapping items ar
 });
 
 test('a run without annotations has no rows, and concurrent faults use at most three', () => {
-  expect(rowsOf(plotted([]))).toEqual([]);
+  expect(annotationRows(plotted([]))).toEqual([]);
   const faults = Array.from({ length: 9 }, (_, index) => fault(index / 10, 5, `kill n${index}`));
-  expect(rowsOf(plotted([], { faults })).map(({ items }) => items.length)).toEqual([1, 1, 7]);
+  expect(annotationRows(plotted([], { faults })).map(({ items }) => items.length)).toEqual([1, 1, 7]);
 });
 
 test('a fault that has ended does not count as concurrent', () => {
   const faults = [fault(0, 2, 'a'), fault(1, 3, 'b'), fault(2.1, null, 'c'), fault(3.1, 4, 'd'), fault(3.5, 4, 'e')];
-  expect([mostAtOnce([]), mostAtOnce(faults.slice(0, 3)), mostAtOnce(faults)]).toEqual([0, 2, 3]);
+  expect([maxConcurrent([]), maxConcurrent(faults.slice(0, 3)), maxConcurrent(faults)]).toEqual([0, 2, 3]);
 });

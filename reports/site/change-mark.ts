@@ -3,7 +3,7 @@ import type { Change } from '../../src/report/changes.ts';
 import { type Content, html } from '../html/markup.ts';
 import { verdictChange } from '../rows/change-words.ts';
 
-export function changeMark({ verdict }: Pick<Change, 'verdict'>): Content {
+export function changeBadge({ verdict }: Pick<Change, 'verdict'>): Content {
   const text = verdictChange(verdict);
   return text !== '' && html`<span class="change ${verdict.kind}">${text}</span>`;
 }

@@ -13,7 +13,7 @@ const groups = {
 } as const;
 
 /** Returns the data attributes of a result element, which the script matches against the filters. */
-export const filtered = ({ row, tone }: ListedRow): Markup =>
+export const filterAttributes = ({ row, tone }: ListedRow): Markup =>
   html`data-result="${groups[tone]}" data-system="${row.system}" data-nemesis="${row.nemesis}" data-title="${row.title}"`;
 
 export function filterBar({ commands }: Listing): Markup {

@@ -1,5 +1,5 @@
 /** Groups items by key, in order of first appearance. */
-export function grouped<Key, Item>(
+export function groupBy<Key, Item>(
   items: readonly Item[],
   keyOf: (item: Item) => Key,
 ): ReadonlyMap<Key, readonly Item[]> {

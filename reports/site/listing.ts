@@ -1,7 +1,7 @@
 /** The data of the index page: the recorded commands, newest first, and how each result changed. */
 import { type Change, changesOf } from '../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { toneOf, verdictWord } from '../html/head.ts';
+import { verdictTone, verdictLabel } from '../html/head.ts';
 import type { Tone } from '../html/marks.ts';
 import { notRunIn } from '../rows/gaps.ts';
 
@@ -26,23 +26,23 @@ export interface Listing {
   /** The commands, newest first. */
   readonly commands: readonly ListedCommand[];
   /** Whether older commands are omitted. */
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
 }
 
 /**
  * Builds the listing, stopping once it has `maxRows` rows. `hasPage` reports whether a run folder and its page still
  * exist.
  */
-export function listingOf(
+export function buildListing(
   records: readonly CommandRecord[],
   hasPage: (folder: string) => boolean,
-  most: number = Infinity,
+  maxRows: number = Infinity,
 ): Listing {
   const changes = changesOf(records);
   const commands: ListedCommand[] = [];
   let listed = 0;
   for (const record of records.toReversed()) {
-    if (listed >= most) break;
+    if (listed >= maxRows) break;
     listed += record.rows.length;
     const rows = record.rows.flatMap((row) => {
       const change = changes.get(row);
@@ -50,20 +50,20 @@ export function listingOf(
     });
     if (rows.length + record.skipped.length + notRunIn(record).length > 0) commands.push({ record, rows });
   }
-  return { commands, isCut: listed < records.reduce((sum, { rows }) => sum + rows.length, 0) };
+  return { commands, isTruncated: listed < records.reduce((sum, { rows }) => sum + rows.length, 0) };
 }
 
 function listedRow(row: RunSummary, change: Change, hasPage: (folder: string) => boolean): ListedRow {
   const judged = { outcome: row, plan: row };
-  const pageOf = (folder: string): readonly string[] =>
+  const pageUrl = (folder: string): readonly string[] =>
     isRun(folder) && hasPage(folder) ? [`${folder}/index.html`] : [];
   return {
     row,
     change,
-    tone: toneOf(judged),
-    verdict: verdictWord(judged),
-    page: row.folder === null ? null : (pageOf(row.folder)[0] ?? null),
-    others: (row.others ?? []).flatMap(pageOf),
+    tone: verdictTone(judged),
+    verdict: verdictLabel(judged),
+    page: row.folder === null ? null : (pageUrl(row.folder)[0] ?? null),
+    others: (row.others ?? []).flatMap(pageUrl),
   };
 }
 

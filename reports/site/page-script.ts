@@ -1,4 +1,4 @@
-import { bundleText } from '../html/bundle-text.ts';
+import { readBundle } from '../html/bundle-text.ts';
 
 /** The bundled page script. */
-export const pageScript: string = bundleText(new URL('./client-bundle.js', import.meta.url));
+export const pageScript: string = readBundle(new URL('./client-bundle.js', import.meta.url));

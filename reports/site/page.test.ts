@@ -3,12 +3,12 @@ import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts'
 import { night, recordOf, rowOf } from '../../src/report/testing/rows.ts';
 import { attacks } from '../testing/hostile.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
-import { listingOf } from './listing.ts';
-import { storePage } from './page.ts';
+import { buildListing } from './listing.ts';
+import { indexPage } from './page.ts';
 
-const read = (records: readonly CommandRecord[], hasPage = true, most?: number): StrictElement => {
-  const listing = listingOf(records, () => hasPage, most);
-  return parseStrictly(storePage({ listing, store: 'store', version: '0.1.0' }));
+const read = (records: readonly CommandRecord[], hasPage = true, maxRows?: number): StrictElement => {
+  const listing = buildListing(records, () => hasPage, maxRows);
+  return parseStrictly(indexPage({ listing, store: 'store', version: '0.1.0' }));
 };
 const texts = (root: StrictElement, name: string, className: string): readonly string[] =>
   byClass(root, name, className).map(textOf);
@@ -65,8 +65,8 @@ test('rerunning one seed of a cell adds no plan, and one passing seed does not c
   const before = recordOf(1, [{ ...fails, ...many }, ...cells.slice(2)], 'matrix');
   expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot();
   expect(headline(read([before, recordOf(2, [cells[1] ?? {}])]))).toBe('raft × kill fails.');
-  const mended = recordOf(3, [{ ...cells[1], ...many }, ...cells.slice(2)], 'matrix');
-  expect(headline(read([before, recordOf(2, [fails]), mended]))).toBe('Everything passes: raft × kill has recovered.');
+  const fixed = recordOf(3, [{ ...cells[1], ...many }, ...cells.slice(2)], 'matrix');
+  expect(headline(read([before, recordOf(2, [fails]), fixed]))).toBe('Everything passes: raft × kill has recovered.');
 });
 
 test('plans with the same title are distinguished by their options', () => {

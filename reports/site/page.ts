@@ -1,15 +1,15 @@
 /** Renders the index page of a results folder: the current status of each plan, its trends, and all results. */
-import { documentText } from '../html/document.ts';
+import { renderDocument } from '../html/document.ts';
 import { html } from '../html/markup.ts';
 import { type Listing } from './listing.ts';
 import { pageScript } from './page-script.ts';
 import { results } from './results.ts';
 import { running } from './running.ts';
-import { latestOf, notableOf, standing } from './standing.ts';
+import { recentPlans, needingAttention, statusSection } from './standing.ts';
 import { stylesheet } from './style.ts';
 import { trends } from './trends.ts';
 
-export interface StorePage {
+export interface IndexPage {
   readonly listing: Listing;
   /** The name of the results folder. */
   readonly store: string;
@@ -18,19 +18,20 @@ export interface StorePage {
   readonly isServed?: boolean;
 }
 
-export function storePage({ listing, store, version, isServed = false }: StorePage): string {
-  const latest = latestOf(listing);
-  const history = trends(listing, [...new Set([...notableOf(latest), ...latest])]);
-  return documentText({
+export function indexPage({ listing, store, version, isServed = false }: IndexPage): string {
+  const latest = recentPlans(listing);
+  const history = trends(listing, [...new Set([...needingAttention(latest), ...latest])]);
+  return renderDocument({
     title: 'Runs',
-    kind: 'site',
+    bodyClass: 'site',
     stylesheet,
     script: pageScript,
     isServed,
-    skip: 'Skip to the results',
-    crumb: store,
-    parts: [...(history === null ? [] : [['trends', 'Trends'] as const]), ['results', 'Results']],
-    main: html`${isServed && running} ${standing(listing)} ${history} ${listing.commands.length > 0 && results(listing)}`,
+    skipLink: 'Skip to the results',
+    breadcrumb: store,
+    sections: [...(history === null ? [] : [['trends', 'Trends'] as const]), ['results', 'Results']],
+    main: html`${isServed && running} ${statusSection(listing)} ${history}
+    ${listing.commands.length > 0 && results(listing)}`,
     footer: html`Times are in UTC.${!isServed && ' This page is self-contained and works offline.'}
       <span>harness ${version}</span>`,
   });

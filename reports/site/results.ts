@@ -6,15 +6,15 @@ import { mark } from '../html/marks.ts';
 import { sentenceOf } from '../rows/brief.ts';
 import { groupsOf, notRunIn } from '../rows/gaps.ts';
 import { day, duration, seedsText, versionText } from '../wording.ts';
-import { changeMark } from './change-mark.ts';
-import { filterBar, filtered } from './filter.ts';
+import { changeBadge } from './change-mark.ts';
+import { filterBar, filterAttributes } from './filter.ts';
 import { grid } from './grid.ts';
-import { grouped } from './grouped.ts';
+import { groupBy } from './grouped.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
 
 export function results(listing: Listing): Markup {
-  const { commands, isCut } = listing;
-  const days = grouped(commands, ({ record }) => dayOf(record.startedAt));
+  const { commands, isTruncated: isCut } = listing;
+  const days = groupBy(commands, ({ record }) => datePart(record.startedAt));
   return html`<section id="results" aria-labelledby="results-title">
     <div class="section-head">
       <div><h2 id="results-title">Results</h2></div>
@@ -24,20 +24,20 @@ export function results(listing: Listing): Markup {
       ([date, of]) =>
         html`<section class="day" data-group>
           <h3>${date}</h3>
-          ${stretches(of).map((stretch) => (isMatrix(stretch[0]?.record) ? stretch.map(matrix) : single(stretch)))}
+          ${groupByKind(of).map((group) => (isMatrix(group[0]?.record) ? group.map(matrix) : runsTable(group)))}
         </section>`,
     )}
     ${isCut && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
   </section>`;
 }
 
-const dayOf = (iso: string): string => day(iso).replace(/, .*$/, '');
-const timeOf = (iso: string): string => day(iso).replace(/^.*, /, '');
+const datePart = (iso: string): string => day(iso).replace(/, .*$/, '');
+const timePart = (iso: string): string => day(iso).replace(/^.*, /, '');
 
 const isMatrix = (record: CommandRecord | undefined): boolean => record?.command === 'matrix';
 
 /** Splits commands into consecutive groups of matrices and of single runs. */
-function stretches(commands: readonly ListedCommand[]): readonly (readonly ListedCommand[])[] {
+function groupByKind(commands: readonly ListedCommand[]): readonly (readonly ListedCommand[])[] {
   const all: ListedCommand[][] = [];
   for (const command of commands) {
     const last = all.at(-1);
@@ -52,13 +52,13 @@ function matrix({ record, rows }: ListedCommand): Markup {
   const passed = rows.length - failed.length;
   // Cells are left over if the matrix was interrupted or is still running.
   const left = notRunIn(record);
-  const title = `Matrix started at ${timeOf(record.startedAt)}`;
+  const title = `Matrix started at ${timePart(record.startedAt)}`;
   return html`<article class="matrix card" data-group aria-label="${title}">
     <header>
       <h4>${title}</h4>
       <p class="sub">
         ${passed} of ${pluralize(rows.length + left.length, 'cell')} passed${record.isOpen === true && ' so far'}, in
-        ${lengthOf(record.seconds)}
+        ${formatElapsed(record.seconds)}
       </p>
     </header>
     ${rows.length > 0 && grid(rows, title)}
@@ -76,7 +76,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
           ${groupsOf(left).map(
             ({ titles, sentence, repeat }) =>
               html`<li>
-                <b>${titles.join('; ')}</b> ${record.isOpen === true ? whileOpen : sentence}
+                <b>${titles.join('; ')}</b> ${record.isOpen === true ? stillRunningText : sentence}
                 ${repeat !== null && html`<code>${repeat}</code>`}
               </li>`,
           )}
@@ -95,23 +95,23 @@ function matrix({ record, rows }: ListedCommand): Markup {
   </article>`;
 }
 
-const whileOpen = 'The matrix was still running when this page was written. If it was killed, resume it:';
+const stillRunningText = 'The matrix was still running when this page was written. If it was killed, resume it:';
 
 const failure = (one: ListedRow): Markup =>
-  html`<li class="${one.tone}" ${filtered(one)}>
+  html`<li class="${one.tone}" ${filterAttributes(one)}>
     ${mark(one.tone)}
-    <div>${titleOf(one)} <span class="word">${one.row.brief}</span> ${explained(one)}</div>
+    <div>${linkedTitle(one)} <span class="word">${one.row.brief}</span> ${explanation(one)}</div>
   </li>`;
 
-const titleOf = ({ row, page }: ListedRow): Markup =>
+const linkedTitle = ({ row, page }: ListedRow): Markup =>
   html`<b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>`;
 
-const explained = ({ row }: ListedRow): Content =>
+const explanation = ({ row }: ListedRow): Content =>
   row.sentence !== null &&
   html`<p>${sentenceOf(row)}</p>
     ${row.exitCode !== 0 && html`<p class="sub"><code>${row.repeat}</code></p>`}`;
 
-const single = (commands: readonly ListedCommand[]): Markup =>
+const runsTable = (commands: readonly ListedCommand[]): Markup =>
   html`<div class="card" data-group>
     <table class="runs">
       <thead>
@@ -125,41 +125,41 @@ const single = (commands: readonly ListedCommand[]): Markup =>
         </tr>
       </thead>
       <tbody>
-        ${commands.flatMap(({ rows }) => rows.map(line))}
+        ${commands.flatMap(({ rows }) => rows.map(runRow))}
       </tbody>
     </table>
   </div>`;
 
 /** Links to the other runs of a batch, besides the run that explains its verdict. */
-const others = ({ others: pages }: ListedRow): Content =>
+const otherRuns = ({ others: pages }: ListedRow): Content =>
   pages.length > 0 &&
   html`<details class="sub">
     <summary>${pluralize(pages.length, 'more run')}</summary>
     ${pages.slice(0, 100).map((page) => html`<a href="${page}">${page.replace(/^.*\/(.*)\/index.html$/, '$1')}</a> `)}
   </details>`;
 
-function line(one: ListedRow): Markup {
+function runRow(one: ListedRow): Markup {
   const { row, tone, verdict, change } = one;
   const { operations, served, recovery } = row.figures;
-  return html`<tr ${filtered(one)}>
+  return html`<tr ${filterAttributes(one)}>
     <td class="${tone}"><span class="verdict-word">${mark(tone)}${verdict}</span></td>
     <td>
-      ${titleOf(one)} ${changeMark(change)}
+      ${linkedTitle(one)} ${changeBadge(change)}
       <small
         >${[versionText(row), row.environment].filter(Boolean).join(' · ')} · ${seedsText(row.seeds)} ·
         ${row.brief}</small
       >
-      ${explained(one)} ${others(one)}
+      ${explanation(one)} ${otherRuns(one)}
     </td>
     <td data-label="Operations">${formatCount(operations)}</td>
     <td data-label="Availability">${formatPercent(served.ok, served.all)}</td>
     <td data-label="Recovery">${recovery === null ? '–' : duration(recovery)}</td>
-    <td data-label="Time">${timeOf(row.startedAt).replace(' UTC', '')}</td>
+    <td data-label="Time">${timePart(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;
 }
 
 /** Formats a duration: `45 s`, `18 min` or `2 h 5 min`. */
-function lengthOf(seconds: number): string {
+function formatElapsed(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   if (seconds < 100) return duration(seconds * 1e9);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

@@ -6,7 +6,7 @@ import { notRunIn } from '../rows/gaps.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { type Tone, mark } from '../html/marks.ts';
 import { day } from '../wording.ts';
-import { changeMark } from './change-mark.ts';
+import { changeBadge } from './change-mark.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
 /** A plan is left out of the summary if it last ran more than this many days before the newest run. */
@@ -16,7 +16,7 @@ const freshDays = 14;
  * Returns the latest row of each plan, newest first. Partial reruns are ignored, since one passing seed does not clear
  * the failures of many.
  */
-export function lastOfEach({ commands }: Listing): readonly ListedRow[] {
+export function latestPerPlan({ commands }: Listing): readonly ListedRow[] {
   const last = new Map<string, ListedRow>();
   for (const { rows } of commands)
     for (const one of rows)
@@ -25,8 +25,8 @@ export function lastOfEach({ commands }: Listing): readonly ListedRow[] {
 }
 
 /** Like `latestPerPlan`, but only for plans that ran recently. */
-export function latestOf(listing: Listing): readonly ListedRow[] {
-  const last = lastOfEach(listing);
+export function recentPlans(listing: Listing): readonly ListedRow[] {
+  const last = latestPerPlan(listing);
   const times = last.map(({ row }) => Date.parse(row.startedAt));
   const oldest = times.reduce((one, other) => Math.max(one, other), 0) - freshDays * 86_400_000;
   return last.filter((_, index) => (times[index] ?? 0) >= oldest);
@@ -42,7 +42,7 @@ function urgency({ tone, change, row }: ListedRow): number | null {
   return row.exitCode === 1 ? 7 : null;
 }
 
-export const notableOf = (latest: readonly ListedRow[]): readonly ListedRow[] =>
+export const needingAttention = (latest: readonly ListedRow[]): readonly ListedRow[] =>
   latest
     .flatMap((one) => {
       const at = urgency(one);
@@ -51,27 +51,27 @@ export const notableOf = (latest: readonly ListedRow[]): readonly ListedRow[] =>
     .toSorted((one, other) => one.at - other.at)
     .map(({ one }) => one);
 
-export function standing(listing: Listing): Markup {
-  const latest = latestOf(listing);
-  const notable = notableOf(latest);
-  const { tone, headline } = headlineOf(latest, listing);
-  const hasTwin = (one: ListedRow): boolean =>
+export function statusSection(listing: Listing): Markup {
+  const latest = recentPlans(listing);
+  const notable = needingAttention(latest);
+  const { tone, headline } = buildHeadline(latest, listing);
+  const hasSameTitle = (one: ListedRow): boolean =>
     latest.some((other) => other !== one && other.row.title === one.row.title);
   return html`<section class="verdict" aria-labelledby="headline">
-    <span class="pill ${tone}">${mark(tone)}${pillWords[tone] ?? ''}</span>
+    <span class="pill ${tone}">${mark(tone)}${statusLabels[tone] ?? ''}</span>
     <h1 id="headline">${headline}</h1>
     <p class="lede">${summary(listing, latest)}</p>
     ${
       notable.length > 0 &&
       html`<ul class="notable card" aria-label="Needs attention">
-        ${notable.slice(0, mostNotable).map((one) => notableItem(one, troubleBefore(one, listing), hasTwin(one)))}
+        ${notable.slice(0, maxNotable).map((one) => notableItem(one, lastFailure(one, listing), hasSameTitle(one)))}
       </ul>`
     }
-    ${notable.length > mostNotable && html`<p class="sub">${pluralize(notable.length - mostNotable, 'more plan')} not shown.</p>`}
+    ${notable.length > maxNotable && html`<p class="sub">${pluralize(notable.length - maxNotable, 'more plan')} not shown.</p>`}
   </section>`;
 }
 
-const mostNotable = 25;
+const maxNotable = 25;
 
 function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]): string {
   const planted = latest.filter(({ row }) => row.bug !== null);
@@ -81,7 +81,7 @@ function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]):
   return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
 }
 
-const pillWords: { readonly [tone in Tone]?: string } = {
+const statusLabels: { readonly [tone in Tone]?: string } = {
   bad: 'Failing',
   found: 'Planted bug found',
   open: 'Undecided',
@@ -89,7 +89,7 @@ const pillWords: { readonly [tone in Tone]?: string } = {
   quiet: 'Empty',
 };
 
-function headlineOf(
+function buildHeadline(
   latest: readonly ListedRow[],
   { commands }: Listing,
 ): { readonly tone: Tone; readonly headline: string } {
@@ -111,8 +111,8 @@ function headlineOf(
   }
   if (open.length > 0) {
     const isMissed = open.every(({ row }) => row.kind === 'valid');
-    const trouble = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
-    return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${trouble}.` };
+    const problem = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
+    return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${problem}.` };
   }
   const [last] = commands;
   const left = last === undefined ? 0 : notRunIn(last.record).length;
@@ -140,7 +140,7 @@ function headlineOf(
 }
 
 /** Returns the last failure of a plan that has recovered, or undefined for any other plan. */
-function troubleBefore({ change }: ListedRow, { commands }: Listing): ListedRow | undefined {
+function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | undefined {
   if (change.verdict.kind !== 'recovered') return undefined;
   const rows = commands.flatMap((command) => command.rows);
   return rows.find(({ row, change: { line } }) => line === change.line && row.exitCode !== 0);
@@ -149,14 +149,14 @@ function troubleBefore({ change }: ListedRow, { commands }: Listing): ListedRow 
 /**
  * Renders a plan that needs attention. If `hasSameTitle`, another plan shares its title, so the options are shown too.
  */
-function notableItem(one: ListedRow, before: ListedRow | undefined, hasTwin: boolean): Markup {
+function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
   const { row, tone, page } = one;
   return html`<li class="${tone}">
     ${mark(tone)}
     <div>
       <p>
         <b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>
-        <span class="word">${row.brief}</span> ${changeMark(one.change)}
+        <span class="word">${row.brief}</span> ${changeBadge(one.change)}
       </p>
       ${row.sentence !== null && html`<p>${sentenceOf(row)}</p>`}
       ${row.during !== null && html`<p class="sub">Faults: ${row.during}</p>`}
@@ -167,7 +167,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasTwin: boo
           ${day(before.row.startedAt)}: ${before.row.brief}. ${sentenceOf(before.row)}
         </p>`
       }
-      ${drifts(one)} ${row.exitCode === 0 && hasTwin && html`<p class="sub"><code>${row.plan}</code></p>`}
+      ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
       ${row.exitCode !== 0 && html`<p class="repeat"><code>${row.repeat}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
     </div>
   </li>`;

@@ -3,23 +3,23 @@ import { baseStyle } from '../html/style/base.ts';
 import { frameStyle } from '../html/style/frame.ts';
 import { headStyle } from '../html/style/head.ts';
 import { palette } from '../html/style/palette.ts';
-import { signsStyle } from '../html/style/signs.ts';
+import { marksStyle } from '../html/style/signs.ts';
 import { tablesStyle } from '../html/style/tables.ts';
 import { gridStyle } from './style/grid.ts';
 import { resultsStyle } from './style/results.ts';
 import { runningStyle } from './style/running.ts';
-import { standingStyle } from './style/standing.ts';
+import { statusStyle } from './style/standing.ts';
 import { trendsStyle } from './style/trends.ts';
 
 export const stylesheet: string = [
   palette,
   baseStyle,
-  signsStyle,
+  marksStyle,
   frameStyle,
   headStyle,
   tablesStyle,
   runningStyle,
-  standingStyle,
+  statusStyle,
   trendsStyle,
   gridStyle,
   resultsStyle,

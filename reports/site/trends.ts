@@ -4,23 +4,23 @@ import { type FigureName, comparedFigures } from '../../src/report/drift.ts';
 import { figureTexts } from '../rows/change-words.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { day } from '../wording.ts';
-import { curve } from './curve.ts';
+import { sparkline } from './curve.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
 /** The number of runs shown per plan. Older runs appear only in the results section. */
-const longest = 30;
+const maxRuns = 30;
 /** Plans beyond this number are collapsed. */
-const mostOpen = 12;
-const mostPlans = 200;
+const maxExpanded = 12;
+const maxPlans = 200;
 
 /** Returns the rows of each plan that ran more than once, oldest first. Plans are in the order of `first`. */
-function linesOf({ commands }: Listing, first: readonly ListedRow[]): readonly (readonly ListedRow[])[] {
+function planHistories({ commands }: Listing, first: readonly ListedRow[]): readonly (readonly ListedRow[])[] {
   const lines = new Map<string, ListedRow[]>(first.map(({ change }) => [change.line, []]));
   for (const { rows } of commands) {
     for (const one of rows) {
       const line = lines.get(one.change.line);
       // A resumed command repeats the rows of the interrupted one.
-      if (line !== undefined && line.length < longest && line.at(-1)?.row.startedAt !== one.row.startedAt)
+      if (line !== undefined && line.length < maxRuns && line.at(-1)?.row.startedAt !== one.row.startedAt)
         line.push(one);
     }
   }
@@ -29,9 +29,9 @@ function linesOf({ commands }: Listing, first: readonly ListedRow[]): readonly (
 
 /** Renders the section. `order` has the latest row of each plan, most important first. */
 export function trends(listing: Listing, order: readonly ListedRow[]): Content {
-  const lines = linesOf(listing, order).slice(0, mostPlans);
+  const lines = planHistories(listing, order).slice(0, maxPlans);
   if (lines.length === 0) return null;
-  const rest = lines.slice(mostOpen);
+  const rest = lines.slice(maxExpanded);
   return html`<section id="trends" aria-labelledby="trends-title">
     <div class="section-head">
       <div>
@@ -42,7 +42,7 @@ export function trends(listing: Listing, order: readonly ListedRow[]): Content {
         </p>
       </div>
     </div>
-    ${table(lines.slice(0, mostOpen), 'trends-title')}
+    ${table(lines.slice(0, maxExpanded), 'trends-title')}
     ${
       rest.length > 0 &&
       html`<details class="more">
@@ -92,14 +92,14 @@ function figure(name: FigureName, line: readonly ListedRow[], last: ListedRow): 
   const values = line.map(({ row }) => comparedFigures[name].of(row.figures));
   const value = values.at(-1) ?? null;
   const drift = last.change.drifts.find((one) => one.figure === name);
-  const said = figureTexts[name];
+  const format = figureTexts[name];
   return html`<td data-label="${labels[name]}">
-    ${curve(values, drift !== undefined)}
-    <span class="nowrap">${value === null ? '–' : said(value)}</span>
+    ${sparkline(values, drift !== undefined)}
+    <span class="nowrap">${value === null ? '–' : format(value)}</span>
     ${
       drift !== undefined &&
       html`<small class="${drift.isWorse ? 'drift worse' : 'drift'}"
-        >${drift.value > drift.usual ? '▲' : '▼'} usually ${said(drift.usual)}</small
+        >${drift.value > drift.usual ? '▲' : '▼'} usually ${format(drift.usual)}</small
       >`
     }
   </td>`;
@@ -117,11 +117,11 @@ function verdicts(line: readonly ListedRow[]): Markup {
     height="${barHeight}"
     aria-hidden="true"
   >
-    ${line.map(({ row, tone, verdict }, place) => {
+    ${line.map(({ row, tone, verdict }, index) => {
       const height = row.exitCode === 0 ? 10 : barHeight;
       return html`<rect
         class="${tone}"
-        x="${place * (barWidth + 1) + 0.5}"
+        x="${index * (barWidth + 1) + 0.5}"
         y="${barHeight - height + 0.5}"
         width="${barWidth - 1}"
         height="${height - 1}"

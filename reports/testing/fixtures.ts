@@ -2,15 +2,15 @@
 import { crashed, diverged, stuck, transactions } from './incident-runs.ts';
 import {
   type Fixture,
-  calm,
+  faultFree,
   finding,
-  forgetful,
+  weakerClaimViolated,
   inconclusive,
   missed,
   older,
   planted,
   unknown,
-  unpromised,
+  weakerClaim,
   valid,
   violated,
 } from './runs.ts';
@@ -33,7 +33,7 @@ export const fixtures: { readonly [name: string]: () => Fixture } = {
   unknown,
   inconclusive,
   finding,
-  calm,
-  unpromised,
-  forgetful,
+  faultFree,
+  weakerClaim,
+  weakerClaimViolated,
 };

@@ -3,7 +3,7 @@
  * `ActionCommandManager.cs` in actions/runner.
  */
 
-export interface Heard {
+export interface WorkflowCommand {
   readonly command: string;
   readonly properties: string;
   readonly data: string;
@@ -23,21 +23,21 @@ const known = [
 ];
 
 /** Returns the commands that the runner would execute. */
-export function heardBy(log: string): readonly Heard[] {
-  const heard: Heard[] = [];
+export function parseWorkflowCommands(log: string): readonly WorkflowCommand[] {
+  const commands: WorkflowCommand[] = [];
   let token: string | null = null;
   for (const line of log.split(/\r\n|\r|\n/)) {
-    const found = commandIn(line, token === null ? known : [...known, token]);
+    const found = parseCommand(line, token === null ? known : [...known, token]);
     if (found === null) continue;
     if (token !== null) {
       if (found.command === token) token = null;
     } else if (found.command === 'stop-commands') token = found.data;
-    else heard.push(found);
+    else commands.push(found);
   }
-  return heard;
+  return commands;
 }
 
-function commandIn(line: string, names: readonly string[]): Heard | null {
+function parseCommand(line: string, names: readonly string[]): WorkflowCommand | null {
   const newer = /^\s*::([^ ]*?)(?: (.*?))?::(.*)$/.exec(line);
   const older = /##\[([^ \]]*)(?: ([^\]]*))?\](.*)$/.exec(line);
   for (const [, command = '', properties = '', data = ''] of [newer, older].filter((match) => match !== null))

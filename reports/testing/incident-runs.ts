@@ -9,14 +9,17 @@ import { logLines, roleChanges } from './incidents.ts';
 import { type Fixture, valid } from './runs.ts';
 import { type WrittenHistory, writtenHistory } from './written-history.ts';
 
-type Told = Partial<Omit<RunReport, 'plan' | 'outcome'>> & {
+type Overrides = Partial<Omit<RunReport, 'plan' | 'outcome'>> & {
   readonly system: string;
   readonly workload?: string;
   readonly outcome: Pick<RunOutcome, 'kind' | 'headline'>;
   readonly incidents: readonly Incident[];
 };
 
-function broken({ system, workload = 'register', outcome, ...more }: Told, { events }: WrittenHistory): Fixture {
+function failedRun(
+  { system, workload = 'register', outcome, ...more }: Overrides,
+  { events }: WrittenHistory,
+): Fixture {
   const { run } = valid();
   const plan = { ...run.plan, system, workload, systemOptions: {} };
   return { run: { ...run, ...more, plan, outcome: { ...outcome, exitCode: 1, reasons: [] } }, history: events };
@@ -104,7 +107,7 @@ export function transactions(): Fixture {
     evidence: { kind: 'cycle', operations, impossible: late.id, alsoImpossible: [], reasons, verified: true },
   };
   const refutation = { sentence, operations, cycle: [], verified: true };
-  return broken(
+  return failedRun(
     {
       system: 'two-phase-commit',
       workload: 'txn-bank',
@@ -164,7 +167,7 @@ export function diverged(): Fixture {
     logLeftOut: 0,
     evidence: { kind: 'replicas', key: 'k5', held, lost: null },
   };
-  return broken(
+  return failedRun(
     {
       system: 'quorum',
       workload: 'converge',
@@ -214,7 +217,7 @@ export function crashed(): Fixture {
     logLeftOut: 0,
     evidence: { kind: 'crash', text, line: 'systems/raft/log.ts:88' },
   };
-  return broken(
+  return failedRun(
     {
       system: 'raft',
       outcome: { kind: 'finding', headline: 'Raft misbehaved: one finding.' },
@@ -275,7 +278,7 @@ export function stuck(): Fixture {
     logLeftOut: 1204,
     evidence: { kind: 'progress', text },
   };
-  return broken(
+  return failedRun(
     {
       system: 'craq',
       outcome: { kind: 'finding', headline: 'Craq misbehaved: one finding.' },

@@ -205,7 +205,7 @@ export const finding = (): Fixture => ({
 });
 
 /** Returns a run without faults or operations. */
-export const calm = (): Fixture => ({
+export const faultFree = (): Fixture => ({
   run: {
     ...base,
     plan: { ...base.plan, nemeses: [], bug: null },
@@ -218,7 +218,7 @@ export const calm = (): Fixture => ({
 });
 
 /** Returns a run that satisfies a weaker claim. It violates an unclaimed model, which must not look like an alarm. */
-export const unpromised = (): Fixture => ({
+export const weakerClaim = (): Fixture => ({
   run: {
     ...base,
     outcome: { ...base.outcome, headline: 'Raft passed: the history is sequentially consistent.' },
@@ -265,8 +265,8 @@ export const unpromised = (): Fixture => ({
 });
 
 /** Returns a run that also violates the weaker claim, and even read-your-writes. */
-export function forgetful(): Fixture {
-  const { run, history } = unpromised();
+export function weakerClaimViolated(): Fixture {
+  const { run, history } = weakerClaim();
   const [write, read] = [operation(0), operation(2)];
   const refutation: Refutation = {
     sentence: 'Process 7 read 41 from key 17, although the same process had already read 42.',

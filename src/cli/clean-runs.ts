@@ -1,8 +1,8 @@
 /** `harness clean --runs`: deletes old runs of a store. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { listingOf } from '../../reports/site/listing.ts';
-import { lastOfEach } from '../../reports/site/standing.ts';
+import { buildListing } from '../../reports/site/listing.ts';
+import { latestPerPlan } from '../../reports/site/standing.ts';
 import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';
@@ -66,7 +66,7 @@ export async function cleanRuns(flags: Texts, { print, note }: Terminal): Promis
 
 /** The runs that say how each plan stands. The first of several failures is shown, and not the newest. */
 const shownRuns = (store: string): ReadonlySet<string | null> =>
-  new Set(lastOfEach(listingOf(knownRecords({ store }), () => true)).map(({ row }) => row.folder));
+  new Set(latestPerPlan(buildListing(knownRecords({ store }), () => true)).map(({ row }) => row.folder));
 
 /** In seconds. A plain number could mean days to one user and seconds to the next. */
 function ageIn(flags: Texts): number {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { heardBy } from '../../reports/testing/github-runner.ts';
+import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
 import { Progress } from '../matrix/progress.ts';
 import { matrixText } from '../matrix/table.ts';
 import { rowOf } from '../report/testing/rows.ts';
@@ -36,7 +36,7 @@ test('cells that were not run are in the log, the annotations, the summary, the 
   expect(matrixText(record)).toContain(
     'Not run\n  raft × kill; raft × <b>pause</b>:\n    The matrix was interrupted.\n',
   );
-  expect(heardBy(lines.join('\n')).filter(({ command }) => command === 'warning')).toMatchInlineSnapshot(`
+  expect(parseWorkflowCommands(lines.join('\n')).filter(({ command }) => command === 'warning')).toMatchInlineSnapshot(`
     [
       {
         "command": "warning",

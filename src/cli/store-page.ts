@@ -1,8 +1,8 @@
 /** Writes the page of a store, which lists all of its results. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { listingOf } from '../../reports/site/listing.ts';
-import { storePage } from '../../reports/site/page.ts';
+import { buildListing } from '../../reports/site/listing.ts';
+import { indexPage } from '../../reports/site/page.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
 import { type KnownIn, knownRecords, newestRecords } from './known-records.ts';
 import { harnessVersion } from './version.ts';
@@ -18,8 +18,8 @@ export function writeStorePage(known: KnownIn): void {
 export function storePageOf(known: KnownIn, isServed: boolean = false): string {
   const { store } = known;
   const hasPage = (folder: string): boolean => existsSync(join(store, folder, 'index.html'));
-  return storePage({
-    listing: listingOf(knownRecords(known, newestRecords), hasPage, mostResults),
+  return indexPage({
+    listing: buildListing(knownRecords(known, newestRecords), hasPage, mostResults),
     store: basename(resolve(store)),
     version: harnessVersion(),
     isServed,

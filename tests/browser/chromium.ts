@@ -26,7 +26,7 @@ const flags = [
 export interface Visit {
   readonly page: Page;
   /** Console errors, console warnings and uncaught exceptions. */
-  readonly complaints: readonly string[];
+  readonly errors: readonly string[];
   /** The URLs of all requests, except `file:` and `data:` URLs. */
   readonly requests: readonly string[];
 }
@@ -49,12 +49,12 @@ export class Browser implements AsyncDisposable {
   async visit(url: string): Promise<Visit> {
     const page = await this.#context.newPage();
     page.setDefaultTimeout(120_000);
-    const complaints: string[] = [];
+    const errors: string[] = [];
     const requests: string[] = [];
     page.on('console', (message) => {
-      if (message.type() === 'error' || message.type() === 'warning') complaints.push(message.text());
+      if (message.type() === 'error' || message.type() === 'warning') errors.push(message.text());
     });
-    page.on('pageerror', (error) => complaints.push(error.message));
+    page.on('pageerror', (error) => errors.push(error.message));
     page.on('request', (request) => {
       if (!/^(?:file|data):/.test(request.url())) requests.push(request.url());
     });
@@ -62,7 +62,7 @@ export class Browser implements AsyncDisposable {
     // A background page is never laid out, and closing the previous page may have just activated another one.
     await page.bringToFront();
     await page.goto(url);
-    return { page, complaints, requests };
+    return { page, errors, requests };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

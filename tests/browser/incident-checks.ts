@@ -40,7 +40,7 @@ export const overlappingLabels = (page: Page): Promise<string[]> =>
  */
 export type Depths = { readonly [what in 'nodes' | 'fault' | 'change' | 'mark']: number | null };
 
-export const depthsOf = (page: Page): Promise<Depths> =>
+export const measureDepths = (page: Page): Promise<Depths> =>
   page.evaluate<Depths>(`(() => {
     const depth = (selector) => {
       const element = document.querySelector(selector);

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { hostile } from '../../reports/testing/hostile.ts';
 import { longRun } from '../../reports/testing/long-run.ts';
-import { type Fixture, calm, violated } from '../../reports/testing/runs.ts';
+import { type Fixture, faultFree, violated } from '../../reports/testing/runs.ts';
 import { executable } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
 import { Pages } from './pages.ts';
@@ -13,7 +13,12 @@ import { Pages } from './pages.ts';
 if (executable === null) console.log('Skipped the browser tests of the operations list: chromium is not on the PATH.');
 
 const operations = 300_000;
-const all: { readonly [name: string]: () => Fixture } = { long: () => longRun(operations), violated, hostile, calm };
+const all: { readonly [name: string]: () => Fixture } = {
+  long: () => longRun(operations),
+  violated,
+  hostile,
+  faultFree,
+};
 
 let pages: Pages;
 

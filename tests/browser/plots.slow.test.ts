@@ -32,18 +32,18 @@ describe.skipIf(executable === null)('the plots of a run', () => {
   });
 
   const all = '25 operations in view.';
-  const reading = (page: Page): Promise<string> => page.locator('[data-status]').innerText();
+  const status = (page: Page): Promise<string> => page.locator('[data-status]').innerText();
 
   const open = async (width = 1280): Promise<Page> => {
     const { page } = await pages.visit('run');
     await page.setViewportSize({ width, height: 1200 });
     await page.evaluate("document.querySelector('#plots').scrollIntoView()");
-    await expect.poll(() => reading(page)).toBe(all);
+    await expect.poll(() => status(page)).toBe(all);
     return page;
   };
 
   /** Returns the screen position of a time, halfway up the latency plot, when the whole run is shown. */
-  const placeOf = async (page: Page, time: number): Promise<readonly [x: number, y: number]> => {
+  const positionOf = async (page: Page, time: number): Promise<readonly [x: number, y: number]> => {
     const { x, y, width, height } = (await page.locator('canvas').first().boundingBox())!;
     const [left, right] = [x + margins.left + gutter, x + width - margins.right];
     return [left + (time / end) * (right - left), y + height / 2];
@@ -51,17 +51,17 @@ describe.skipIf(executable === null)('the plots of a run', () => {
 
   test('zoom to a dragged range, and reset', async () => {
     const page = await open();
-    const [from, y] = await placeOf(page, 30);
-    const [to] = await placeOf(page, 40);
+    const [from, y] = await positionOf(page, 30);
+    const [to] = await positionOf(page, 40);
     await page.mouse.move(from, y);
     await page.mouse.down();
     await page.mouse.move(to, y);
     expect(await page.locator('[data-selection]').isVisible()).toBe(true);
     await page.mouse.up();
     await page.mouse.move(1, 1);
-    await expect.poll(() => reading(page)).toBe('4 operations in view.');
+    await expect.poll(() => status(page)).toBe('4 operations in view.');
     await page.getByRole('button', { name: 'Reset zoom' }).click();
-    await expect.poll(() => reading(page)).toBe(all);
+    await expect.poll(() => status(page)).toBe(all);
     await page.close();
   });
 
@@ -72,18 +72,18 @@ describe.skipIf(executable === null)('the plots of a run', () => {
       await menu.locator('optgroup').evaluateAll((groups) => groups.map((group) => group.children.length)),
     ).toEqual([2, 3]);
     await menu.selectOption({ label: '33.12 s: kill n2 n5' });
-    await expect.poll(() => reading(page)).toBe('4 operations in view.');
+    await expect.poll(() => status(page)).toBe('4 operations in view.');
     await menu.selectOption('');
-    await expect.poll(() => reading(page)).toBe(all);
+    await expect.poll(() => status(page)).toBe(all);
 
-    const [x] = await placeOf(page, 35);
+    const [x] = await positionOf(page, 35);
     const { y } = (await page.locator('canvas').first().boundingBox())!;
     // The labels are in rows below the legend.
-    for (let down = 30; (await reading(page)) !== 'kill n2 n5'; down += 4) await page.mouse.move(x, y + down);
+    for (let down = 30; (await status(page)) !== 'kill n2 n5'; down += 4) await page.mouse.move(x, y + down);
     await page.mouse.down();
     await page.mouse.up();
     await page.mouse.move(1, 1);
-    await expect.poll(() => reading(page)).toBe('4 operations in view.');
+    await expect.poll(() => status(page)).toBe('4 operations in view.');
     await page.close();
   });
 
@@ -91,15 +91,15 @@ describe.skipIf(executable === null)('the plots of a run', () => {
     const page = await open();
     await page.locator('[data-track]').focus();
     for (const key of ['+', '+']) await page.keyboard.press(key);
-    await expect.poll(() => reading(page)).toBe('3 operations in view.');
+    await expect.poll(() => status(page)).toBe('3 operations in view.');
     await page.keyboard.press('Escape');
-    await expect.poll(() => reading(page)).toBe(all);
-    await page.mouse.move(...(await placeOf(page, 33)));
+    await expect.poll(() => status(page)).toBe(all);
+    await page.mouse.move(...(await positionOf(page, 33)));
     await page.keyboard.down('Control');
     await page.mouse.wheel(0, -1000);
     await page.keyboard.up('Control');
     await page.mouse.move(1, 1);
-    await expect.poll(() => reading(page)).not.toBe(all);
+    await expect.poll(() => status(page)).not.toBe(all);
     await page.close();
   });
 
@@ -119,7 +119,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
       }
       await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
     };
-    const [x, y] = await placeOf(page, 30);
+    const [x, y] = await positionOf(page, 30);
     await touch(
       [
         [x, y],
@@ -130,12 +130,12 @@ describe.skipIf(executable === null)('the plots of a run', () => {
         [x + 90, y],
       ],
     );
-    await expect.poll(() => reading(page)).toBe('4 operations in view.');
+    await expect.poll(() => status(page)).toBe('4 operations in view.');
     await touch([
       [x, y],
       [x + 150, y],
     ]);
-    await expect.poll(() => reading(page)).not.toBe('4 operations in view.');
+    await expect.poll(() => status(page)).not.toBe('4 operations in view.');
     const scrolled = (): Promise<unknown> => page.evaluate('scrollY');
     const before = await scrolled();
     await touch([
@@ -148,10 +148,10 @@ describe.skipIf(executable === null)('the plots of a run', () => {
 
   test('navigate from a point to its operation', async () => {
     const page = await open();
-    const [x, middle] = await placeOf(page, 38.62);
+    const [x, middle] = await positionOf(page, 38.62);
     const ring = page.locator('[data-ring]');
     for (let y = middle - 100; !(await ring.isVisible()); y += 5) await page.mouse.move(x, y);
-    const text = await reading(page);
+    const text = await status(page);
     expect(text).toContain('process 9 · n4 · key 23 · read null · invoked at 38.6200 s · 4.40 ms · impossible');
     await page.mouse.down();
     await page.mouse.up();

@@ -4,7 +4,7 @@ import { hostile } from '../../reports/testing/hostile.ts';
 import { type Fixture, violated } from '../../reports/testing/runs.ts';
 import { type Visit, executable } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
-import { coveredMarks, depthsOf, overlappingLabels, screens } from './incident-checks.ts';
+import { coveredMarks, measureDepths, overlappingLabels, screens } from './incident-checks.ts';
 import { Pages } from './pages.ts';
 
 // oxlint-disable-next-line no-console
@@ -25,14 +25,14 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
 
   test.each(names)('%s: makes no requests and logs no errors', async (name) => {
-    const { page, complaints, requests } = await open(name);
+    const { page, errors: complaints, requests } = await open(name);
     await page.locator('body').click({ position: { x: 5, y: 5 } });
     expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
     await page.close();
   });
 
   test('hostile values do not execute on load, focus or click', async () => {
-    const { page, complaints } = await open('hostile');
+    const { page, errors: complaints } = await open('hostile');
     for (const element of await page.locator('[tabindex="0"], button, a').all()) await element.focus();
     for (const summary of await page.locator('summary:visible').all()) await summary.click();
     expect(await page.evaluate('globalThis.hostile')).toBeUndefined();
@@ -42,7 +42,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
 
   test('the security policy blocks scripts and requests even if a value is injected as HTML', async () => {
-    const { page, complaints } = await open('valid');
+    const { page, errors: complaints } = await open('valid');
     await page.evaluate(
       `document.body.insertAdjacentHTML('beforeend', '<img src="http://127.0.0.1:9/x" onerror="globalThis.hostile=1"><b id="last"></b>')`,
     );
@@ -154,7 +154,7 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
       await page.setViewportSize({ width, height });
       expect(await coveredMarks(page)).toEqual([]);
       expect(await overlappingLabels(page)).toEqual([]);
-      const depths = await depthsOf(page);
+      const depths = await measureDepths(page);
       for (const what of ['nodes', 'fault', 'change', 'mark'] as const)
         expect([what, depths[what] ?? 9]).toEqual([
           what,

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { page as pageOfRun } from '../../reports/html/page.ts';
-import { listingOf } from '../../reports/site/listing.ts';
-import { storePage } from '../../reports/site/page.ts';
+import { buildListing } from '../../reports/site/listing.ts';
+import { indexPage } from '../../reports/site/page.ts';
 import type { Running, RunningTest } from '../../reports/site/running-test.ts';
 import { violated } from '../../reports/testing/runs.ts';
 import { storeServer } from '../../src/cli/store-server.ts';
@@ -28,7 +28,7 @@ const cell = (system: string, nemesis: string) => ({
 const cells = [cell('raft', 'partition'), cell('raft', 'kill'), cell('craq', 'partition'), cell('craq', 'kill')];
 const sentence = 'While n5 (primary) was cut off, process 4 read null from key k5, although 1 had been written.';
 const failed = { ...cells[0], exitCode: 1, folder, sentence, during: 'partition n5 | n1 n2 n3 n4' } as const;
-const listing = listingOf(
+const listing = buildListing(
   [
     recordOf(1, cells, 'matrix'),
     recordOf(2, [failed, ...cells.slice(1)], 'matrix'),
@@ -38,7 +38,7 @@ const listing = listingOf(
   ],
   (run) => run === folder,
 );
-const content = (isServed: boolean): string => storePage({ listing, store: 'store', version: '0.1.0', isServed });
+const content = (isServed: boolean): string => indexPage({ listing, store: 'store', version: '0.1.0', isServed });
 
 const raft: RunningTest = {
   title: 'raft × kill',
@@ -69,7 +69,7 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
   });
 
   test('links from a recovered plan to its last failure, without a server', async () => {
-    const { page, complaints, requests } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
+    const { page, errors: complaints, requests } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
     await page.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: 'Last failure' }).click();
     await expect.poll(() => page.title()).toMatch(/^Invalid · raft/);
     expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
@@ -110,7 +110,9 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
     let running: Running = { tests: [raft], resultsAt: 1 };
     const server = storeServer({ store, page: () => content(true), running: () => running }).listen(0, '127.0.0.1');
     await once(server, 'listening');
-    const { page, complaints } = await browser.visit(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+    const { page, errors: complaints } = await browser.visit(
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    );
     const tests = page.getByRole('region', { name: 'Running now' }).getByRole('article');
     await expect
       .poll(() => tests.allInnerTexts())

@@ -1,7 +1,7 @@
 /** What the log and the pages of a CI service show of a matrix in which one cell has a planted bug. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { heardBy } from '../../reports/testing/github-runner.ts';
+import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { Workplace } from './harness-program.ts';
 
@@ -41,7 +41,7 @@ test('on GitHub, the annotation, the summary of the job and the JUnit file have 
   using place = new Workplace({ GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: 'summary.md' });
   const { code, out, said, junit } = await failing(place);
   expect(code).toBe(1);
-  const errors = heardBy(out).filter(({ command }) => command === 'error');
+  const errors = parseWorkflowCommands(out).filter(({ command }) => command === 'error');
   expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([`${said} (first of 4 failures)`]);
   for (const text of [readFileSync(place.path('summary.md'), 'utf8'), junit]) expect(text).toContain(said);
 });
@@ -51,5 +51,5 @@ test('on GitHub, no message is a command', async () => {
   const { code, err } = await place.harness('test', '--system', 'a\n::error::b\n##[error]c');
   expect(code).toBe(254);
   expect(err).toMatch(/^Unknown system "a\n/);
-  expect(heardBy(err)).toEqual([]);
+  expect(parseWorkflowCommands(err)).toEqual([]);
 });

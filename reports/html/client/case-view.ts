@@ -19,7 +19,7 @@ export class CaseView {
   readonly #data: CaseData;
   readonly #drawing: Drawing;
   #step: number;
-  #waits = false;
+  #isWaiting = false;
 
   constructor(page: PageWindow, root: PageElement, tooltip: Tooltip) {
     this.#page = page;
@@ -28,12 +28,12 @@ export class CaseView {
     this.#host = root.querySelector('[data-drawing]') as PageElement;
     this.#drawing = new Drawing(page.document, this.#host, this.#data.scene, (element, lines) => {
       tooltip(element, lines);
-      this.#links(element);
+      this.#linkHighlight(element);
     });
     this.#step = this.#data.steps.length;
     for (const controls of root.querySelectorAll('[data-scripted]')) controls.hidden = false;
-    for (const linked of root.querySelectorAll('[data-operation], [data-before]')) this.#links(linked);
-    for (const token of root.querySelectorAll('.token')) this.#explains(token, tooltip);
+    for (const linked of root.querySelectorAll('[data-operation], [data-before]')) this.#linkHighlight(linked);
+    for (const token of root.querySelectorAll('.token')) this.#addTooltip(token, tooltip);
     this.#listen();
     this.#showStep();
   }
@@ -44,26 +44,26 @@ export class CaseView {
    */
   draw(): void {
     if (this.#host.clientWidth === 0) {
-      this.#waitsToDraw();
+      this.#drawWhenVisible();
       return;
     }
     this.#drawing.draw();
     this.#fade();
   }
 
-  #waitsToDraw(): void {
-    if (this.#waits) return;
-    this.#waits = true;
+  #drawWhenVisible(): void {
+    if (this.#isWaiting) return;
+    this.#isWaiting = true;
     const observer = new this.#page.ResizeObserver(() => {
       if (this.#host.clientWidth === 0) return;
       observer.disconnect();
-      this.#waits = false;
+      this.#isWaiting = false;
       this.draw();
     });
     observer.observe(this.#host);
   }
 
-  #explains(token: PageElement, tooltip: Tooltip): void {
+  #addTooltip(token: PageElement, tooltip: Tooltip): void {
     const items = this.#data.scene.lanes.flatMap((lane) => lane.items);
     const item = items.find(({ operation }) => String(operation) === token.dataset['operation']);
     if (item !== undefined) tooltip(token, item.lines);
@@ -72,17 +72,17 @@ export class CaseView {
   #listen(): void {
     for (const button of this.#root.querySelectorAll('[data-move]')) {
       const by = button.dataset['move'];
-      button.addEventListener('click', () => this.#go(by === 'end' ? Infinity : this.#step + Number(by)));
+      button.addEventListener('click', () => this.#goToStep(by === 'end' ? Infinity : this.#step + Number(by)));
     }
     this.#root.querySelector('[data-stepper]')?.addEventListener('keydown', (event) => {
       const by = { ArrowLeft: -1, ArrowRight: 1, Home: -Infinity, End: Infinity }[event.key ?? ''];
       if (by === undefined) return;
       event.preventDefault();
-      this.#go(this.#step + by);
+      this.#goToStep(this.#step + by);
     });
   }
 
-  #go(step: number): void {
+  #goToStep(step: number): void {
     this.#step = Math.max(0, Math.min(this.#data.steps.length, step));
     this.#showStep();
     this.#fade();
@@ -115,19 +115,19 @@ export class CaseView {
   }
 
   /** Highlights the elements related to `element` while it is hovered or focused. */
-  #links(element: PageElement): void {
+  #linkHighlight(element: PageElement): void {
     const { operation, before, after } = element.dataset;
-    const light = (on: boolean): void => {
+    const highlight = (on: boolean): void => {
       for (const other of this.#root.querySelectorAll('[data-operation], [data-before]')) {
-        const its = other.dataset;
+        const data = other.dataset;
         const same =
           operation === undefined
-            ? its['before'] === before && its['after'] === after && before !== undefined
-            : its['operation'] === operation;
+            ? data['before'] === before && data['after'] === after && before !== undefined
+            : data['operation'] === operation;
         other.classList.toggle('highlighted', on && same);
       }
     };
-    for (const type of ['pointerenter', 'focus']) element.addEventListener(type, () => light(true));
-    for (const type of ['pointerleave', 'blur']) element.addEventListener(type, () => light(false));
+    for (const type of ['pointerenter', 'focus']) element.addEventListener(type, () => highlight(true));
+    for (const type of ['pointerleave', 'blur']) element.addEventListener(type, () => highlight(false));
   }
 }

@@ -4,19 +4,19 @@
  */
 import type { PageEvent, PageWindow } from './dom.ts';
 
-const address = (id: number | string): string => `#operation-${id}`;
+const fragment = (id: number | string): string => `#operation-${id}`;
 
 /** Navigates to the operation `id`. The list clears any filters that hide it and takes the focus. */
 export function goTo(page: PageWindow, id: number | string): void {
   const { location } = page;
-  if (location.hash === address(id)) page.dispatchEvent(new Event('hashchange'));
+  if (location.hash === fragment(id)) page.dispatchEvent(new Event('hashchange'));
   // Only the first jump adds a history entry, so Back returns to where the reader started.
-  else if (operationIn(location.hash) === null) location.hash = address(id);
-  else location.replace(address(id));
+  else if (parseOperationId(location.hash) === null) location.hash = fragment(id);
+  else location.replace(fragment(id));
 }
 
 /** Returns the operation id in a URL fragment, or null. */
-export function operationIn(hash: string): number | null {
+export function parseOperationId(hash: string): number | null {
   const [, id] = /^#operation-(\d+)$/.exec(hash) ?? [];
   return id === undefined ? null : Number(id);
 }

@@ -13,10 +13,10 @@ export class IncidentView {
       element,
       view: new CaseView(page, element, tooltip),
     }));
-    const choose = root.querySelector('[data-choose]');
-    choose?.addEventListener('change', () => this.#show(choose.value));
+    const select = root.querySelector('[data-choose]');
+    select?.addEventListener('change', () => this.#show(select.value));
     // A browser that restores the selection of an earlier visit fires no change event.
-    if (choose !== null) this.#show(choose.value);
+    if (select !== null) this.#show(select.value);
     root.addEventListener('toggle', () => this.draw());
   }
 
@@ -32,6 +32,6 @@ export class IncidentView {
   }
 
   #show(index: string): void {
-    for (const [place, { element }] of this.#cases.entries()) element.hidden = String(place) !== index;
+    for (const [caseIndex, { element }] of this.#cases.entries()) element.hidden = String(caseIndex) !== index;
   }
 }

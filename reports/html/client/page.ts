@@ -5,7 +5,7 @@ import { followLinks } from './go-to.ts';
 import { IncidentView } from './incident-view.ts';
 import { listOperations } from './operations/list-operations.ts';
 import { showPlots } from './plots/show-plots.ts';
-import { runData } from './run-data.ts';
+import { loadOperations } from './run-data.ts';
 import { applyTheme } from './theme.ts';
 
 /** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
@@ -34,7 +34,7 @@ export class Page {
       drawAll();
     });
     followLinks(page);
-    const data = runData(page.document);
+    const data = loadOperations(page.document);
     void listOperations(page, data);
     void showPlots(page, data);
   }

@@ -10,16 +10,21 @@ import { call, moment } from '../../wording.ts';
 import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { functionClass } from '../marks.ts';
 import { orderCards } from '../order.ts';
-import { drawnOperations, namesAmong } from './operation-lanes.ts';
-import { proof } from './proof.ts';
-import { numbered } from './reasons.ts';
-import { sceneOf } from './scene-of.ts';
+import { drawnOperations, operationLabeler } from './operation-lanes.ts';
+import { counterexampleDetails } from './proof.ts';
+import { numberReasons } from './reasons.ts';
+import { buildScene } from './scene-of.ts';
 
-const mostReasons = 24;
+const maxReasons = 24;
 
-export function caseOf(incident: Incident, run: RunReport, history: readonly HistoryEvent[], hidden: boolean): Markup {
+export function renderCase(
+  incident: Incident,
+  run: RunReport,
+  history: readonly HistoryEvent[],
+  hidden: boolean,
+): Markup {
   const { evidence } = incident;
-  const { scene, notes } = sceneOf(incident, run, history);
+  const { scene, notes } = buildScene(incident, run, history);
   const cards = evidence.kind === 'key' ? orderCards(evidence.counterexample) : [];
   const steps = cards.map(({ operations, description }) => ({ operations, description }));
   return html`<div data-case ${hidden && html`hidden`}>
@@ -27,12 +32,12 @@ export function caseOf(incident: Incident, run: RunReport, history: readonly His
       <div class="drawing" data-drawing></div>
       ${notes.length > 0 && html`<figcaption>${notes.map((note) => html`<span>${note} </span>`)}</figcaption>`}
     </figure>
-    ${words(evidence)} ${evidence.kind === 'key' && proof(evidence.counterexample, cards)}
+    ${explanation(evidence)} ${evidence.kind === 'key' && counterexampleDetails(evidence.counterexample, cards)}
     ${dataElement('data-scene', { scene, steps })}
   </div>`;
 }
 
-function words(evidence: Evidence): Content {
+function explanation(evidence: Evidence): Content {
   if (evidence.kind === 'crash') return failure(evidence.text, evidence.line);
   if (evidence.kind === 'progress') return failure(evidence.text, null);
   if (evidence.kind === 'replicas') return null;
@@ -59,24 +64,24 @@ function failure(text: string, line: string | null): Markup {
  * names are added.
  */
 function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' }): Content {
-  const all = numbered(evidence.reasons);
+  const all = numberReasons(evidence.reasons);
   if (all.length === 0) return null;
-  const nameOf = namesAmong(drawnOperations(evidence));
-  const names = new Map(evidence.operations.map((operation) => [operation.id, nameOf(operation)]));
-  const nameIn = (id: number | 'initial'): string =>
+  const label = operationLabeler(drawnOperations(evidence));
+  const names = new Map(evidence.operations.map((operation) => [operation.id, label(operation)]));
+  const labelById = (id: number | 'initial'): string =>
     (id === 'initial' ? undefined : names.get(id)) ?? 'the initial value';
   return html`<ol class="reasons">
-    ${all.slice(0, mostReasons).map(
+    ${all.slice(0, maxReasons).map(
       ({ before, after, why }) =>
         html`<li tabindex="0" data-before="${before}" data-after="${after}">
           <span
-            >${evidence.kind === 'cycle' && html`<b>${nameIn(before)}, then ${nameIn(after)}:</b> `}<span
+            >${evidence.kind === 'cycle' && html`<b>${labelById(before)}, then ${labelById(after)}:</b> `}<span
               >${why}</span
             ></span
           >
         </li>`,
     )}
-    ${all.length > mostReasons && html`<li>and ${formatCount(all.length - mostReasons)} more</li>`}
+    ${all.length > maxReasons && html`<li>and ${formatCount(all.length - maxReasons)} more</li>`}
   </ol>`;
 }
 
@@ -84,13 +89,13 @@ function reasons(evidence: OperationEvidence & { readonly kind: 'key' | 'cycle' 
 function transactions(evidence: OperationEvidence): Content {
   const all = drawnOperations(evidence).filter(({ f }) => f === 'txn');
   if (all.length === 0) return null;
-  const nameOf = namesAmong(all);
+  const label = operationLabeler(all);
   return html`<ul class="transactions">
     ${all.map(
       (operation) =>
         html`<li tabindex="0" data-operation="${operation.id}" data-go="${operation.id}">
           <b class="${operation.id === evidence.impossible ? 'offending' : functionClass(operation.f)}"
-            >${nameOf(operation)}</b
+            >${label(operation)}</b
           >
           <span class="mono">${call(operation, 300).replace(/^txn /, '')}</span>
           <small

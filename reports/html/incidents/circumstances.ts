@@ -7,20 +7,20 @@ import { faultsOf } from '../../incidents.ts';
 import { call, clip, duration, moment, tally, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
-import { lastChange } from './last-change.ts';
+import { describeLastChange } from './last-change.ts';
 
-const most = { faults: 3, nodes: 9 } as const;
+const limits = { faults: 3, nodes: 9 } as const;
 
-export function circumstances(incident: Incident, run: RunReport): Markup {
+export function incidentContext(incident: Incident, run: RunReport): Markup {
   const { window, nodes } = incident;
-  const change = lastChange(incident, run.roles ?? []);
-  const other = elsewhere(incident);
+  const change = describeLastChange(incident, run.roles ?? []);
+  const other = describePrevious(incident);
   const faults = faultsOf(incident, run);
-  const others = faults.length - most.faults;
-  return entries(
+  const others = faults.length - limits.faults;
+  return contextList(
     html`<dt>${nodesTitle(incident)}</dt>
       <dd>
-        ${namesOf(nodes.length > 0 ? nodes : run.plan.nodes)}<small
+        ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}<small
           >${incident.deposed === undefined ? 'at' : 'detected at'} ${moment(window.to)}</small
         >
       </dd>
@@ -28,7 +28,7 @@ export function circumstances(incident: Incident, run: RunReport): Markup {
       ${change !== null && html`<dd class="more" data-context="change"><small>${change}</small></dd>`}`,
     html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
       ${faults.length === 0 && html`<dd>none<small>No fault was active or recently healed.</small></dd>`}
-      ${faults.slice(0, most.faults).map((fault) => html`<dd>${named(fault)}<small>${timeOf(fault, window.to)}</small></dd>`)}
+      ${faults.slice(0, limits.faults).map((fault) => html`<dd>${faultLabel(fault)}<small>${formatFaultTime(fault, window.to)}</small></dd>`)}
       ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
     incident.likelyCause,
   );
@@ -41,7 +41,7 @@ function nodesTitle({ nodes, evidence, deposed }: Incident): string {
 }
 
 /** Describes the last successful operation before the impossible one, if a different node served it. */
-function elsewhere({ evidence, deposed }: Incident): string | null {
+function describePrevious({ evidence, deposed }: Incident): string | null {
   if (evidence.kind !== 'key') return null;
   const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
   const before = evidence.operations.findLast((one) => one.type === 'ok' && one.completedAt <= (wrong?.invokedAt ?? 0));
@@ -52,26 +52,26 @@ function elsewhere({ evidence, deposed }: Incident): string | null {
 }
 
 /** Renders the nodes and faults of a run without an incident. */
-export function calmCircumstances({ plan, faults }: RunReport): Markup {
-  const proven = faults.filter(({ proof }) => proof.held).length;
+export function runContext({ plan, faults }: RunReport): Markup {
+  const confirmed = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
-  const proofs =
-    proven === faults.length && healed === faults.length
+  const faultSummary =
+    confirmed === faults.length && healed === faults.length
       ? `${faults.length} injected, ${faults.length === 1 ? '' : 'all '}confirmed and healed`
-      : `${faults.length} injected, ${proven} confirmed, ${healed} healed`;
-  return entries(
+      : `${faults.length} injected, ${confirmed} confirmed, ${healed} healed`;
+  return contextList(
     html`<dt>Nodes</dt>
-      <dd>${namesOf(plan.nodes)}<small>environment ${plan.environment}</small></dd>`,
+      <dd>${formatNodes(plan.nodes)}<small>environment ${plan.environment}</small></dd>`,
     html`<dt>Faults</dt>
       <dd>
         ${faults.length === 0 ? 'none' : tally(faults.map(({ nemesis }) => nemesis))}<small
-          >${faults.length === 0 ? 'no faults were injected' : proofs}</small
+          >${faults.length === 0 ? 'no faults were injected' : faultSummary}</small
         >
       </dd>`,
   );
 }
 
-const entries = (nodes: Markup, fault: Markup, cause?: string): Markup =>
+const contextList = (nodes: Markup, fault: Markup, cause?: string): Markup =>
   html`<dl class="context">
     <div data-context="nodes">${nodes}</div>
     <div data-context="fault">${fault}</div>
@@ -84,16 +84,16 @@ const entries = (nodes: Markup, fault: Markup, cause?: string): Markup =>
     }
   </dl>`;
 
-function namesOf(nodes: readonly string[]): Content {
-  const left = nodes.length - most.nodes;
-  const names = nodes.slice(0, most.nodes).map((node) => clip(printable(node), 40));
+function formatNodes(nodes: readonly string[]): Content {
+  const left = nodes.length - limits.nodes;
+  const names = nodes.slice(0, limits.nodes).map((node) => clip(printable(node), 40));
   return `${names.join(' ')}${left > 0 ? ` and ${left} more` : ''}`;
 }
 
-const named = (fault: FaultReport): Markup =>
+const faultLabel = (fault: FaultReport): Markup =>
   html`<span class="swatch ${faultClass(fault.kind)}" aria-hidden="true"></span> ${clip(faultName(fault), 180)}`;
 
-function timeOf({ begunAt, endedAt }: FaultReport, at: number): string {
+function formatFaultTime({ begunAt, endedAt }: FaultReport, at: number): string {
   if (endedAt === null) return `since ${moment(begunAt, 2)}, not healed`;
   const from = `${moment(begunAt, 2)} to ${moment(endedAt, 2)}`;
   return endedAt <= at

@@ -6,9 +6,9 @@ import { faultsOf } from '../../incidents.ts';
 import { call, clip, moment, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
-import { hasLost } from './last-change.ts';
+import { reportsLostRecords } from './last-change.ts';
 
-const longestLine = 400;
+const maxLineLength = 400;
 
 interface Row {
   readonly at: number;
@@ -16,9 +16,9 @@ interface Row {
 }
 
 /** Renders at most `maxLines` log lines, keeping the lines closest to the failure. */
-export function nodeLog(incident: Incident, run: RunReport, most: number): Content {
+export function nodeLog(incident: Incident, run: RunReport, maxLines: number): Content {
   const { window } = incident;
-  const log = incident.log.slice(-most);
+  const log = incident.log.slice(-maxLines);
   const logLeftOut = incident.logLeftOut + incident.log.length - log.length;
   if (log.length === 0) return null;
   const faults = faultsOf(incident, run).flatMap(faultRows);
@@ -54,13 +54,13 @@ const seconds = (at: number): string => (at / 1e9).toFixed(4);
 
 /** Renders a log line. Lost records and role changes, which nodes log in brackets, are emphasized. */
 function lineRow({ at, node, text }: LogLine): Row {
-  const changes = /^\[.*\]$/u.test(text) || hasLost(text);
+  const changes = /^\[.*\]$/u.test(text) || reportsLostRecords(text);
   return {
     at,
     markup: html`<tr${changes && html` class="role"`}>
       <td>${seconds(at)}</td>
       <td>${clip(node, 40)}</td>
-      <td>${clip(text, longestLine)}</td>
+      <td>${clip(text, maxLineLength)}</td>
     </tr>`,
   };
 }
@@ -85,11 +85,11 @@ const failureRow = (incident: Incident): Row => ({
   at: incident.window.to,
   markup: html`<tr class="failure" data-failure="">
     <td>${seconds(incident.window.to)}</td>
-    <td colspan="2">${failureOf(incident)}</td>
+    <td colspan="2">${describeFailure(incident)}</td>
   </tr>`,
 });
 
-function failureOf({ evidence, nodes }: Incident): string {
+function describeFailure({ evidence, nodes }: Incident): string {
   if (evidence.kind === 'crash') return `${nodes.join(', ')} crashed`;
   if (evidence.kind === 'progress') return 'still no progress';
   if (evidence.kind === 'replicas') return `${nodes.join(', ')} diverged from the other replicas`;

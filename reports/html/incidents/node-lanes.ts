@@ -5,10 +5,10 @@ import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
 import { faultsOf } from '../../incidents.ts';
 import { clip, moment, faultName } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
-import { roleName } from './last-change.ts';
+import { formatRole } from './last-change.ts';
 import type { FaultBand, Item, Lane } from './scene.ts';
 
-const most = { lanes: 7, faults: 4 } as const;
+const nodeLimits = { lanes: 7, faults: 4 } as const;
 
 export const laneName = (node: string): string => clip(printable(node), 16);
 
@@ -18,10 +18,10 @@ export const laneName = (node: string): string => clip(printable(node), 16);
  */
 function drawnNodes(incident: Incident, run: RunReport, drawn: Stretch): readonly string[] {
   const all = run.plan.nodes;
-  if (all.length <= most.lanes) return all;
+  if (all.length <= nodeLimits.lanes) return all;
   const leaders = rolesIn(run.roles ?? [], drawn).flatMap(({ leads, node }) => (leads ? [node] : []));
-  const broken = faultsOf(incident, run).flatMap((fault) => fault.nodes);
-  const chosen = [...new Set([...incident.nodes, ...leaders, ...broken])].slice(0, most.lanes);
+  const faulty = faultsOf(incident, run).flatMap((fault) => fault.nodes);
+  const chosen = [...new Set([...incident.nodes, ...leaders, ...faulty])].slice(0, nodeLimits.lanes);
   return all.filter((node) => chosen.includes(node));
 }
 
@@ -32,8 +32,8 @@ export const nodeLanes = (incident: Incident, run: RunReport, drawn: Stretch): r
     name: laneName(node),
     offending:
       incident.nodes.length < run.plan.nodes.length && incident.nodes.includes(node) && isShown(incident, node),
-    more: '',
-    items: rolesOf(node, run.roles ?? [], drawn),
+    subtitle: '',
+    items: roleItems(node, run.roles ?? [], drawn),
   }));
 
 /** Whether a node takes part in this drawing. Other keys of the incident may have failed on other nodes. */
@@ -47,7 +47,7 @@ const rolesIn = (roles: readonly RoleChange[], { from, to }: Stretch): readonly 
     return at < to && (next?.at ?? Infinity) > from;
   });
 
-function rolesOf(node: string, roles: readonly RoleChange[], drawn: Stretch): readonly Item[] {
+function roleItems(node: string, roles: readonly RoleChange[], drawn: Stretch): readonly Item[] {
   const own = rolesIn(
     roles.filter((change) => change.node === node),
     drawn,
@@ -62,9 +62,9 @@ function rolesOf(node: string, roles: readonly RoleChange[], drawn: Stretch): re
       operation: null,
       open: next === undefined,
       colour: '',
-      label: roleName(change),
+      label: formatRole(change),
       verdict: '',
-      lines: [`${laneName(node)}: ${roleName(change)}`, `since ${moment(at)}`],
+      lines: [`${laneName(node)}: ${formatRole(change)}`, `since ${moment(at)}`],
     };
   });
 }
@@ -77,18 +77,18 @@ export function faultBands(
 ): { readonly bands: readonly FaultBand[]; readonly leftOut: number } {
   const own = faultsOf(incident, run);
   return {
-    bands: own.slice(0, most.faults).map((fault) => bandOf(fault, drawn)),
-    leftOut: Math.max(0, own.length - most.faults),
+    bands: own.slice(0, nodeLimits.faults).map((fault) => faultBand(fault, drawn)),
+    leftOut: Math.max(0, own.length - nodeLimits.faults),
   };
 }
 
 /** Returns the nodes affected by a fault. For a partition, these are the nodes outside the largest group. */
-function hitBy({ nodes, sides = [] }: FaultReport): readonly string[] {
+function affectedNodes({ nodes, sides = [] }: FaultReport): readonly string[] {
   const [largest, ...others] = sides.toSorted((one, other) => other.length - one.length);
   return largest === undefined || others.length === 0 ? nodes : others.flat();
 }
 
-function bandOf(fault: FaultReport, drawn: Stretch): FaultBand {
+function faultBand(fault: FaultReport, drawn: Stretch): FaultBand {
   const { kind, begunAt, endedAt } = fault;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
@@ -101,6 +101,6 @@ function bandOf(fault: FaultReport, drawn: Stretch): FaultBand {
     label: `${clip(printable(faultName(fault)), 84)}${since}${until}`,
     starts,
     ends,
-    nodes: hitBy(fault).map(laneName),
+    nodes: affectedNodes(fault).map(laneName),
   };
 }

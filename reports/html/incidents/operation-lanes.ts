@@ -3,58 +3,58 @@ import { type Operation, printable } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import { call, clip, duration, moment, shownKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
-import { numbered } from './reasons.ts';
+import { numberReasons } from './reasons.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 
-export const mostOperations = 24;
-const mostWithDetours = 8;
+export const maxOperations = 24;
+const maxWithOtherKeys = 8;
 /**
  * Further impossible operations are drawn up to this number, and only if they start within this fraction of the
  * counterexample's duration after it.
  */
-const mostOthers = 4;
-const afterwards = 0.5;
+const maxFollowers = 4;
+const followerFraction = 0.5;
 
-export type Told = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
+export type DrawnEvidence = Pick<OperationEvidence, 'operations' | 'impossible' | 'alsoImpossible' | 'reasons'>;
 
 /**
  * Returns the operations to draw, in invocation order. Impossible operations that follow soon afterwards are included
  * to show that the violation persisted, unless a different node served them, since that node may be correct.
  */
-export function drawnOperations(told: Told): readonly Operation[] {
-  const { impossible, alsoImpossible } = told;
-  const story = withoutDetours(told).filter(({ id }, index) => index < mostOperations || id === impossible);
-  const known = new Set(story.map(({ id }) => id));
-  const start = story.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
-  const wrong = story.find(({ id }) => id === impossible);
-  const end = wrong?.completedAt ?? start;
+export function drawnOperations(evidence: DrawnEvidence): readonly Operation[] {
+  const { impossible, alsoImpossible } = evidence;
+  const core = dropUnrelatedKeys(evidence).filter(({ id }, index) => index < maxOperations || id === impossible);
+  const known = new Set(core.map(({ id }) => id));
+  const start = core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+  const offending = core.find(({ id }) => id === impossible);
+  const end = offending?.completedAt ?? start;
   const soon = alsoImpossible.filter(
     ({ id, node, invokedAt }) =>
-      !known.has(id) && node === wrong?.node && invokedAt <= end + (end - start) * afterwards,
+      !known.has(id) && node === offending?.node && invokedAt <= end + (end - start) * followerFraction,
   );
-  return [...story, ...soon.slice(0, mostOthers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
+  return [...core, ...soon.slice(0, maxFollowers)].toSorted((one, other) => one.invokedAt - other.invokedAt);
 }
 
 /**
  * Drops unrelated keys from a long counterexample. It may order two operations through other keys, whose operations
  * have no arrows and would clutter the drawing.
  */
-function withoutDetours({ operations, impossible, reasons }: Told): readonly Operation[] {
-  if (operations.length <= mostWithDetours || reasons.length === 0) return operations;
+function dropUnrelatedKeys({ operations, impossible, reasons }: DrawnEvidence): readonly Operation[] {
+  if (operations.length <= maxWithOtherKeys || reasons.length === 0) return operations;
   const named = new Set([impossible, ...reasons.flatMap(({ before, after }) => [before, after])]);
-  const keys = new Set(operations.filter(({ id }) => named.has(id)).map(keyOf));
-  return operations.filter((operation) => keys.has(keyOf(operation)));
+  const keys = new Set(operations.filter(({ id }) => named.has(id)).map(keyId));
+  return operations.filter((operation) => keys.has(keyId(operation)));
 }
 
-const keyOf = ({ key }: Operation): string => JSON.stringify(key);
+const keyId = ({ key }: Operation): string => JSON.stringify(key);
 
 /**
  * Returns a lane per process. Indeterminate operations extend to `until`, the end of the drawing in nanoseconds.
  * `verdict` labels the offending operation.
  */
-export function operationLanes(told: Told, until: number, verdict: string): readonly Lane[] {
-  const drawn = drawnOperations(told);
-  const nameOf = namesAmong(drawn);
+export function operationLanes(evidence: DrawnEvidence, until: number, verdict: string): readonly Lane[] {
+  const drawn = drawnOperations(evidence);
+  const label = operationLabeler(drawn);
   const processes = [...new Set(drawn.map(({ process }) => process))];
   return processes.map((process) => {
     const own = drawn.filter((operation) => operation.process === process);
@@ -63,16 +63,19 @@ export function operationLanes(told: Told, until: number, verdict: string): read
       kind: 'operations',
       name: `process ${process}`,
       offending: false,
-      more: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
+      subtitle: nodes.length === 0 ? '' : `at ${nodes.slice(0, 2).join(', ')}${nodes.length > 2 ? '…' : ''}`,
       items: own.map((operation) => ({
-        ...itemOf(operation, lookOf(operation, told), until, verdict),
-        label: nameOf(operation),
+        ...operationItem(operation, operationLook(operation, evidence), until, verdict),
+        label: label(operation),
       })),
     };
   });
 }
 
-function lookOf({ id }: Operation, { impossible, alsoImpossible }: Told): 'impossible' | 'also' | 'operation' {
+function operationLook(
+  { id }: Operation,
+  { impossible, alsoImpossible }: DrawnEvidence,
+): 'impossible' | 'also' | 'operation' {
   if (id === impossible) return 'impossible';
   return alsoImpossible.some((other) => other.id === id) ? 'also' : 'operation';
 }
@@ -83,7 +86,7 @@ const outcomes = {
   info: 'indeterminate: it may have taken effect, then or later',
 } as const;
 
-function itemOf(operation: Operation, look: Item['look'], until: number, verdict: string): Omit<Item, 'label'> {
+function operationItem(operation: Operation, look: Item['look'], until: number, verdict: string): Omit<Item, 'label'> {
   const { id, process, node, type, f, key, invokedAt, completedAt } = operation;
   const open = type === 'info';
   const times = open
@@ -109,8 +112,8 @@ function itemOf(operation: Operation, look: Item['look'], until: number, verdict
  * Returns a function that labels operations. A transaction is labeled by its id, as in the checker's messages. Other
  * operations are labeled by their call, plus the key if `operations` span several keys.
  */
-export function namesAmong(operations: readonly Operation[]): (operation: Operation) => string {
-  const hasKeys = new Set(operations.map(keyOf)).size > 1;
+export function operationLabeler(operations: readonly Operation[]): (operation: Operation) => string {
+  const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
     if (operation.f === 'txn') return `txn #${operation.id}`;
     return hasKeys ? `${call(operation, 18)} (${shownKey(operation.key, 12)})` : call(operation, 18);
@@ -118,16 +121,16 @@ export function namesAmong(operations: readonly Operation[]): (operation: Operat
 }
 
 /** Returns an arrow for each constraint between two drawn operations. */
-export function arrowsOf(told: Told): readonly Arrow[] {
-  const byId = new Map(drawnOperations(told).map((operation) => [operation.id, operation]));
-  return numbered(told.reasons).flatMap((reason): readonly Arrow[] => {
+export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
+  const byId = new Map(drawnOperations(evidence).map((operation) => [operation.id, operation]));
+  return numberReasons(evidence.reasons).flatMap((reason): readonly Arrow[] => {
     const { number, before, after, rule, why } = reason;
     if (typeof before !== 'number' || typeof after !== 'number' || !byId.has(before) || !byId.has(after)) return [];
-    return [{ number, before, after, rule, gap: gapOf(reason, byId), why }];
+    return [{ number, before, after, rule, gap: formatGap(reason, byId), why }];
   });
 }
 
-function gapOf({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {
+function formatGap({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {
   const gap = (byId.get(after)?.invokedAt ?? 0) - (byId.get(before)?.completedAt ?? Infinity);
   return rule === 'real-time' && gap > 0 ? `${duration(gap)} earlier` : '';
 }

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from 'knossos-ts';
 
 /** Returns the index of the first event at or after `time`, by binary search. Events must be sorted by time. */
-export function placeAt(history: readonly HistoryEvent[], time: number): number {
+export function firstEventAt(history: readonly HistoryEvent[], time: number): number {
   let [low, high] = [0, history.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -8,19 +8,19 @@ import { clip } from '../../wording.ts';
 import { type Markup, html } from '../markup.ts';
 import { functionClass, mark } from '../marks.ts';
 import type { OrderCard } from '../order.ts';
-import { sentenceParts } from '../sentence.ts';
+import { splitSentence } from '../sentence.ts';
 
-export const proof = (counterexample: Counterexample, cards: readonly OrderCard[]): Markup =>
+export const counterexampleDetails = (counterexample: Counterexample, cards: readonly OrderCard[]): Markup =>
   html`<details class="counterexample" data-proof>
     <summary>Why no order of these operations is legal</summary>
-    ${said(counterexample)}
-    <div class="columns">${order(counterexample, cards)} ${alternatives(counterexample)}</div>
+    ${linkedSentence(counterexample)}
+    <div class="columns">${legalOrder(counterexample, cards)} ${alternatives(counterexample)}</div>
   </details>`;
 
 /** Renders the checker's explanation, with each value linked to its operation. */
-export const said = (counterexample: Counterexample): Markup =>
+export const linkedSentence = (counterexample: Counterexample): Markup =>
   html`<p class="sentence">
-    ${sentenceParts(clip(counterexample.sentence, 1200), counterexample).map((part) =>
+    ${splitSentence(clip(counterexample.sentence, 1200), counterexample).map((part) =>
       typeof part === 'string'
         ? part
         : html`<span
@@ -33,7 +33,7 @@ export const said = (counterexample: Counterexample): Markup =>
     )}
   </p>`;
 
-function order({ order: steps, operations, verified }: Counterexample, cards: readonly OrderCard[]): Markup {
+function legalOrder({ order: steps, operations, verified }: Counterexample, cards: readonly OrderCard[]): Markup {
   const hidden = cards[0]?.skipped ?? 0;
   return html`<div data-stepper>
     <h3>Longest legal order</h3>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { numbered } from './reasons.ts';
+import { numberReasons } from './reasons.ts';
 
 test('constraints on the same two operations share a number', () => {
   const reasons = [
@@ -7,7 +7,7 @@ test('constraints on the same two operations share a number', () => {
     { before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
     { before: 1, after: 2, rule: 'real-time', why: '#1 finished before #2 began.' },
   ];
-  expect(numbered(reasons)).toEqual([
+  expect(numberReasons(reasons)).toEqual([
     { number: 1, before: 1, after: 2, rule: 'real-time', why: 'Only #1 wrote it. #1 finished before #2 began.' },
     { number: 2, before: 2, after: 3, rule: 'reads-from', why: 'Only #2 wrote it.' },
   ]);

@@ -8,7 +8,7 @@ export interface NumberedReason extends Reason {
   readonly number: number;
 }
 
-export function numbered(reasons: readonly Reason[]): readonly NumberedReason[] {
+export function numberReasons(reasons: readonly Reason[]): readonly NumberedReason[] {
   const pairs = new Map<string, Reason>();
   for (const reason of reasons) {
     const pair = `${reason.before} ${reason.after}`;

@@ -10,15 +10,15 @@ import type { Item, Lane } from './scene.ts';
 
 export type Replicas = Extract<Evidence, { kind: 'replicas' }>;
 
-const textOf = (value: Value): string => shown(value, 10_000);
+const valueId = (value: Value): string => shown(value, 10_000);
 
 /** Returns the last write of each value that a node held, plus the lost write. */
-export function writesOf({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {
+export function findWrites({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {
   const last = new Map<string, Operation>();
-  const values = new Set(held.map(({ value }) => textOf(value)));
+  const values = new Set(held.map(({ value }) => valueId(value)));
   for (const operation of keyedOperations(operationsIn(history))(key)) {
     const { f, input, type } = operation;
-    const written = textOf(f === 'cas' && Array.isArray(input) ? ((input as readonly Value[])[1] ?? null) : input);
+    const written = valueId(f === 'cas' && Array.isArray(input) ? ((input as readonly Value[])[1] ?? null) : input);
     if (f !== 'read' && type !== 'fail' && values.has(written)) last.set(written, operation);
   }
   const writes = [...last.values()].filter(({ id }) => id !== lost?.id);
@@ -29,13 +29,13 @@ export function writesOf({ key, held, lost }: Replicas, history: readonly Histor
  * Adds each node's final value to its lane. If the values differ, the offending nodes are marked. If they agree, all
  * nodes are marked, unless a lost write is marked instead.
  */
-export function withHeld(
+export function addFinalValues(
   lanes: readonly Lane[],
   { key, held, lost }: Replicas,
   offending: readonly string[],
 ): readonly Lane[] {
   const end = Math.max(0, ...held.map(({ at }) => at));
-  const differ = new Set(held.map(({ value }) => textOf(value))).size > 1;
+  const differ = new Set(held.map(({ value }) => valueId(value))).size > 1;
   return lanes.map((lane) => {
     const own = held.filter(({ node }) => laneName(node) === lane.name);
     const items = own.map(({ node, value, at }): Item => {

@@ -23,7 +23,7 @@ export interface Lane {
   readonly name: string;
   /** Whether this is the lane of an offending node. */
   readonly offending: boolean;
-  readonly more: string;
+  readonly subtitle: string;
   readonly items: readonly Item[];
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { crashed, diverged, stuck, transactions } from '../../testing/incident-runs.ts';
-import { type Fixture, older, unpromised, violated } from '../../testing/runs.ts';
+import { type Fixture, older, weakerClaim, violated } from '../../testing/runs.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../../testing/strict-html.ts';
 import { page } from '../page.ts';
 
@@ -96,7 +96,7 @@ test('further incidents are collapsed to one line each', () => {
 });
 
 test('anomalies that the claim allows are not called violations, and an older report suggests harness analyze', () => {
-  const root = section(unpromised());
+  const root = section(weakerClaim());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
       "What was not promised",

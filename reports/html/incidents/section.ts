@@ -8,11 +8,11 @@ import type { RunReport } from '../../../src/report/run-report.ts';
 import { incidentsOf } from '../../incidents.ts';
 import { clip, modelTitle, moment, shown, shownKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
-import { caseOf } from './case.ts';
-import { circumstances } from './circumstances.ts';
+import { renderCase } from './case.ts';
+import { incidentContext } from './circumstances.ts';
 import { nodeLog } from './log.ts';
 
-const most = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
+const limits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
 export const hasIncidents = (run: RunReport): boolean => incidentsOf(run).length > 0;
 
@@ -22,9 +22,9 @@ export const incidentsTitle = (run: RunReport): string =>
 
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
   const all = incidentsOf(run);
-  const [first, ...others] = all.slice(0, most.incidents);
+  const [first, ...others] = all.slice(0, limits.incidents);
   if (first === undefined) return null;
-  const left = all.length - most.incidents;
+  const left = all.length - limits.incidents;
   return html`<section id="incidents" aria-labelledby="incidents-title">
     <div class="section-head">
       <div>
@@ -32,15 +32,15 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
         ${run.incidents === undefined && html`<p>This report was written by an earlier version. Run harness analyze on the folder of this run to add the node logs and roles.</p>`}
       </div>
     </div>
-    <article class="card" data-incident aria-label="${titleOf(first)}">
-      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`} ${body(first, run, history, most.log)}
+    <article class="card" data-incident aria-label="${formatTitle(first)}">
+      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`} ${body(first, run, history, limits.log)}
     </article>
     ${others.map(
       (incident) =>
         html`<details class="card other" data-incident>
-          <summary><b>${titleOf(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
-          <article aria-label="${titleOf(incident)}">
-            ${circumstances(incident, run)} ${body(incident, run, history, most.logOfOthers)}
+          <summary><b>${formatTitle(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
+          <article aria-label="${formatTitle(incident)}">
+            ${incidentContext(incident, run)} ${body(incident, run, history, limits.logOfOthers)}
           </article>
         </details>`,
     )}
@@ -49,7 +49,7 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
 }
 
 /** Formats a title such as `Linearizability violation on n1 at 18.94 s (5 keys)`. */
-function titleOf({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
+function formatTitle({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
   const [key] = keys;
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
@@ -61,29 +61,29 @@ function titleOf({ window, nodes, keys, keyCount, models, evidence }: Incident):
 function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {
   const cases = [incident, ...otherKeys(incident, run)];
   return html`<div class="incident-head">
-      <h3>${titleOf(incident)}</h3>
-      ${cases.length > 1 && chooser(cases, incident.keyCount)}
+      <h3>${formatTitle(incident)}</h3>
+      ${cases.length > 1 && keySelector(cases, incident.keyCount)}
     </div>
-    ${cases.map((one, index) => caseOf(one, run, history, index > 0))} ${nodeLog(incident, run, lines)}`;
+    ${cases.map((one, index) => renderCase(one, run, history, index > 0))} ${nodeLog(incident, run, lines)}`;
 }
 
-const textOf = (value: Value): string => shown(value, 10_000);
+const valueId = (value: Value): string => shown(value, 10_000);
 
 /** Returns a copy of the incident for each other key that has a counterexample. */
 function otherKeys(incident: Incident, { models }: RunReport): readonly Incident[] {
   const { evidence, keys } = incident;
   if (evidence.kind !== 'key') return [];
-  const own = new Set(keys.map(textOf));
-  own.delete(textOf(evidence.counterexample.key));
+  const own = new Set(keys.map(valueId));
+  own.delete(valueId(evidence.counterexample.key));
   return models
     .filter(({ model }) => incident.models.includes(model))
     .flatMap(({ counterexamples }) => counterexamples)
-    .filter(({ key }) => own.has(textOf(key)))
-    .slice(0, most.cases - 1)
+    .filter(({ key }) => own.has(valueId(key)))
+    .slice(0, limits.cases - 1)
     .map((counterexample) => ({ ...incident, evidence: keyEvidence(counterexample) }));
 }
 
-function chooser(cases: readonly Incident[], keyCount: number): Markup {
+function keySelector(cases: readonly Incident[], keyCount: number): Markup {
   const more = keyCount - cases.length;
   return html`<label class="noprint">
     <span class="sr">Key to show</span>

@@ -5,26 +5,26 @@ import { pluralize } from '../../../src/core/format.ts';
 import type { Stretch } from '../../../src/report/incident.ts';
 import { clip, duration, moment } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
-import { placeAt } from './place-at.ts';
+import { firstEventAt } from './place-at.ts';
 import type { Item, Lane } from './scene.ts';
 
-const mostLanes = 4;
+const maxLanes = 4;
 /** Successes further apart than this fraction of the drawing get separate bars. */
-const gapShare = 0.04;
+const gapFraction = 0.04;
 
-interface Served {
+interface Streak {
   readonly from: number;
   readonly to: number;
   readonly count: number;
 }
 
-const endOf = (times: readonly number[]): number => times.at(-1) ?? 0;
+const lastTime = (times: readonly number[]): number => times.at(-1) ?? 0;
 
 /** Returns a lane per operation type, starting with the type that has gone longest without a success. */
-export function serviceLanes(history: readonly HistoryEvent[], drawn: Stretch): readonly Lane[] {
+export function progressLanes(history: readonly HistoryEvent[], drawn: Stretch): readonly Lane[] {
   const successes = new Map<string, number[]>();
-  for (let place = placeAt(history, drawn.from); place < history.length; place++) {
-    const { time, process, type, f } = history[place] as HistoryEvent;
+  for (let index = firstEventAt(history, drawn.from); index < history.length; index++) {
+    const { time, process, type, f } = history[index] as HistoryEvent;
     if (time > drawn.to) break;
     if (process === 'nemesis') continue;
     const times = successes.get(f) ?? [];
@@ -32,21 +32,21 @@ export function serviceLanes(history: readonly HistoryEvent[], drawn: Stretch): 
     successes.set(f, times);
   }
   return [...successes]
-    .toSorted(([, one], [, other]) => endOf(one) - endOf(other))
-    .slice(0, mostLanes)
-    .map(([f, times], index) => laneOf(f, times, drawn, index === 0));
+    .toSorted(([, one], [, other]) => lastTime(one) - lastTime(other))
+    .slice(0, maxLanes)
+    .map(([f, times], index) => progressLane(f, times, drawn, index === 0));
 }
 
-function laneOf(f: string, times: readonly number[], drawn: Stretch, first: boolean): Lane {
-  const stretches: Served[] = [];
+function progressLane(f: string, times: readonly number[], drawn: Stretch, first: boolean): Lane {
+  const streaks: Streak[] = [];
   for (const time of times) {
-    const last = stretches.at(-1);
-    if (last !== undefined && time - last.to < (drawn.to - drawn.from) * gapShare)
-      stretches[stretches.length - 1] = { ...last, to: time, count: last.count + 1 };
-    else stretches.push({ from: time, to: time, count: 1 });
+    const last = streaks.at(-1);
+    if (last !== undefined && time - last.to < (drawn.to - drawn.from) * gapFraction)
+      streaks[streaks.length - 1] = { ...last, to: time, count: last.count + 1 };
+    else streaks.push({ from: time, to: time, count: 1 });
   }
   const name = clip(printable(f), 16);
-  const served = stretches.map(({ from, to, count }): Item => {
+  const served = streaks.map(({ from, to, count }): Item => {
     const text = pluralize(count, 'success', 'successes');
     const lines = [`${name}: ${text}`, `${moment(from)} to ${moment(to)}`];
     const look = { look: 'operation', colour: functionClass(f), operation: null, open: false, verdict: '' } as const;
@@ -64,12 +64,12 @@ function laneOf(f: string, times: readonly number[], drawn: Stretch, first: bool
     verdict: '',
     lines: [`${name}: no success for ${duration(drawn.to - since)}`, `since ${moment(since)}`],
   };
-  const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapShare;
+  const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapFraction;
   return {
     kind: 'operations',
     name,
     offending: false,
-    more: 'all clients',
+    subtitle: 'all clients',
     items: matters ? [...served, stalled] : served,
   };
 }

@@ -1,7 +1,7 @@
 /** Icons, swatches, and the colors of tones, operation types and kinds of fault. */
 const css = String.raw;
 
-export const signsStyle: string = css`
+export const marksStyle: string = css`
   .mark {
     display: inline-grid;
     place-items: center;

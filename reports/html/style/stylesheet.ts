@@ -5,7 +5,7 @@ import { headStyle } from './head.ts';
 import { drawingStyle } from './drawing.ts';
 import { nodeLogStyle } from './node-log.ts';
 import { palette } from './palette.ts';
-import { signsStyle } from './signs.ts';
+import { marksStyle } from './signs.ts';
 import { incidentsStyle } from './incidents.ts';
 import { operationsStyle } from './operations.ts';
 import { plotsStyle } from './plots.ts';
@@ -14,7 +14,7 @@ import { tablesStyle } from './tables.ts';
 export const stylesheet: string = [
   palette,
   baseStyle,
-  signsStyle,
+  marksStyle,
   frameStyle,
   headStyle,
   incidentsStyle,

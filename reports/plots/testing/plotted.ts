@@ -1,4 +1,4 @@
-import { columnsOf } from '../../operations/columns.ts';
+import { toColumns } from '../../operations/columns.ts';
 import { type WrittenOperation, writtenHistory } from '../../testing/written-history.ts';
 import type { View } from '../frame.ts';
 import type { PlottedRun } from '../plotted-run.ts';
@@ -9,17 +9,17 @@ export function plotted(
   { impossible = [], stale = [], ...more }: { impossible?: number[]; stale?: number[] } & Partial<PlottedRun> = {},
 ): PlottedRun {
   const { events, operations } = writtenHistory(written);
-  const idsOf = (places: readonly number[]): ReadonlySet<number> =>
-    new Set(places.map((place) => operations[place]?.id ?? -1));
+  const idsOf = (indexes: readonly number[]): ReadonlySet<number> =>
+    new Set(indexes.map((index) => operations[index]?.id ?? -1));
   const byInvocation = operations.toSorted((one, other) => one.id - other.id);
   return {
-    operations: columnsOf(byInvocation, { impossible: idsOf(impossible), stale: idsOf(stale) }),
+    operations: toColumns(byInvocation, { impossible: idsOf(impossible), stale: idsOf(stale) }),
     concurrency: events.length,
     faults: [],
     leaders: [],
     end: 10,
     incidents: [],
-    promisesFreshReads: true,
+    claimsLinearizability: true,
     total: operations.length,
     summary: null,
     ...more,
@@ -31,8 +31,8 @@ export const wholeRun: View = {
   to: 10,
   look: { theme: 'light', font: 'Arial' },
   width: 1000,
-  isNamed: true,
-  isTimed: true,
+  hasAnnotations: true,
+  hasTimeLabels: true,
 };
 
 /** Builds a read of the key `x`. */

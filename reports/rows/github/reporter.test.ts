@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { changesOf } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
-import { heardBy } from '../../testing/github-runner.ts';
+import { parseWorkflowCommands } from '../../testing/github-runner.ts';
 import { type Fixture, inconclusive, valid, violated } from '../../testing/runs.ts';
 import { summaryOf } from '../summary.ts';
 import { withoutCommands } from './commands.ts';
@@ -51,7 +51,9 @@ test('each run is a group with its long text, and what did not pass is annotated
     [valid, violated, inconclusive].map((make) => rowOf(make)),
     'long text',
   );
-  expect(heardBy(log).map(({ command, properties, data }) => [command, properties, data.split('\n')[0]])).toEqual([
+  expect(
+    parseWorkflowCommands(log).map(({ command, properties, data }) => [command, properties, data.split('\n')[0]]),
+  ).toEqual([
     ['group', '', '✓ raft × partition,kill,pause   linearizable held, 9,787 operations'],
     ['endgroup', '', ''],
     ['group', '', '✗ raft × partition,kill,pause   linearizable broken'],
@@ -76,21 +78,27 @@ test('no text of a store is a command', async () => {
   const hostile = '::error::a\n  ::set-env name=A::b\n##[add-mask]c ##[endgroup]%0A::warning::d\r::stop-commands::e';
   const row = rowOf(violated, { title: hostile, brief: hostile, sentence: hostile, during: hostile, repeat: hostile });
   const { log } = await shown([row, { ...row, kind: 'valid', exitCode: 0 }], hostile);
-  expect(heardBy(log).map(({ command }) => command)).toEqual(['group', 'endgroup', 'group', 'endgroup', 'error']);
-  expect(heardBy(withoutCommands(hostile.replaceAll('\r', '\n')))).toEqual([]);
-  expect(heardBy(hostile).map(({ command }) => command)).toEqual(['error', 'set-env', 'add-mask']);
+  expect(parseWorkflowCommands(log).map(({ command }) => command)).toEqual([
+    'group',
+    'endgroup',
+    'group',
+    'endgroup',
+    'error',
+  ]);
+  expect(parseWorkflowCommands(withoutCommands(hostile.replaceAll('\r', '\n')))).toEqual([]);
+  expect(parseWorkflowCommands(hostile).map(({ command }) => command)).toEqual(['error', 'set-env', 'add-mask']);
 });
 
 test('JSON keeps its meaning where commands are escaped', () => {
   const value = { text: '##[error]x ::error::y' };
   const text = withoutCommands(JSON.stringify(value, null, 2));
-  expect(heardBy(text)).toEqual([]);
+  expect(parseWorkflowCommands(text)).toEqual([]);
   expect(JSON.parse(text)).toEqual(value);
 });
 
 test('GitHub keeps ten annotations, so that the last one names the rest', async () => {
   const titles = async (number: number): Promise<readonly string[]> =>
-    heardBy((await shown(failures(number))).log).map(({ properties }) => properties.replace(/: .*/, ''));
+    parseWorkflowCommands((await shown(failures(number))).log).map(({ properties }) => properties.replace(/: .*/, ''));
   expect(await titles(10)).toEqual(Array.from({ length: 10 }, (_, index) => `title=raft × fault-${index}`));
   expect(await titles(12)).toEqual([
     ...Array.from({ length: 9 }, (_, index) => `title=raft × fault-${index}`),
@@ -113,7 +121,7 @@ test('new failures come first, in the annotations and in the summary', async () 
     skipped: [],
   } as const;
   const { log, summary } = await shown([old, fresh], '', [{ ...record, rows: [before] }]);
-  expect(heardBy(log).map(({ properties }) => properties)).toEqual([
+  expect(parseWorkflowCommands(log).map(({ properties }) => properties)).toEqual([
     'title=fresh: linearizable broken',
     'title=old: linearizable broken',
   ]);

@@ -9,10 +9,10 @@ export interface Choice {
 }
 
 /** The data attributes of a result element. */
-export type Described = { readonly [name in 'title' | 'system' | 'nemesis' | 'result']?: string | undefined };
+export type ResultData = { readonly [name in 'title' | 'system' | 'nemesis' | 'result']?: string | undefined };
 
 /** Whether a result matches the filters. Every word of `choice.text` must appear in `content`. */
-export function matches(choice: Choice, { system, nemesis, result }: Described, content: string): boolean {
+export function matches(choice: Choice, { system, nemesis, result }: ResultData, content: string): boolean {
   const words = choice.text.toLowerCase().split(/\s+/);
   const found = content.toLowerCase();
   return (

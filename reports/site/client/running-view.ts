@@ -8,18 +8,18 @@ export interface ServedWindow extends PageWindow {
   fetch(address: string): Promise<{ json(): Promise<unknown> }>;
 }
 
-const every = 1_000;
+const pollInterval = 1_000;
 
 /** Shows the running tests and polls for updates every second. It does nothing in a page that was opened as a file. */
 export function showRunning(page: ServedWindow): void {
-  const place = page.document.querySelector('[data-running]');
-  if (place === null) return;
+  const element = page.document.querySelector('[data-running]');
+  if (element === null) return;
   const part = (name: string): PageElement => {
-    const found = place.querySelector(`[data-${name}]`);
+    const found = element.querySelector(`[data-${name}]`);
     if (found === null) throw new Error(`The page has no element for "${name}".`);
     return found;
   };
-  const [tests, list, template, fresh, gone] = [
+  const [tests, list, template, fresh, disconnected] = [
     part('tests'),
     part('list'),
     part('test'),
@@ -28,42 +28,42 @@ export function showRunning(page: ServedWindow): void {
   ];
   let shown: number | null = null;
   const show = (running: Running | null): void => {
-    gone.hidden = running !== null;
+    disconnected.hidden = running !== null;
     tests.hidden = running === null || running.tests.length === 0;
     if (running === null) return;
-    list.replaceChildren(...running.tests.map((test) => described(template, test)));
+    list.replaceChildren(...running.tests.map((test) => renderTest(template, test)));
     shown ??= running.resultsAt;
     fresh.hidden = running.resultsAt === shown;
   };
-  const ask = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     // Keep polling after an error, because the server may be restarted.
-    const answer = await page.fetch('/running.json').then(
+    const status = await page.fetch('/running.json').then(
       async (response) => (await response.json()) as Running,
       () => null,
     );
-    show(answer);
-    page.setTimeout(() => void ask(), every);
+    show(status);
+    page.setTimeout(() => void poll(), pollInterval);
   };
-  void ask();
+  void poll();
 }
 
-function described(template: PageElement, test: RunningTest): PageElement {
+function renderTest(template: PageElement, test: RunningTest): PageElement {
   const { counts, done, rate } = test;
   const texts: { readonly [field: string]: string } = {
     title: test.title,
     about: test.about,
     status: test.status,
-    operations: grouped(counts.ok + counts.fail + counts.info),
-    rate: rate === null ? '–' : `${grouped(Math.round(rate))}/s`,
-    outcomes: [counts.ok, counts.fail, counts.info].map(grouped).join(' · '),
+    operations: formatNumber(counts.ok + counts.fail + counts.info),
+    rate: rate === null ? '–' : `${formatNumber(Math.round(rate))}/s`,
+    outcomes: [counts.ok, counts.fail, counts.info].map(formatNumber).join(' · '),
     faults: test.faults.join('; ') || 'none',
   };
   const shown = template.cloneNode(true);
   shown.hidden = false;
-  for (const place of shown.querySelectorAll('[data-field]'))
-    place.textContent = texts[place.dataset['field'] ?? ''] ?? '';
+  for (const element of shown.querySelectorAll('[data-field]'))
+    element.textContent = texts[element.dataset['field'] ?? ''] ?? '';
   shown.querySelector('progress')?.setAttribute('value', String(done));
   return shown;
 }
 
-const grouped = (number: number): string => number.toLocaleString('en');
+const formatNumber = (number: number): string => number.toLocaleString('en');

@@ -1,7 +1,7 @@
 /** The status summary and the change badges. */
 const css = String.raw;
 
-export const standingStyle: string = css`
+export const statusStyle: string = css`
   .site .lede {
     font-size: 14px;
   }

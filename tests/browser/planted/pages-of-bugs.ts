@@ -20,7 +20,7 @@ import type { RunReport } from '../../../src/report/run-report.ts';
 import { systems } from '../../../systems/index.ts';
 import { Workplace } from '../../integration/harness-program.ts';
 import { Browser, executable } from '../chromium.ts';
-import { coveredMarks, depthsOf, overlappingLabels, screens } from '../incident-checks.ts';
+import { coveredMarks, measureDepths, overlappingLabels, screens } from '../incident-checks.ts';
 
 interface Planted {
   readonly system: string;
@@ -43,11 +43,11 @@ interface Found {
   readonly page: string;
 }
 
-async function find(place: Workplace, { system, bug, nemesis, workload }: Planted): Promise<Found> {
+async function find(project: Workplace, { system, bug, nemesis, workload }: Planted): Promise<Found> {
   const wanted = ['--system', system, '--bug', bug, '--nemesis', nemesis, '--workload', workload];
-  const { code, out, err } = await place.harness('explore', ...wanted, '--seed', '1', '--seeds', '2000');
+  const { code, out, err } = await project.harness('explore', ...wanted, '--seed', '1', '--seeds', '2000');
   expect([code, err, out]).toEqual([1, expect.anything(), expect.anything()]);
-  const folder = place.path('store', 'latest');
+  const folder = project.path('store', 'latest');
   expect(readdirSync(folder)).toContain('index.html');
   return {
     run: JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')) as RunReport,
@@ -57,7 +57,11 @@ async function find(place: Workplace, { system, bug, nemesis, workload }: Plante
 }
 
 /** Returns whether the history is invalid when cut just before, and just after, the completion of an operation. */
-async function sidesOf(events: readonly HistoryEvent[], operation: number, model: string): Promise<readonly boolean[]> {
+async function violatedAround(
+  events: readonly HistoryEvent[],
+  operation: number,
+  model: string,
+): Promise<readonly boolean[]> {
   const { process } = events[operation] as HistoryEvent;
   const end = events.findIndex(({ index, process: other }) => index > operation && other === process);
   const verdicts = await Promise.all([end, end + 1].map((length) => isValid(events.slice(0, length), model)));
@@ -87,8 +91,8 @@ export function testPagesOf(system: keyof typeof systems): void {
     });
 
     test.each(bugsOf(system))('$bug', async (bug) => {
-      using place = new Workplace();
-      const { run, events, page: url } = await find(place, bug);
+      using project = new Workplace();
+      const { run, events, page: url } = await find(project, bug);
       const [incident] = run.incidents ?? [];
       if (incident === undefined) throw new Error('The report has no incident.');
       const { evidence, models } = incident;
@@ -96,17 +100,17 @@ export function testPagesOf(system: keyof typeof systems): void {
       const impossible = 'impossible' in evidence ? evidence.impossible : null;
       // The page explains the weakest violated model.
       const broken = run.models.find(({ model }) => model === models[0])?.impliedBy ?? models[0] ?? '';
-      const sides = impossible === null ? [false, true] : await sidesOf(events, impossible, broken);
+      const sides = impossible === null ? [false, true] : await violatedAround(events, impossible, broken);
       expect(sides).toEqual([false, true]);
 
-      const { page, complaints } = await browser.visit(url);
+      const { page, errors: complaints } = await browser.visit(url);
       for (const [width, height] of screens) {
         await page.setViewportSize({ width, height });
         const shown = await page.locator('[data-marked]').first().getAttribute('data-operation');
         expect(shown).toBe(impossible === null ? shown : String(impossible));
         expect(await coveredMarks(page)).toEqual([]);
         expect(await overlappingLabels(page)).toEqual([]);
-        const depths = await depthsOf(page);
+        const depths = await measureDepths(page);
         const due = {
           nodes: incident.nodes.length > 0,
           fault: incident.faults.length > 0,

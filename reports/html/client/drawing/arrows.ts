@@ -2,41 +2,41 @@
 import type { Arrow } from '../../incidents/scene.ts';
 import type { Box, Occupied } from './occupied.ts';
 import type { PlacedArrow, PlacedBar, PlacedLane } from './picture.ts';
-import type { Texts } from './texts.ts';
+import type { Labels } from './texts.ts';
 
 const radius = 8;
 /** The offsets from the top of a lane at which an arrow may run, in order of preference. */
 const tracks = [10, 4, 16, 7, 13, 1, 19] as const;
 
-export function routes(
+export function routeArrows(
   arrows: readonly Arrow[],
   bars: readonly PlacedBar[],
   lanes: readonly PlacedLane[],
   occupied: Occupied,
-  texts: Texts,
+  texts: Labels,
 ): readonly PlacedArrow[] {
   const ends = new Map<number, number>();
   return arrows.flatMap((arrow) => {
     const [from, to] = [arrow.before, arrow.after].map((id) => bars.find(({ item }) => item.operation === id));
     const lane = lanes.find(({ barTop }) => barTop === to?.top);
     if (from === undefined || to === undefined || lane === undefined) return [];
-    const already = ends.get(arrow.after) ?? 0;
-    ends.set(arrow.after, already + 1);
+    const incoming = ends.get(arrow.after) ?? 0;
+    ends.set(arrow.after, incoming + 1);
     const startX = Math.max(from.left + 3, from.right - 5);
-    const endX = Math.min(to.right - 3, to.left + 5 + 7 * already);
+    const endX = Math.min(to.right - 3, to.left + 5 + 7 * incoming);
     const [low, high] = startX < endX ? [startX, endX] : [endX, startX];
-    const { y, badge } = corridor(low, high, lane.top, occupied);
+    const { y, badge } = findTrack(low, high, lane.top, occupied);
     occupied.take({ left: low, right: high, top: y - 1, bottom: y + 1 });
     if (badge !== null) {
-      occupied.take(around(badge, y));
+      occupied.take(badgeBox(badge, y));
       const left = badge + radius + 4;
-      texts.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, room: high - left - 2 }]);
+      texts.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, maxWidth: high - left - 2 }]);
     }
     const startY = from.top >= to.top ? from.top : from.top + from.height;
     return [
       {
         arrow,
-        path: corners(startX, startY, y, endX, to.top - 6),
+        path: roundedPath(startX, startY, y, endX, to.top - 6),
         tip: `M${endX} ${to.top - 1}l-4-7h8z`,
         badge: badge === null ? null : ([badge, y] as const),
       },
@@ -44,7 +44,7 @@ export function routes(
   });
 }
 
-const around = (x: number, y: number): Box => ({
+const badgeBox = (x: number, y: number): Box => ({
   left: x - radius,
   right: x + radius,
   top: y - radius,
@@ -52,7 +52,7 @@ const around = (x: number, y: number): Box => ({
 });
 
 /** Finds a free y for an arrow and a free x for its number. `badge` is null if the number fits nowhere. */
-function corridor(
+function findTrack(
   low: number,
   high: number,
   top: number,
@@ -61,16 +61,16 @@ function corridor(
   const free = tracks
     .map((track) => top + track)
     .filter((y) => occupied.isFree({ left: low, right: high, top: y - 1, bottom: y + 1 }));
-  const places = [0.5, 0.3, 0.7, 0.15, 0.85, 0, 1].map((share) => low + (high - low) * share);
+  const candidates = [0.5, 0.3, 0.7, 0.15, 0.85, 0, 1].map((fraction) => low + (high - low) * fraction);
   for (const y of free) {
-    const badge = places.find((x) => occupied.isFree(around(x, y)));
+    const badge = candidates.find((x) => occupied.isFree(badgeBox(x, y)));
     if (badge !== undefined) return { y, badge };
   }
   return { y: free[0] ?? top + tracks[0], badge: null };
 }
 
 /** Returns an SVG path that runs vertically, horizontally and then down, with rounded corners. */
-function corners(x1: number, y1: number, turn: number, x2: number, y2: number): string {
+function roundedPath(x1: number, y1: number, turn: number, x2: number, y2: number): string {
   const side = x2 > x1 ? 1 : -1;
   const r = Math.min(6, Math.abs(x2 - x1) / 2, Math.abs(turn - y1) / 2, Math.abs(y2 - turn) / 2);
   const one = turn > y1 ? -r : r;

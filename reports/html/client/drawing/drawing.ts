@@ -1,7 +1,7 @@
 /** Draws the scene of an incident as SVG. All text is set through textContent. */
 import type { Item, Scene } from '../../incidents/scene.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
-import { layoutOf } from './layout.ts';
+import { layOut } from './layout.ts';
 import type { Picture, PlacedArrow, PlacedBar, PlacedFault } from './picture.ts';
 import type { PlacedText, TextStyle } from './texts.ts';
 
@@ -31,7 +31,7 @@ export class Drawing {
     const ruler = this.#element('text', { visibility: 'hidden' });
     svg.append(ruler);
     this.#host.replaceChildren(svg);
-    const picture = layoutOf(this.#scene, width, (text, style) => this.#measure(ruler, text, style));
+    const picture = layOut(this.#scene, width, (text, style) => this.#measure(ruler, text, style));
     svg.setAttribute('width', String(width));
     svg.setAttribute('height', String(picture.height));
     svg.setAttribute('viewBox', `0 0 ${width} ${picture.height}`);

@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { incidentRuns } from '../../../testing/fixtures.ts';
 import { hostile } from '../../../testing/hostile.ts';
 import type { Scene } from '../../incidents/scene.ts';
-import { sceneOf } from '../../incidents/scene-of.ts';
-import { layoutOf } from './layout.ts';
+import { buildScene } from '../../incidents/scene-of.ts';
+import { layOut } from './layout.ts';
 import type { Box } from './occupied.ts';
 import type { Picture } from './picture.ts';
-import { type Measure, boxOf, sizes } from './texts.ts';
+import { type Measure, textBox, sizes } from './texts.ts';
 
 const measure: Measure = (text, style) => text.length * sizes[style] * 0.6;
 const widths = [1118, 702, 352];
@@ -14,7 +14,7 @@ const scenes = Object.entries({ ...incidentRuns, hostile }).flatMap(([name, make
   const { run, history } = make();
   return (run.incidents ?? []).map((incident, index): [string, Scene] => [
     `${name} ${index + 1}`,
-    sceneOf(incident, run, history).scene,
+    buildScene(incident, run, history).scene,
   ]);
 });
 
@@ -22,16 +22,18 @@ const covers = (one: Box, other: Box): boolean =>
   one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
 
 const textBoxes = ({ texts }: Picture): readonly (Box & { readonly text: string; readonly colour: string })[] =>
-  texts.map(({ text, style, x, y, colour }) => ({ ...boxOf(x, y, measure(text, style), style), text, colour }));
+  texts.map(({ text, style, x, y, colour }) => ({ ...textBox(x, y, measure(text, style), style), text, colour }));
 
 describe.each(scenes.flatMap(([name, scene]) => widths.map((width) => [name, width, scene] as const)))(
   '%s, %d pixels wide',
   (_, width, scene) => {
-    const picture = layoutOf(scene, width, measure);
+    const picture = layOut(scene, width, measure);
     const texts = textBoxes(picture);
 
     test('labels do not overlap and stay within the drawing', () => {
-      const covered = texts.filter((one, index) => texts.some((other, place) => place > index && covers(one, other)));
+      const covered = texts.filter((one, index) =>
+        texts.some((other, otherIndex) => otherIndex > index && covers(one, other)),
+      );
       expect(covered.map(({ text }) => text)).toEqual([]);
       expect(texts.filter(({ left, right }) => left < 0 || right > width).map(({ text }) => text)).toEqual([]);
     });
@@ -64,7 +66,7 @@ describe.each(scenes.flatMap(([name, scene]) => widths.map((width) => [name, wid
 
 test('every constraint between two operations has a numbered arrow', () => {
   const [, scene] = scenes.find(([name]) => name.startsWith('transactions')) as [string, Scene];
-  const { arrows } = layoutOf(scene, 1118, measure);
+  const { arrows } = layOut(scene, 1118, measure);
   expect(arrows.map(({ arrow }) => arrow.number)).toEqual([1, 2, 3]);
   for (const { path, tip } of arrows) expect(path + tip).toMatch(/^M[\d.MVQHlhz -]+$/);
 });

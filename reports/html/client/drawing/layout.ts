@@ -1,25 +1,25 @@
 /** Lays out the drawing of an incident, in pixels, so that nothing covers a label or a marked item. */
 import type { FaultBand, Item, Lane, Scene, Span } from '../../incidents/scene.ts';
-import { routes } from './arrows.ts';
+import { routeArrows } from './arrows.ts';
 import { Occupied } from './occupied.ts';
 import type { Picture, PlacedBar, PlacedLane } from './picture.ts';
-import { type Measure, Texts } from './texts.ts';
+import { type Measure, Labels } from './texts.ts';
 import { TimeAxis } from './time-axis.ts';
 
 const narrowBelow = 620;
-const leastBar = 14;
+const minBarWidth = 14;
 const faultRow = 17;
 
-export function layoutOf(scene: Scene, width: number, measure: Measure): Picture {
+export function layOut(scene: Scene, width: number, measure: Measure): Picture {
   const narrow = width < narrowBelow;
   const occupied = new Occupied();
-  const texts = new Texts(occupied, measure);
+  const texts = new Labels(occupied, measure);
   const edge = narrow ? 10 : 28;
-  const names = scene.lanes.map(({ name, more }) => Math.max(measure(name, 'name'), measure(more, 'more')));
+  const names = scene.lanes.map(({ name, subtitle: more }) => Math.max(measure(name, 'name'), measure(more, 'more')));
   const left = Math.min(width * 0.34, edge + Math.max(0, ...names) + (narrow ? 8 : 24));
   const right = width - (narrow ? 6 : 16);
   const items = scene.lanes.flatMap((lane) => lane.items);
-  const axis = new TimeAxis(instantsOf(scene, items, right - left), scene.quiet, left, right);
+  const axis = new TimeAxis(axisInstants(scene, items, right - left), scene.quiet, left, right);
 
   const faults = scene.faults.map((fault) => ({
     fault,
@@ -28,35 +28,36 @@ export function layoutOf(scene: Scene, width: number, measure: Measure): Picture
   }));
   let rows = 0;
   for (const band of faults) {
-    const { label: words, colour } = band.fault;
-    const room = width - edge;
-    const length = Math.min(room, measure(words, 'fault'));
+    const { label: caption, colour } = band.fault;
+    const maxWidth = width - edge;
+    const length = Math.min(maxWidth, measure(caption, 'fault'));
     const x = Math.max(edge / 2, Math.min(band.left + 6, width - 4 - length));
     let row = 0;
-    while (row < faults.length && !texts.place(words, 'fault', colour, [{ x, y: 15 + row * faultRow, room }])) row++;
+    while (row < faults.length && !texts.place(caption, 'fault', colour, [{ x, y: 15 + row * faultRow, maxWidth }]))
+      row++;
     rows = Math.max(rows, row + 1);
   }
 
   const lanes = placeLanes(scene.lanes, 8 + faultRow * rows);
-  const bars = lanes.flatMap((lane) => barsOf(lane, axis, right));
+  const bars = lanes.flatMap((lane) => placeBars(lane, axis, right));
   for (const { top, height, left: start, right: end, item } of bars) {
     if (isSolid(item)) occupied.take({ left: start, right: end, top, bottom: top + height });
   }
   for (const { lane, barTop, barHeight } of lanes) {
     const middle = barTop + barHeight / 2;
-    const room = left - edge;
+    const maxWidth = left - edge;
     texts.place(lane.name, 'name', lane.offending ? 'offending' : '', [
-      { x: edge, y: middle + (lane.more === '' ? 4.5 : -2), room },
+      { x: edge, y: middle + (lane.subtitle === '' ? 4.5 : -2), maxWidth },
     ]);
-    texts.place(lane.more, 'more', '', [{ x: edge, y: middle + 14, room }]);
+    texts.place(lane.subtitle, 'more', '', [{ x: edge, y: middle + 14, maxWidth }]);
   }
   const plot = { left, right: width - 4 };
   for (const bar of bars.toSorted((one, other) => importance(one.item) - importance(other.item))) {
-    label(bar, texts, plot);
+    placeLabel(bar, texts, plot);
   }
   const last = lanes.at(-1);
   const bottom = last === undefined ? 20 : last.top + last.height + 2;
-  const arrows = routes(scene.arrows, bars, lanes, occupied, texts);
+  const arrows = routeArrows(scene.arrows, bars, lanes, occupied, texts);
   const ticks = placeTicks(scene, items, axis, texts, bottom, width);
   return {
     width,
@@ -75,19 +76,19 @@ export function layoutOf(scene: Scene, width: number, measure: Measure): Picture
 }
 
 /** The width in pixels that the axis needs per instant. */
-const roomForInstant = 34;
+const widthPerInstant = 34;
 
-const endsOf = (spans: readonly Span[]): readonly number[] => spans.flatMap(({ from, to }) => [from, to]);
+const endpoints = (spans: readonly Span[]): readonly number[] => spans.flatMap(({ from, to }) => [from, to]);
 
 /**
  * Returns the instants that the axis must keep apart. Role changes count only if all of them fit, because some nodes
  * change roles constantly.
  */
-function instantsOf({ faults }: Scene, items: readonly Item[], room: number): readonly number[] {
-  const all = new Set(endsOf([...faults, ...items]));
-  if (all.size * roomForInstant <= room) return [...all];
+function axisInstants({ faults }: Scene, items: readonly Item[], maxWidth: number): readonly number[] {
+  const all = new Set(endpoints([...faults, ...items]));
+  if (all.size * widthPerInstant <= maxWidth) return [...all];
   const ends = [Math.min(...all), Math.max(...all)];
-  return [...ends, ...endsOf([...faults, ...items.filter(isSolid)])];
+  return [...ends, ...endpoints([...faults, ...items.filter(isSolid)])];
 }
 
 const isHit = ({ kind, name }: Lane, { nodes }: FaultBand): boolean => kind === 'node' && nodes.includes(name);
@@ -99,15 +100,16 @@ const order: readonly Item['look'][] = ['impossible', 'also', 'operation', 'lead
 const importance = ({ look }: Item): number => order.indexOf(look);
 
 /** The heights above, of and below the bars of a lane, in pixels. Drawings with many operation lanes use `low`. */
-const heights = { roomy: [26, 18, 6], low: [20, 16, 4], node: [4, 15, 4] } as const;
-const longStory = 5;
+const heights = { tall: [26, 18, 6], low: [20, 16, 4], node: [4, 15, 4] } as const;
+const maxTallLanes = 5;
 
 function placeLanes(lanes: readonly Lane[], from: number): readonly PlacedLane[] {
-  const story = lanes.filter(({ kind }) => kind === 'operations').length > longStory ? heights.low : heights.roomy;
+  const operationHeights =
+    lanes.filter(({ kind }) => kind === 'operations').length > maxTallLanes ? heights.low : heights.tall;
   let top = from;
   return lanes.map((lane, index) => {
     if (lane.kind === 'node' && lanes[index - 1]?.kind === 'operations') top += 6;
-    const [above, barHeight, below] = lane.kind === 'operations' ? story : heights.node;
+    const [above, barHeight, below] = lane.kind === 'operations' ? operationHeights : heights.node;
     const placed = { lane, top, height: above + barHeight + below, barTop: top + above, barHeight };
     top += placed.height;
     return placed;
@@ -118,14 +120,14 @@ function placeLanes(lanes: readonly Lane[], from: number): readonly PlacedLane[]
  * Places the bars of a lane. Short bars are widened to stay visible, and moved left if they would overlap the next bar
  * or the edge.
  */
-function barsOf({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end: number): readonly PlacedBar[] {
+function placeBars({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end: number): readonly PlacedBar[] {
   const place = { top: barTop, height: barHeight };
   const roles = lane.items.filter((item) => !isSolid(item));
   const solid = lane.items.filter(isSolid).toSorted((one, other) => one.from - other.from);
   let limit = end;
   const bars = solid.toReversed().map((item): PlacedBar => {
-    const left = Math.min(axis.x(item.from), limit - leastBar);
-    const right = Math.min(limit, Math.max(axis.x(item.to), left + leastBar));
+    const left = Math.min(axis.x(item.from), limit - minBarWidth);
+    const right = Math.min(limit, Math.max(axis.x(item.to), left + minBarWidth));
     limit = left - 2;
     return { item, left, right, ...place };
   });
@@ -135,15 +137,15 @@ function barsOf({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end: nu
   ];
 }
 
-function label(
+function placeLabel(
   { item, left, right, top, height }: PlacedBar,
-  texts: Texts,
+  texts: Labels,
   plot: { readonly left: number; readonly right: number },
 ): void {
   const y = top + height / 2 + 4;
   if (!isSolid(item)) {
     const from = Math.max(left, plot.left);
-    texts.place(item.label, 'role', item.look, [{ x: from + 6, y, room: right - from - 10 }]);
+    texts.place(item.label, 'role', item.look, [{ x: from + 6, y, maxWidth: right - from - 10 }]);
     return;
   }
   const offending = item.look === 'impossible';
@@ -151,11 +153,11 @@ function label(
   const above = (text: string) => ({
     x: Math.max(plot.left, Math.min(left, plot.right - texts.width(text, 'value'))),
     y: top - 5,
-    room: plot.right - plot.left,
+    maxWidth: plot.right - plot.left,
   });
   const spots = (text: string) => [
-    { x: right + 6, y, room: plot.right - right - 6 },
-    { x: left - 6, y, side: 'end' as const, room: left - 6 - plot.left },
+    { x: right + 6, y, maxWidth: plot.right - right - 6 },
+    { x: left - 6, y, side: 'end' as const, maxWidth: left - 6 - plot.left },
     above(text),
   ];
   const crossed = offending || item.look === 'also';
@@ -176,7 +178,7 @@ function placeTicks(
   { faults }: Scene,
   items: readonly Item[],
   axis: TimeAxis,
-  texts: Texts,
+  texts: Labels,
   bottom: number,
   width: number,
 ): readonly number[] {
@@ -190,6 +192,6 @@ function placeTicks(
     const length = texts.width(text, 'tick');
     const at = axis.x(seconds);
     const x = Math.max(2, Math.min(at - length / 2, width - length - 2));
-    return texts.placeWhole(text, 'tick', '', [{ x, y: bottom + 17, room: length }]) ? [at] : [];
+    return texts.placeWhole(text, 'tick', '', [{ x, y: bottom + 17, maxWidth: length }]) ? [at] : [];
   });
 }

@@ -6,7 +6,7 @@ export interface Box {
   readonly bottom: number;
 }
 
-const distance = 2;
+const minDistance = 2;
 
 /** Tracks the occupied areas of a drawing, to avoid overlaps. */
 export class Occupied {
@@ -14,7 +14,7 @@ export class Occupied {
 
   isFree({ left, top, right, bottom }: Box): boolean {
     return !this.#boxes.some(
-      (box) => box.left < right + distance && left < box.right + distance && box.top < bottom && top < box.bottom,
+      (box) => box.left < right + minDistance && left < box.right + minDistance && box.top < bottom && top < box.bottom,
     );
   }
 

@@ -27,20 +27,20 @@ export interface Spot {
   /** Which end of the text is at `x`. */
   readonly side?: 'start' | 'end';
   /** The maximum width of the text. */
-  readonly room: number;
+  readonly maxWidth: number;
 }
 
 /** Returns the bounding box of a text. Accents and descenders need slightly more than the font size. */
-export const boxOf = (x: number, y: number, width: number, style: TextStyle): Box => ({
+export const textBox = (x: number, y: number, width: number, style: TextStyle): Box => ({
   left: x,
   right: x + width,
   top: y - sizes[style] * 0.96,
   bottom: y + sizes[style] * 0.3,
 });
 
-const shortest = 4;
+const minLength = 4;
 
-export class Texts {
+export class Labels {
   readonly placed: PlacedText[] = [];
   readonly #occupied: Occupied;
   readonly #measure: Measure;
@@ -56,14 +56,14 @@ export class Texts {
 
   /** Places the text at the first spot where all of it fits. */
   placeWhole(text: string, style: TextStyle, colour: string, spots: readonly Spot[]): boolean {
-    return text !== '' && spots.some((spot) => this.#fits(text, style, colour, spot));
+    return text !== '' && spots.some((spot) => this.#tryPlace(text, style, colour, spot));
   }
 
   /** Like `placeWhole`, but falls back to a truncated text. */
   place(text: string, style: TextStyle, colour: string, spots: readonly Spot[]): boolean {
     return (
       this.placeWhole(text, style, colour, spots) ||
-      spots.some((spot) => this.#fits(this.#cut(text, style, spot.room), style, colour, spot))
+      spots.some((spot) => this.#tryPlace(this.#truncate(text, style, spot.maxWidth), style, colour, spot))
     );
   }
 
@@ -72,26 +72,26 @@ export class Texts {
     this.placed.push({ text, style, x, y, colour });
   }
 
-  #fits(text: string, style: TextStyle, colour: string, { x, y, side = 'start', room }: Spot): boolean {
+  #tryPlace(text: string, style: TextStyle, colour: string, { x, y, side = 'start', maxWidth }: Spot): boolean {
     const width = this.#measure(text, style);
     const left = side === 'start' ? x : x - width;
-    const box = boxOf(left, y, width, style);
-    if (text === '' || width > room || !this.#occupied.isFree(box)) return false;
+    const box = textBox(left, y, width, style);
+    if (text === '' || width > maxWidth || !this.#occupied.isFree(box)) return false;
     this.#occupied.take(box);
     this.placed.push({ text, style, x: left, y, colour });
     return true;
   }
 
   /** Truncates a text to `room` with an ellipsis. Returns '' if too little would remain. */
-  #cut(text: string, style: TextStyle, room: number): string {
+  #truncate(text: string, style: TextStyle, maxWidth: number): string {
     const whole = this.#measure(text, style) || 1;
     const start = (length: number): string =>
       `${text
         .slice(0, length)
         .replace(/[\ud800-\udbff]$/, '')
         .trimEnd()}…`;
-    let length = Math.min(text.length - 1, Math.floor((text.length * room) / whole));
-    while (length >= shortest && this.#measure(start(length), style) > room) length--;
-    return length < shortest ? '' : start(length);
+    let length = Math.min(text.length - 1, Math.floor((text.length * maxWidth) / whole));
+    while (length >= minLength && this.#measure(start(length), style) > maxWidth) length--;
+    return length < minLength ? '' : start(length);
   }
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { TimeAxis } from './time-axis.ts';
 
-const places = (axis: TimeAxis, instants: readonly number[]): readonly number[] =>
+const positions = (axis: TimeAxis, instants: readonly number[]): readonly number[] =>
   instants.map((instant) => Math.round(axis.x(instant)));
 
 describe('the time axis', () => {
@@ -10,15 +10,15 @@ describe('the time axis', () => {
     const scale = (from: number, to: number): number => (axis.x(to) - axis.x(from)) / (to - from);
     expect(axis.breaks).toEqual([]);
     expect(scale(10, 12) / scale(15, 20)).toBeCloseTo(1, 0);
-    expect(places(axis, [10, 20])).toEqual([0, 1000]);
+    expect(positions(axis, [10, 20])).toEqual([0, 1000]);
   });
 
   test('keeps instants in order and apart, even if they differ by a thousandth of the range', () => {
     const instants = [0.1, 0.102, 1.2, 1.5, 1.62, 6.3, 6.302];
     const axis = new TimeAxis(instants, [], 0, 300);
-    const gaps = places(axis, instants).map((place, index, all) => place - (all[index - 1] ?? -100));
+    const gaps = positions(axis, instants).map((x, index, all) => x - (all[index - 1] ?? -100));
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(10);
-    expect(places(axis, [0.1, 6.302])).toEqual([0, 300]);
+    expect(positions(axis, [0.1, 6.302])).toEqual([0, 300]);
   });
 
   test('cuts idle intervals and reports their length', () => {
@@ -29,6 +29,6 @@ describe('the time axis', () => {
 
   test('interpolates between instants', () => {
     const axis = new TimeAxis([1, 3], [], 100, 300);
-    expect(places(axis, [0, 1, 2, 3, 4])).toEqual([100, 100, 200, 300, 300]);
+    expect(positions(axis, [0, 1, 2, 3, 4])).toEqual([100, 100, 200, 300, 300]);
   });
 });

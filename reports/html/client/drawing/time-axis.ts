@@ -11,44 +11,46 @@ export interface Break {
 }
 
 /** If one interval takes more than this fraction of the axis, all are compressed with the next exponent. */
-const longestShare = 0.58;
+const maxFraction = 0.58;
 const exponents = [1, 0.7, 0.5, 0.35] as const;
 /** The minimum distance between two instants in pixels, if space allows. */
-const leastGap = 14;
-const quietShare = 0.12;
+const minGap = 14;
+const quietFraction = 0.12;
 /**
  * An interval is a break if another interval, at least `wideFraction` of the axis wide, has this many times its pixels
  * per second.
  */
 const breakRatio = 4;
-const easyShare = 0.1;
+const wideFraction = 0.1;
 
 export class TimeAxis {
   readonly breaks: readonly Break[];
   readonly #instants: readonly number[];
-  readonly #places: readonly number[];
+  readonly #positions: readonly number[];
 
   constructor(instants: readonly number[], quiet: readonly Span[], left: number, right: number) {
     this.#instants = [...new Set(instants)].toSorted((one, other) => one - other);
     const gaps = this.#instants.slice(1).map((to, index) => to - (this.#instants[index] ?? to));
     const isQuiet = gaps.map((gap, index) => covered(quiet, this.#instants[index] ?? 0, gap) > gap / 2);
-    const widths = widthsOf(gaps, isQuiet, right - left);
-    const places = [left];
-    for (const width of widths) places.push((places.at(-1) ?? left) + width);
-    this.#places = places;
+    const widths = intervalWidths(gaps, isQuiet, right - left);
+    const positions = [left];
+    for (const width of widths) positions.push((positions.at(-1) ?? left) + width);
+    this.#positions = positions;
     const scales = gaps.map((gap, index) => (widths[index] ?? 0) / gap);
-    const wide = scales.filter((_, index) => !isQuiet[index] && (widths[index] ?? 0) > (right - left) * easyShare);
+    const wide = scales.filter((_, index) => !isQuiet[index] && (widths[index] ?? 0) > (right - left) * wideFraction);
     this.breaks = gaps.flatMap((length, index) => {
       const strong = (scales[index] ?? 0) * breakRatio < Math.max(0, ...wide);
-      return isQuiet[index] || strong ? [{ x: ((places[index] ?? 0) + (places[index + 1] ?? 0)) / 2, length }] : [];
+      return isQuiet[index] || strong
+        ? [{ x: ((positions[index] ?? 0) + (positions[index + 1] ?? 0)) / 2, length }]
+        : [];
     });
   }
 
   x(seconds: number): number {
     const after = this.#instants.findIndex((instant) => instant >= seconds);
-    if (after === -1) return this.#places.at(-1) ?? 0;
+    if (after === -1) return this.#positions.at(-1) ?? 0;
     const [from = seconds, to = seconds] = [this.#instants[after - 1], this.#instants[after]];
-    const [start = 0, end = 0] = [this.#places[Math.max(0, after - 1)], this.#places[after]];
+    const [start = 0, end = 0] = [this.#positions[Math.max(0, after - 1)], this.#positions[after]];
     return to === from ? end : start + ((end - start) * (seconds - from)) / (to - from);
   }
 }
@@ -56,18 +58,18 @@ export class TimeAxis {
 const covered = (quiet: readonly Span[], start: number, length: number): number =>
   quiet.reduce((sum, { from, to }) => sum + Math.max(0, Math.min(to, start + length) - Math.max(from, start)), 0);
 
-function widthsOf(gaps: readonly number[], quiet: readonly boolean[], room: number): readonly number[] {
-  const least = Math.min(leastGap, (room * 0.6) / Math.max(1, gaps.length));
-  const cut = Math.min(room * quietShare, (room * 0.4) / Math.max(1, quiet.filter(Boolean).length));
+function intervalWidths(gaps: readonly number[], quiet: readonly boolean[], totalWidth: number): readonly number[] {
+  const minWidth = Math.min(minGap, (totalWidth * 0.6) / Math.max(1, gaps.length));
+  const cut = Math.min(totalWidth * quietFraction, (totalWidth * 0.4) / Math.max(1, quiet.filter(Boolean).length));
   let widths: readonly number[] = [];
   for (const exponent of exponents) {
     const weights = gaps.map((gap, index) => (quiet[index] ? 0 : gap ** exponent));
-    const fixed = gaps.map((_, index) => (quiet[index] ? Math.max(least, cut) : least));
-    const left = room - fixed.reduce((sum, width) => sum + width, 0);
+    const fixed = gaps.map((_, index) => (quiet[index] ? Math.max(minWidth, cut) : minWidth));
+    const left = totalWidth - fixed.reduce((sum, width) => sum + width, 0);
     const all = weights.reduce((sum, weight) => sum + weight, 0) || 1;
     widths = fixed.map((width, index) => width + (left * (weights[index] ?? 0)) / all);
-    if (Math.max(...widths) <= room * longestShare) break;
+    if (Math.max(...widths) <= totalWidth * maxFraction) break;
   }
   const sum = widths.reduce((total, width) => total + width, 0);
-  return widths.map((width) => (width * room) / (sum || 1));
+  return widths.map((width) => (width * totalWidth) / (sum || 1));
 }

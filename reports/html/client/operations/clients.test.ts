@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { columnsOf } from '../../../operations/columns.ts';
+import { toColumns } from '../../../operations/columns.ts';
 import { writtenHistory } from '../../../testing/written-history.ts';
 import { Clients } from './clients.ts';
 
@@ -13,7 +13,7 @@ test('a client waits from invocation to completion, and continues as a new proce
     { process: 0, f: 'read', key: 'x', from: 3, to: 3.5 },
     { process: 4, f: 'read', key: 'x', from: 6, to: 7 },
   ]);
-  const clients = new Clients(columnsOf(operations, { impossible: none, stale: none }), 3);
+  const clients = new Clients(toColumns(operations, { impossible: none, stale: none }), 3);
   const rows = [0, 1, 2, 3, 6].map((time, index) =>
     clients.during('operation', index, time, [1, 2, 3, 6, Infinity][index]!),
   );

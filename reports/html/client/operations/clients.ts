@@ -1,10 +1,10 @@
 /** Finds the clients that had an operation in flight at any time of the run. */
 import type { OperationColumns } from '../../../operations/columns.ts';
-import { firstFrom } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/first-from.ts';
 import type { Row } from './rows.ts';
 
 /** The maximum number of clients that fit side by side. */
-export const mostClients = 16;
+export const maxClients = 16;
 
 /** An operation that is in flight at the time of a row. */
 export interface Waiting {
@@ -34,7 +34,7 @@ export class Clients {
   during(kind: Row['kind'], operation: number, from: number, to: number): readonly (Waiting | null)[] {
     const { invoked, latency } = this.#operations;
     return this.#ofClient.map((list) => {
-      const latest = list[firstFrom(list, operation + 1) - 1];
+      const latest = list[lowerBound(list, operation + 1) - 1];
       if (latest === undefined) return null;
       const end = (invoked[latest] as number) + (latency[latest] as number);
       const starts = kind === 'operation' && latest === operation;

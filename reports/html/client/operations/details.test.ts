@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { columnsOf } from '../../../operations/columns.ts';
+import { toColumns } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import { writtenHistory } from '../../../testing/written-history.ts';
-import { detailsOf } from './details.ts';
+import { describeOperation } from './details.ts';
 
 test('the details of an operation include its node, the leader, the faults and the error', () => {
   const { operations } = writtenHistory([
@@ -12,7 +12,7 @@ test('the details of an operation include its node, the leader, the faults and t
   ]);
   const [read, , write] = operations.map(({ id }) => id);
   const run: RunOperations = {
-    operations: columnsOf(
+    operations: toColumns(
       operations,
       { impossible: new Set(), stale: new Set([read!]) },
       new Map([[write!, 'no leader']]),
@@ -24,7 +24,7 @@ test('the details of an operation include its node, the leader, the faults and t
     ],
     leaders: [{ from: 0, to: 20, node: 'n1', role: 'leader', term: 2 }],
   };
-  expect([0, 1, 2].map((index) => detailsOf(run, index))).toEqual([
+  expect([0, 1, 2].map((index) => describeOperation(run, index))).toEqual([
     'process 7 · n1, leader in term 2 · key 17 · read 41 · invoked at 18.9340 s · 2.20 ms · stale · during partition n1 | n2 and kill n3',
     'process 3 · txn read x · invoked at 30.0000 s · no response · indeterminate · during kill n3',
     'process 4 · key 17 · write 5 · invoked at 40.0000 s · 500 ms · failed: no leader · during kill n3',

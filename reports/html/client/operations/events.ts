@@ -12,7 +12,7 @@ export interface ClusterEvent {
   readonly to: number;
 }
 
-export function eventsOf({ faults, leaders }: Pick<RunOperations, 'faults' | 'leaders'>): readonly ClusterEvent[] {
+export function clusterEvents({ faults, leaders }: Pick<RunOperations, 'faults' | 'leaders'>): readonly ClusterEvent[] {
   const events: ClusterEvent[] = [];
   for (const { from, to, kind, name } of faults) {
     const about = { fault: kind, from, to: to ?? Infinity };

@@ -1,17 +1,17 @@
 import type { OperationColumns } from '../../../operations/columns.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
-import { type Filter, type Outcome, everything } from './filter.ts';
+import { type Filter, type Outcome, noFilter } from './filter.ts';
 
 /** Longer menus slow browsers down. The search field finds the omitted entries. */
-const mostOptions = 5000;
-const mostFunctions = 12;
+const maxOptions = 5000;
+const maxFunctions = 12;
 
 /** The filter controls above the list. */
 export class FilterView {
   readonly #document: PageDocument;
   readonly #root: PageElement;
   readonly #onChange: (filter: Filter) => void;
-  #filter: Filter = everything;
+  #filter: Filter = noFilter;
 
   constructor(
     document: PageDocument,
@@ -23,24 +23,24 @@ export class FilterView {
     this.#root = root;
     this.#onChange = onChange;
     const processes = [...new Set(process)].toSorted((one, other) => one - other);
-    const keys = [...key.names.entries()].toSorted(([, one], [, other]) => inUsualOrder(one, other));
-    this.#offer(
+    const keys = [...key.names.entries()].toSorted(([, one], [, other]) => compareKeys(one, other));
+    this.#addOptions(
       'process',
       processes.map((number) => [number, `process ${number}`]),
     );
-    this.#offer(
+    this.#addOptions(
       'key',
       keys.map(([index, name]) => [index, name === '' ? 'no key' : `key ${name}`]),
     );
     this.#group('f').append(
-      ...f.names.slice(0, mostFunctions).map((name, index) => {
+      ...f.names.slice(0, maxFunctions).map((name, index) => {
         const button = this.#element('button', String(index), name);
         button.setAttribute('type', 'button');
         return button;
       }),
     );
     this.#listen();
-    this.show(everything);
+    this.show(noFilter);
   }
 
   /** Sets the controls to match a filter. */
@@ -61,12 +61,12 @@ export class FilterView {
     };
     for (const name of ['process', 'key'] as const) {
       const field = this.#field(name);
-      field.addEventListener('change', () => change({ [name]: numberOf(field) }));
+      field.addEventListener('change', () => change({ [name]: numericValue(field) }));
     }
     const text = this.#field('text');
     text.addEventListener('input', () => change({ text: text.value }));
     for (const button of this.#group('f').querySelectorAll('button')) {
-      button.addEventListener('click', () => change({ f: numberOf(button) }));
+      button.addEventListener('click', () => change({ f: numericValue(button) }));
     }
     for (const button of this.#group('outcome').querySelectorAll('button')) {
       button.addEventListener('click', () =>
@@ -75,9 +75,9 @@ export class FilterView {
     }
   }
 
-  #offer(name: 'process' | 'key', options: readonly (readonly [value: number, text: string])[]): void {
+  #addOptions(name: 'process' | 'key', options: readonly (readonly [value: number, text: string])[]): void {
     this.#field(name).append(
-      ...options.slice(0, mostOptions).map(([value, text]) => this.#element('option', String(value), text)),
+      ...options.slice(0, maxOptions).map(([value, text]) => this.#element('option', String(value), text)),
     );
   }
 
@@ -97,8 +97,8 @@ export class FilterView {
   }
 }
 
-const numberOf = ({ value }: PageElement): number | null => (value === '' ? null : Number(value));
+const numericValue = ({ value }: PageElement): number | null => (value === '' ? null : Number(value));
 
 /** Compares by length first, so that k2 sorts before k10. */
-const inUsualOrder = (one: string, other: string): number =>
+const compareKeys = (one: string, other: string): number =>
   one.length - other.length || (one < other ? -1 : Number(one > other));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { columnsOf } from '../../../operations/columns.ts';
+import { toColumns } from '../../../operations/columns.ts';
 import { writtenHistory } from '../../../testing/written-history.ts';
-import { type Filter, everything, matching, showing } from './filter.ts';
+import { type Filter, noFilter, applyFilter, relaxFilter } from './filter.ts';
 
 const { operations } = writtenHistory([
   { process: 1, f: 'write', key: 'x', input: 'Blue', from: 0, to: 1, node: 'n1' },
@@ -11,12 +11,12 @@ const { operations } = writtenHistory([
   { process: 1, f: 'write', key: 'y', input: 9, from: 8, to: null },
 ]);
 const ids = operations.map(({ id }) => id);
-const columns = columnsOf(
+const columns = toColumns(
   operations,
   { impossible: new Set([ids[1]!]), stale: new Set([ids[1]!, ids[2]!]) },
   new Map([[ids[3]!, 'Disk is BLUE']]),
 );
-const found = (filter: Partial<Filter>): number[] => [...matching(columns, { ...everything, ...filter })];
+const found = (filter: Partial<Filter>): number[] => [...applyFilter(columns, { ...noFilter, ...filter })];
 
 describe('a filter finds operations', () => {
   test.each<[string, Partial<Filter>, number[]]>([
@@ -40,6 +40,6 @@ describe('a filter finds operations', () => {
 
 test('revealing an operation clears only the filters that hide it', () => {
   const filter: Filter = { process: 2, key: 0, f: null, outcome: 'ok', text: 'blue' };
-  expect(showing(columns, filter, 2)).toEqual({ ...filter, process: null, key: null });
-  expect(showing(columns, filter, 1)).toEqual(filter);
+  expect(relaxFilter(columns, filter, 2)).toEqual({ ...filter, process: null, key: null });
+  expect(relaxFilter(columns, filter, 1)).toEqual(filter);
 });

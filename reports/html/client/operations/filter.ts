@@ -14,11 +14,11 @@ export interface Filter {
 
 export type Outcome = (typeof outcomes)[number] | keyof typeof flags;
 
-export const everything: Filter = { process: null, key: null, f: null, outcome: null, text: '' };
+export const noFilter: Filter = { process: null, key: null, f: null, outcome: null, text: '' };
 
 /** Returns the indexes of the matching operations, in invocation order. */
-export function matching(operations: OperationColumns, filter: Filter): Uint32Array {
-  const tests = testsOf(operations, filter);
+export function applyFilter(operations: OperationColumns, filter: Filter): Uint32Array {
+  const tests = conditions(operations, filter);
   const found = new Uint32Array(operations.length);
   let count = 0;
   for (let index = 0; index < operations.length; index++) {
@@ -28,22 +28,22 @@ export function matching(operations: OperationColumns, filter: Filter): Uint32Ar
 }
 
 /** Returns the filter without the conditions that hide the operation at `index`. */
-export function showing(operations: OperationColumns, filter: Filter, index: number): Filter {
-  const hiding = testsOf(operations, filter).filter(([, matches]) => !matches(index));
-  return { ...filter, ...Object.fromEntries(hiding.map(([name]) => [name, everything[name]])) };
+export function relaxFilter(operations: OperationColumns, filter: Filter, index: number): Filter {
+  const hiding = conditions(operations, filter).filter(([, matches]) => !matches(index));
+  return { ...filter, ...Object.fromEntries(hiding.map(([name]) => [name, noFilter[name]])) };
 }
 
 type Test = readonly [name: keyof Filter, matches: (index: number) => boolean];
 
 /** Returns the conditions of a filter, cheapest first. */
-function testsOf(operations: OperationColumns, { process, key, f, outcome, text }: Filter): readonly Test[] {
+function conditions(operations: OperationColumns, { process, key, f, outcome, text }: Filter): readonly Test[] {
   const tests: Test[] = [];
   const wanted = text.trim().toLowerCase();
   if (process !== null) tests.push(['process', (index) => operations.process[index] === process]);
   if (key !== null) tests.push(['key', (index) => operations.key.index[index] === key]);
   if (f !== null) tests.push(['f', (index) => operations.f.index[index] === f]);
   if (outcome !== null) tests.push(['outcome', outcomeTest(operations, outcome)]);
-  if (wanted !== '') tests.push(['text', (index) => textOf(operations, index).toLowerCase().includes(wanted)]);
+  if (wanted !== '') tests.push(['text', (index) => searchText(operations, index).toLowerCase().includes(wanted)]);
   return tests;
 }
 
@@ -55,5 +55,5 @@ function outcomeTest({ type, marked }: OperationColumns, outcome: Outcome): Test
   return (index) => type[index] === wanted;
 }
 
-const textOf = ({ key, node, text, error }: OperationColumns, index: number): string =>
+const searchText = ({ key, node, text, error }: OperationColumns, index: number): string =>
   [key.names[key.index[index] as number], text(index), node.names[node.index[index] as number], error(index)].join(' ');

@@ -14,7 +14,7 @@ const margin = 8;
  */
 export class ListView {
   readonly #list: PageElement;
-  readonly #space: PageElement;
+  readonly #body: PageElement;
   readonly #view: RowView;
   readonly #onCurrent: (row: Row | null) => void;
   readonly #drawn = new Map<number, PageElement>();
@@ -24,7 +24,7 @@ export class ListView {
   /** `onCurrent` is called with the newly selected row, or with null if the selection is cleared. */
   constructor(list: PageElement, rows: Rows, view: RowView, onCurrent: (row: Row | null) => void) {
     this.#list = list;
-    this.#space = list.querySelector('[data-rows]') as PageElement;
+    this.#body = list.querySelector('[data-rows]') as PageElement;
     this.#rows = rows;
     this.#view = view;
     this.#onCurrent = onCurrent;
@@ -39,10 +39,10 @@ export class ListView {
     for (const element of this.#drawn.values()) element.remove();
     this.#drawn.clear();
     this.#rows = rows;
-    this.#space.style.setProperty('height', `${rows.length * rowHeight}px`);
+    this.#body.style.setProperty('height', `${rows.length * rowHeight}px`);
     this.#list.setAttribute('aria-rowcount', String(rows.length + 1));
     this.#list.scrollTop = 0;
-    this.select(current?.kind === 'operation' ? rows.of(current.operation) : null, true);
+    this.select(current?.kind === 'operation' ? rows.rowOf(current.operation) : null, true);
   }
 
   /** Selects a row and scrolls it into view. If `isJump` is set and the row was not visible, it is centered. */
@@ -53,7 +53,7 @@ export class ListView {
     this.draw();
     this.#mark(true);
     if (row === null) this.#list.removeAttribute('aria-activedescendant');
-    else this.#list.setAttribute('aria-activedescendant', idOf(row));
+    else this.#list.setAttribute('aria-activedescendant', rowId(row));
     this.#onCurrent(row === null ? null : this.#rows.at(row));
   }
 
@@ -70,13 +70,13 @@ export class ListView {
   }
 
   #add(row: number): void {
-    const element = this.#view.of(this.#rows.at(row), this.#rows.timeOf(row + 1));
-    element.setAttribute('id', idOf(row));
+    const element = this.#view.render(this.#rows.at(row), this.#rows.timeAt(row + 1));
+    element.setAttribute('id', rowId(row));
     // The first row is the header.
     element.setAttribute('aria-rowindex', String(row + 2));
     element.style.setProperty('top', `${row * rowHeight}px`);
     this.#drawn.set(row, element);
-    this.#space.append(element);
+    this.#body.append(element);
     if (row === this.#current) this.#mark(true);
   }
 
@@ -105,4 +105,4 @@ export class ListView {
   }
 }
 
-const idOf = (row: number): string => `row-${row}`;
+const rowId = (row: number): string => `row-${row}`;

@@ -3,12 +3,12 @@ import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import type { PageElement, PageWindow } from '../dom.ts';
-import { operationIn } from '../go-to.ts';
-import { Clients, mostClients } from './clients.ts';
-import { detailsOf } from './details.ts';
-import { type ClusterEvent, eventsOf } from './events.ts';
+import { parseOperationId } from '../go-to.ts';
+import { Clients, maxClients } from './clients.ts';
+import { describeOperation } from './details.ts';
+import { type ClusterEvent, clusterEvents } from './events.ts';
 import { FilterView } from './filter-view.ts';
-import { type Filter, everything, matching, showing } from './filter.ts';
+import { type Filter, noFilter, applyFilter, relaxFilter } from './filter.ts';
 import { ListView } from './list-view.ts';
 import { RowView } from './row-view.ts';
 import { type Row, Rows } from './rows.ts';
@@ -20,7 +20,7 @@ export class OperationsView {
   readonly #events: readonly ClusterEvent[];
   readonly #filters: FilterView;
   readonly #list: ListView;
-  #filter: Filter = everything;
+  #filter: Filter = noFilter;
   #rows: Rows;
 
   constructor(page: PageWindow, root: PageElement, run: RunOperations) {
@@ -29,9 +29,9 @@ export class OperationsView {
     this.#page = page;
     this.#root = root;
     this.#run = run;
-    this.#events = eventsOf(run);
-    this.#rows = this.#listed(everything);
-    const clients = concurrency <= mostClients ? new Clients(operations, concurrency) : null;
+    this.#events = clusterEvents(run);
+    this.#rows = this.#listed(noFilter);
+    const clients = concurrency <= maxClients ? new Clients(operations, concurrency) : null;
     root.style.setProperty('--clients', String(clients === null ? 0 : concurrency));
     const marks = [...root.querySelectorAll('[data-mark]')].map((mark) => [mark.dataset['mark'] ?? '', mark] as const);
     const view = new RowView(document, run, clients, new Map(marks));
@@ -45,12 +45,12 @@ export class OperationsView {
     this.#page.addEventListener('hashchange', () => this.#follow());
     this.#count();
     const firstImpossible = this.#run.operations.marked.findIndex((marked) => (marked & flags.impossible) !== 0);
-    if (firstImpossible !== -1) this.#list.select(this.#rows.of(firstImpossible), true);
+    if (firstImpossible !== -1) this.#list.select(this.#rows.rowOf(firstImpossible), true);
     this.#follow();
   }
   #listed(filter: Filter): Rows {
     const { operations } = this.#run;
-    return new Rows(matching(operations, filter), operations.invoked, this.#events);
+    return new Rows(applyFilter(operations, filter), operations.invoked, this.#events);
   }
 
   #apply(filter: Filter): void {
@@ -70,22 +70,21 @@ export class OperationsView {
 
   /** Navigates to the operation in the URL fragment. */
   #follow(): void {
-    const id = operationIn(this.#page.location.hash);
+    const id = parseOperationId(this.#page.location.hash);
     if (id === null) return;
     const { operations } = this.#run;
     const index = operations.id.indexOf(id);
     if (index === -1) {
       this.#part('details').textContent = `Operation ${id} is not included in this page. Look for it in history.jsonl.`;
-      `Operation ${id} is not in this page, but it may be in the history.`;
       this.#part('details').scrollIntoView({ block: 'nearest' });
       return;
     }
-    if (this.#rows.of(index) === null) {
-      const filter = showing(operations, this.#filter, index);
+    if (this.#rows.rowOf(index) === null) {
+      const filter = relaxFilter(operations, this.#filter, index);
       this.#filters.show(filter);
       this.#apply(filter);
     }
-    this.#list.select(this.#rows.of(index), true);
+    this.#list.select(this.#rows.rowOf(index), true);
     const list = this.#part('list');
     this.#root.scrollIntoView({ block: 'nearest' });
     list.scrollIntoView({ block: 'nearest' });
@@ -102,7 +101,7 @@ export class OperationsView {
       link.setAttribute('href', `#operation-${id}`);
       link.textContent = `Operation ${id}`;
       details.replaceChildren(link);
-      details.append(` · ${detailsOf(this.#run, row.operation)}`);
+      details.append(` · ${describeOperation(this.#run, row.operation)}`);
     }
   }
 

@@ -3,15 +3,15 @@ import { type OperationColumns, flags, outcomes } from '../../../operations/colu
 
 export interface ShownOutcome {
   readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'impossible';
-  readonly word: string;
+  readonly label: string;
 }
 
-const words = { ok: 'ok', fail: 'failed', info: 'indeterminate' } as const;
+const outcomeLabels = { ok: 'ok', fail: 'failed', info: 'indeterminate' } as const;
 
-export function outcomeOf({ type, marked }: OperationColumns, index: number): ShownOutcome {
+export function displayOutcome({ type, marked }: OperationColumns, index: number): ShownOutcome {
   const outcome = outcomes[type[index] as number] ?? 'info';
   const flagged = marked[index] as number;
-  if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', word: 'impossible' };
-  if ((flagged & flags.stale) !== 0) return { mark: 'stale', word: 'stale' };
-  return { mark: outcome, word: words[outcome] };
+  if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', label: 'impossible' };
+  if ((flagged & flags.stale) !== 0) return { mark: 'stale', label: 'stale' };
+  return { mark: outcome, label: outcomeLabels[outcome] };
 }

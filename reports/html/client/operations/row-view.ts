@@ -1,5 +1,5 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
-import { firstFrom } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/first-from.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import { duration } from '../../../wording.ts';
 import { faultClass, functionClass } from '../../marks.ts';
@@ -8,7 +8,7 @@ import { Clients } from './clients.ts';
 import type { ClusterEvent } from './events.ts';
 import { FaultRail } from './fault-rail.ts';
 import { leadersAt } from './leaders-at.ts';
-import { outcomeOf } from './outcome.ts';
+import { displayOutcome } from './outcome.ts';
 import type { Row } from './rows.ts';
 
 export class RowView {
@@ -34,7 +34,7 @@ export class RowView {
   }
 
   /** Creates the element of a row. `next` is the time of the following row. */
-  of(row: Row, next: number): PageElement {
+  render(row: Row, next: number): PageElement {
     return row.kind === 'event' ? this.#event(row.event, next) : this.#operation(row.operation, next);
   }
 
@@ -44,12 +44,12 @@ export class RowView {
     const time = operations.invoked[index] as number;
     const latency = operations.latency[index] as number;
     const name = f.names[f.index[index] as number] as string;
-    const answering = node.names[node.index[index] as number] as string;
-    const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === answering)?.role ?? '';
-    const { mark, word } = outcomeOf(operations, index);
+    const nodeName = node.names[node.index[index] as number] as string;
+    const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === nodeName)?.role ?? '';
+    const { mark, label: word } = displayOutcome(operations, index);
     const row = this.#row(time, this.#waiting('operation', index, time, next), [
       this.#cell('process', `process ${process[index]}`),
-      this.#cell('node', answering, this.#part('more', role)),
+      this.#cell('node', nodeName, this.#part('more', role)),
       this.#cell('key', key.names[key.index[index] as number] as string),
       this.#cell(`call ${functionClass(name)}`, this.#part('f', name), text(index).slice(name.length)),
       this.#cell(
@@ -57,7 +57,7 @@ export class RowView {
         this.#bar(latency),
         latency === Infinity ? '–' : duration(latency * 1e9),
       ),
-      this.#cell('outcome', this.#markOf(mark), this.#part('word', word), this.#part('more', error(index))),
+      this.#cell('outcome', this.#icon(mark), this.#part('word', word), this.#part('more', error(index))),
     ]);
     row.setAttribute('data-outcome', mark);
     row.setAttribute('data-go', String(operations.id[index]));
@@ -65,7 +65,7 @@ export class RowView {
   }
 
   #event({ at, fault, text }: ClusterEvent, next: number): PageElement {
-    const last = firstFrom(this.#run.operations.invoked, at) - 1;
+    const last = lowerBound(this.#run.operations.invoked, at) - 1;
     const sign = fault === null ? [] : [this.#part(`swatch ${faultClass(fault)}`)];
     return this.#row(at, this.#waiting('event', last, at, next), [this.#cell('event', ...sign, text)]);
   }
@@ -81,13 +81,13 @@ export class RowView {
   /** Creates a column per client, with a line while its operation is in flight. */
   #waiting(kind: Row['kind'], index: number, from: number, to: number): PageElement {
     const { f } = this.#run.operations;
-    const places = (this.#clients?.during(kind, index, from, to) ?? []).map((waiting) => {
+    const columns = (this.#clients?.during(kind, index, from, to) ?? []).map((waiting) => {
       if (waiting === null) return this.#part('');
       const { operation, starts, continues } = waiting;
       const colour = functionClass(f.names[f.index[operation] as number] as string);
       return this.#part('', this.#part(`${colour} ${starts ? 'starts' : ''} ${continues ? 'continues' : ''}`));
     });
-    return this.#part('clients', ...places);
+    return this.#part('clients', ...columns);
   }
 
   /** Creates a latency bar on a logarithmic scale from 0.1 ms to 10 s. */
@@ -97,7 +97,7 @@ export class RowView {
     return this.#part('track', bar);
   }
 
-  #markOf(outcome: string): PageElement {
+  #icon(outcome: string): PageElement {
     return this.#marks.get(outcome)?.cloneNode(true) ?? this.#part('');
   }
 

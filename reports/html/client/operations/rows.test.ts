@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import { eventsOf } from './events.ts';
+import { clusterEvents } from './events.ts';
 import { Rows } from './rows.ts';
 
 const invoked = Float64Array.of(0, 1, 2, 3, 4, 5);
@@ -18,13 +18,13 @@ const cluster: Pick<RunOperations, 'faults' | 'leaders'> = {
 
 /** Returns the index of each operation row and the text of each event row. */
 const shown = (rows: Rows): readonly (number | string)[] =>
-  Array.from({ length: rows.length }, (_, place) => {
-    const row = rows.at(place);
+  Array.from({ length: rows.length }, (_, index) => {
+    const row = rows.at(index);
     return row.kind === 'event' ? row.event.text : row.operation;
   });
 
 const listed = (...operations: readonly number[]): Rows =>
-  new Rows(Uint32Array.from(operations), invoked, eventsOf(cluster));
+  new Rows(Uint32Array.from(operations), invoked, clusterEvents(cluster));
 
 describe('the rows', () => {
   test('list all operations and events in time order', () => {
@@ -60,10 +60,10 @@ describe('the rows', () => {
 
   test('can be looked up by operation, and have a time', () => {
     const rows = listed(0, 1, 2, 3, 4, 5);
-    const places = Array.from(invoked.keys(), (operation) => rows.of(operation));
-    expect(places).toEqual([1, 2, 5, 6, 8, 10]);
-    expect(places.map((place) => rows.timeOf(place ?? 0))).toEqual([...invoked]);
-    expect([rows.timeOf(3), rows.timeOf(11)]).toEqual([1.5, Infinity]);
-    expect(listed(1, 4).of(2)).toBeNull();
+    const indexes = Array.from(invoked.keys(), (operation) => rows.rowOf(operation));
+    expect(indexes).toEqual([1, 2, 5, 6, 8, 10]);
+    expect(indexes.map((index) => rows.timeAt(index ?? 0))).toEqual([...invoked]);
+    expect([rows.timeAt(3), rows.timeAt(11)]).toEqual([1.5, Infinity]);
+    expect(listed(1, 4).rowOf(2)).toBeNull();
   });
 });

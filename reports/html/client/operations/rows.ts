@@ -1,5 +1,5 @@
 /** The rows of the list: operations interleaved with cluster events. */
-import { firstFrom } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/first-from.ts';
 import type { ClusterEvent } from './events.ts';
 
 export type Row =
@@ -24,8 +24,8 @@ export class Rows {
     const times = isWhole ? invoked : new Float64Array(operations).map((operation) => invoked[operation] as number);
     this.operations = operations;
     this.#invoked = invoked;
-    this.#events = events.filter(({ from, to }) => isWhole || (times[firstFrom(times, from)] ?? Infinity) < to);
-    this.#before = Uint32Array.from(this.#events, ({ at }) => firstFrom(times, at));
+    this.#events = events.filter(({ from, to }) => isWhole || (times[lowerBound(times, from)] ?? Infinity) < to);
+    this.#before = Uint32Array.from(this.#events, ({ at }) => lowerBound(times, at));
     this.#eventRows = this.#before.map((before, earlier) => before + earlier);
   }
 
@@ -34,22 +34,22 @@ export class Rows {
   }
 
   at(row: number): Row {
-    const earlier = firstFrom(this.#eventRows, row);
+    const earlier = lowerBound(this.#eventRows, row);
     const event = this.#events[earlier];
     if (event !== undefined && this.#eventRows[earlier] === row) return { kind: 'event', event };
     return { kind: 'operation', operation: this.operations[row - earlier] as number };
   }
 
   /** Returns the time of a row, or Infinity past the last row. */
-  timeOf(row: number): number {
+  timeAt(row: number): number {
     if (row >= this.length) return Infinity;
     const found = this.at(row);
     return found.kind === 'event' ? found.event.at : (this.#invoked[found.operation] as number);
   }
 
   /** Returns the row of an operation, or null if it is not listed. */
-  of(operation: number): number | null {
-    const place = firstFrom(this.operations, operation);
-    return this.operations[place] === operation ? place + firstFrom(this.#before, place + 1) : null;
+  rowOf(operation: number): number | null {
+    const index = lowerBound(this.operations, operation);
+    return this.operations[index] === operation ? index + lowerBound(this.#before, index + 1) : null;
   }
 }

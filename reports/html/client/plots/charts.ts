@@ -16,4 +16,4 @@ Chart.register(Filler, Legend, LineController, LineElement, LinearScale, Logarit
 
 export type PageChart = Chart<'line'>;
 
-export const chartOn = (canvas: PageElement, plot: Plot): PageChart => new Chart(canvas, plot);
+export const createChart = (canvas: PageElement, plot: Plot): PageChart => new Chart(canvas, plot);

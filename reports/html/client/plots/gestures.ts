@@ -4,25 +4,25 @@
  */
 import type { TimeSpan } from '../../../plots/plotted-run.ts';
 import type { PageElement, PageEvent } from '../dom.ts';
-import { type Hold, held, moved, zoomed } from './time-range.ts';
+import { type Grip, drag, pan, zoom } from './time-range.ts';
 
 export interface Plots {
   readonly shown: TimeSpan;
   /** Shows a time range, or the whole run if `span` is null. */
   show(span: TimeSpan | null): void;
   /** Returns the horizontal position of an event, from 0 at the left edge of the plots to 1 at the right. */
-  placeOf(event: PageEvent): number;
+  positionOf(event: PageEvent): number;
   /** Highlights the range between two positions during a drag. Null clears the highlight. */
-  mark(places: readonly [number, number] | null): void;
+  mark(positions: readonly [number, number] | null): void;
   click(event: PageEvent): void;
 }
 
 /** A movement of fewer pixels than this is a click, not a drag. */
-const slack = 5;
+const dragThreshold = 5;
 
 interface Pointer {
   readonly x: number;
-  readonly hold: Hold;
+  readonly hold: Grip;
   readonly selects: boolean;
   readonly isDragged: boolean;
 }
@@ -36,7 +36,7 @@ export class Gestures {
   }
 
   listen(element: PageElement): void {
-    element.addEventListener('pointerdown', (event) => this.#begin(element, event));
+    element.addEventListener('pointerdown', (event) => this.#start(element, event));
     element.addEventListener('pointermove', (event) => this.#move(event));
     element.addEventListener('pointerup', (event) => this.#end(event));
     element.addEventListener('pointercancel', (event) => this.#forget(event));
@@ -46,13 +46,13 @@ export class Gestures {
 
   #timeAt(event: PageEvent): number {
     const { from, to } = this.#plots.shown;
-    return from + this.#plots.placeOf(event) * (to - from);
+    return from + this.#plots.positionOf(event) * (to - from);
   }
 
-  #begin(element: PageElement, event: PageEvent): void {
+  #start(element: PageElement, event: PageEvent): void {
     if (event.button !== 0) return;
     element.setPointerCapture(event.pointerId);
-    const hold = { time: this.#timeAt(event), place: this.#plots.placeOf(event) };
+    const hold = { time: this.#timeAt(event), position: this.#plots.positionOf(event) };
     const selects = event.pointerType !== 'touch' && !event.shiftKey;
     this.#pointers.set(event.pointerId, { x: event.clientX, hold, selects, isDragged: false });
   }
@@ -60,13 +60,13 @@ export class Gestures {
   #move(event: PageEvent): void {
     const pointer = this.#pointers.get(event.pointerId);
     if (pointer === undefined) return;
-    if (!pointer.isDragged && Math.abs(event.clientX - pointer.x) < slack) return;
-    const place = this.#plots.placeOf(event);
-    if (pointer.selects) this.#plots.mark([pointer.hold.place, place]);
-    const hold = pointer.selects ? pointer.hold : { ...pointer.hold, place };
+    if (!pointer.isDragged && Math.abs(event.clientX - pointer.x) < dragThreshold) return;
+    const position = this.#plots.positionOf(event);
+    if (pointer.selects) this.#plots.mark([pointer.hold.position, position]);
+    const hold = pointer.selects ? pointer.hold : { ...pointer.hold, position };
     this.#pointers.set(event.pointerId, { ...pointer, hold, isDragged: true });
     const holds = [...this.#pointers.values()].filter(({ selects }) => !selects).map((one) => one.hold);
-    if (holds.length > 0) this.#plots.show(held(this.#plots.shown, holds));
+    if (holds.length > 0) this.#plots.show(drag(this.#plots.shown, holds));
   }
 
   #end(event: PageEvent): void {
@@ -90,8 +90,8 @@ export class Gestures {
     const { shown } = this.#plots;
     const isSideways = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
     if (event.ctrlKey || event.metaKey) {
-      this.#plots.show(zoomed(shown, Math.exp(Math.max(-1, Math.min(event.deltaY / 200, 1))), this.#timeAt(event)));
-    } else if (isSideways) this.#plots.show(moved(shown, (event.deltaX || event.deltaY) / 1000));
+      this.#plots.show(zoom(shown, Math.exp(Math.max(-1, Math.min(event.deltaY / 200, 1))), this.#timeAt(event)));
+    } else if (isSideways) this.#plots.show(pan(shown, (event.deltaX || event.deltaY) / 1000));
     else return;
     event.preventDefault();
   }
@@ -99,11 +99,11 @@ export class Gestures {
   #key(event: PageEvent): void {
     const { shown } = this.#plots;
     const spans: { readonly [key: string]: TimeSpan | null | undefined } = {
-      ArrowLeft: moved(shown, -0.2),
-      ArrowRight: moved(shown, 0.2),
-      '+': zoomed(shown, 0.5),
-      '=': zoomed(shown, 0.5),
-      '-': zoomed(shown, 2),
+      ArrowLeft: pan(shown, -0.2),
+      ArrowRight: pan(shown, 0.2),
+      '+': zoom(shown, 0.5),
+      '=': zoom(shown, 0.5),
+      '-': zoom(shown, 2),
       Escape: null,
       '0': null,
     };

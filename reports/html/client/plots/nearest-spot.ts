@@ -1,10 +1,10 @@
-import type { Spot } from '../../../plots/latency-plot.ts';
+import type { Point } from '../../../plots/latency-plot.ts';
 import type { PageChart } from './charts.ts';
 
 /** The maximum distance from the pointer to a point, in pixels. */
-const reach = 12;
+const maxDistance = 12;
 
-export interface NearestSpot {
+export interface NearestPoint {
   readonly x: number;
   readonly y: number;
   /** The index of the operation. */
@@ -12,17 +12,17 @@ export interface NearestSpot {
 }
 
 /** Returns the point of the latency plot that is nearest to (x, y), or null if none is within `maxDistance`. */
-export function nearestSpot({ data, scales }: PageChart, x: number, y: number): NearestSpot | null {
-  let nearest: NearestSpot | null = null;
-  let least = reach;
+export function findNearestPoint({ data, scales }: PageChart, x: number, y: number): NearestPoint | null {
+  let nearest: NearestPoint | null = null;
+  let best = maxDistance;
   for (const { data: spots } of data.datasets) {
-    for (const spot of spots as unknown as readonly Spot[]) {
+    for (const spot of spots as unknown as readonly Point[]) {
       const left = scales['x']?.getPixelForValue(spot.x) ?? NaN;
-      if (Math.abs(left - x) > least) continue;
+      if (Math.abs(left - x) > best) continue;
       const top = scales['y']?.getPixelForValue(spot.y) ?? NaN;
       const distance = Math.hypot(left - x, top - y);
-      if (distance >= least) continue;
-      least = distance;
+      if (distance >= best) continue;
+      best = distance;
       nearest = { x: left, y: top, operation: spot.operation };
     }
   }

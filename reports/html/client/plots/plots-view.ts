@@ -3,21 +3,21 @@
  */
 import type { Plot, View } from '../../../plots/frame.ts';
 import { latencyPlot } from '../../../plots/latency-plot.ts';
-import type { Look } from '../../../plots/look.ts';
+import type { Appearance } from '../../../plots/look.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { quantilesPlot } from '../../../plots/quantiles-plot.ts';
 import { ratePlot } from '../../../plots/rate-plot.ts';
-import { type Surrounding, rowsOf } from '../../../plots/surroundings.ts';
-import { rowHeight, surroundingAt } from '../../../plots/surroundings-plugin.ts';
-import { detailsOf } from '../operations/details.ts';
+import { type Annotation, annotationRows } from '../../../plots/surroundings.ts';
+import { rowHeight, annotationAt } from '../../../plots/surroundings-plugin.ts';
+import { describeOperation } from '../operations/details.ts';
 import { sans } from '../../style/fonts.ts';
 import type { PageElement, PageEvent, PageWindow } from '../dom.ts';
 import { goTo } from '../go-to.ts';
-import { type PageChart, chartOn } from './charts.ts';
+import { type PageChart, createChart } from './charts.ts';
 import { Gestures, type Plots } from './gestures.ts';
-import { type NearestSpot, nearestSpot } from './nearest-spot.ts';
-import { momentText, noteOn } from './texts.ts';
-import { surrounded, within } from './time-range.ts';
+import { type NearestPoint, findNearestPoint } from './nearest-spot.ts';
+import { describeTime, describeView } from './texts.ts';
+import { padRange, clampRange } from './time-range.ts';
 
 /** The plots from top to bottom. */
 const definitions: readonly ((run: PlottedRun, view: View) => Plot)[] = [latencyPlot, quantilesPlot, ratePlot];
@@ -41,21 +41,21 @@ export class PlotsView implements Plots {
   }
 
   start(): void {
-    this.#root.style.setProperty('--rows', `${rowsOf(this.#run).length * rowHeight}px`);
+    this.#root.style.setProperty('--rows', `${annotationRows(this.#run).length * rowHeight}px`);
     this.#redraw(this.#theme());
     this.#page.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw(this.#theme()));
     this.#page.addEventListener('beforeprint', () => this.#redraw('light'));
     this.#page.addEventListener('afterprint', () => this.#redraw(this.#theme()));
     const track = this.#part('track');
     new Gestures(this).listen(track);
-    track.addEventListener('pointermove', (event) => this.#read(event));
-    track.addEventListener('pointerleave', () => this.#read(null));
+    track.addEventListener('pointermove', (event) => this.#updateStatus(event));
+    track.addEventListener('pointerleave', () => this.#updateStatus(null));
     this.#part('whole').addEventListener('click', () => this.show(null));
     const menu = this.#part('zoom-to');
     menu.addEventListener('change', () => {
       const { value } = menu;
       const [from = NaN, to = NaN] = value.split(' ').map(Number);
-      this.show(value === '' ? null : surrounded({ from, to }));
+      this.show(value === '' ? null : padRange({ from, to }));
       menu.value = value;
     });
   }
@@ -65,68 +65,68 @@ export class PlotsView implements Plots {
   }
 
   show(span: TimeSpan | null): void {
-    this.#shown = span === null ? this.#whole : within(span, this.#whole);
+    this.#shown = span === null ? this.#whole : clampRange(span, this.#whole);
     this.#part('zoom-to').value = '';
     this.#page.requestAnimationFrame(() => this.#update());
   }
-  placeOf({ clientX }: PageEvent): number {
+  positionOf({ clientX }: PageEvent): number {
     const { left, right } = this.#area();
     return Math.max(0, Math.min((clientX - left) / (right - left), 1));
   }
 
-  mark(places: readonly [number, number] | null): void {
+  mark(positions: readonly [number, number] | null): void {
     const selection = this.#part('selection');
-    selection.hidden = places === null;
-    if (places === null) return;
+    selection.hidden = positions === null;
+    if (positions === null) return;
     const { left, right, offset } = this.#area();
-    const [from = 0, to = 0] = places.toSorted((one, other) => one - other);
+    const [from = 0, to = 0] = positions.toSorted((one, other) => one - other);
     selection.style.setProperty('left', `${left - offset + from * (right - left)}px`);
     selection.style.setProperty('width', `${(to - from) * (right - left)}px`);
   }
 
   click(event: PageEvent): void {
-    const { spot, surrounding } = this.#under(event);
-    if (surrounding !== null) this.show(surrounded(surrounding));
+    const { spot, annotation } = this.#hitTest(event);
+    if (annotation !== null) this.show(padRange(annotation));
     else if (spot !== null) goTo(this.#page, this.#run.operations.id[spot.operation] as number);
   }
 
   /** Describes the item under the pointer. `event` is null when the pointer is outside the plots. */
-  #read(event: PageEvent | null): void {
+  #updateStatus(event: PageEvent | null): void {
     const cross = this.#part('cross');
     const ring = this.#part('ring');
-    const reading = this.#part('status');
-    const under = event === null ? null : this.#under(event);
+    const status = this.#part('status');
+    const under = event === null ? null : this.#hitTest(event);
     cross.hidden = event === null;
     ring.hidden = under?.spot == null;
     if (event === null || under === null) {
-      reading.textContent = noteOn(this.#run, this.#shown, this.#spots());
+      status.textContent = describeView(this.#run, this.#shown, this.#spots());
       return;
     }
     const { left, right, offset } = this.#area();
-    const place = this.placeOf(event);
-    cross.style.setProperty('left', `${left - offset + place * (right - left)}px`);
-    this.#part('track').classList.toggle('clickable', under.spot !== null || under.surrounding !== null);
-    const time = this.#shown.from + place * (this.#shown.to - this.#shown.from);
-    const { spot, surrounding } = under;
+    const position = this.positionOf(event);
+    cross.style.setProperty('left', `${left - offset + position * (right - left)}px`);
+    this.#part('track').classList.toggle('clickable', under.spot !== null || under.annotation !== null);
+    const time = this.#shown.from + position * (this.#shown.to - this.#shown.from);
+    const { spot, annotation } = under;
     if (spot !== null) {
       ring.style.setProperty('left', `${left - offset + spot.x - (this.#charts[0]?.chartArea.left ?? 0)}px`);
       ring.style.setProperty('top', `${spot.y + under.top}px`);
     }
-    reading.textContent =
+    status.textContent =
       spot !== null
-        ? `${detailsOf(this.#run, spot.operation)} · click to show in the list`
-        : (surrounding?.names[0] ?? momentText(this.#run, time));
+        ? `${describeOperation(this.#run, spot.operation)} · click to show in the list`
+        : (annotation?.names[0] ?? describeTime(this.#run, time));
   }
 
-  #under({ clientX, clientY }: PageEvent): { spot: NearestSpot | null; surrounding: Surrounding | null; top: number } {
+  #hitTest({ clientX, clientY }: PageEvent): { spot: NearestPoint | null; annotation: Annotation | null; top: number } {
     const [chart] = this.#charts;
     const [canvas] = this.#canvases;
-    if (chart === undefined || canvas === undefined) return { spot: null, surrounding: null, top: 0 };
+    if (chart === undefined || canvas === undefined) return { spot: null, annotation: null, top: 0 };
     const { left, top } = canvas.getBoundingClientRect();
     const [x, y] = [clientX - left, clientY - top];
     return {
-      spot: nearestSpot(chart, x, y),
-      surrounding: surroundingAt(chart, this.#run, x, y),
+      spot: findNearestPoint(chart, x, y),
+      annotation: annotationAt(chart, this.#run, x, y),
       top: top - this.#part('track').getBoundingClientRect().top,
     };
   }
@@ -143,26 +143,26 @@ export class PlotsView implements Plots {
     return (this.#charts[0]?.data.datasets ?? []).reduce((sum, { data }) => sum + data.length, 0);
   }
 
-  #theme(): Look['theme'] {
+  #theme(): Appearance['theme'] {
     const chosen = this.#page.document.documentElement.dataset['theme'];
     const isDark =
       chosen === undefined ? this.#page.matchMedia('(prefers-color-scheme: dark)').matches : chosen === 'dark';
     return isDark ? 'dark' : 'light';
   }
 
-  #plots(theme: Look['theme']): readonly Plot[] {
-    const look: Look = { theme, font: sans };
+  #plots(theme: Appearance['theme']): readonly Plot[] {
+    const look: Appearance = { theme, font: sans };
     const width = this.#part('track').clientWidth;
     return definitions.map((define, index) => {
       const [isNamed, isTimed] = [index === 0, index === definitions.length - 1];
-      return define(this.#run, { ...this.#shown, look, width, isNamed, isTimed });
+      return define(this.#run, { ...this.#shown, look, width, hasAnnotations: isNamed, hasTimeLabels: isTimed });
     });
   }
 
-  #redraw(theme: Look['theme']): void {
+  #redraw(theme: Appearance['theme']): void {
     for (const chart of this.#charts) chart.destroy();
-    this.#charts = this.#plots(theme).map((plot, index) => chartOn(this.#canvases[index] as PageElement, plot));
-    this.#read(null);
+    this.#charts = this.#plots(theme).map((plot, index) => createChart(this.#canvases[index] as PageElement, plot));
+    this.#updateStatus(null);
   }
 
   #update(): void {
@@ -173,7 +173,7 @@ export class PlotsView implements Plots {
       chart.update('none');
     }
     this.#part('whole').setAttribute('aria-disabled', String(this.#shown === this.#whole));
-    this.#read(null);
+    this.#updateStatus(null);
   }
 
   #part(name: 'track' | 'cross' | 'ring' | 'selection' | 'status' | 'whole' | 'zoom-to'): PageElement {

@@ -1,12 +1,12 @@
 /** The text of the status line below the plots. */
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
-import { firstFrom } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/first-from.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { moment } from '../../../wording.ts';
 import { leadersAt } from '../operations/leaders-at.ts';
 
 /** Describes the cluster at a time: `18.9340 s · partition n1 | n2 n3 · n3 leader in term 4`. */
-export function momentText({ faults, leaders }: PlottedRun, time: number): string {
+export function describeTime({ faults, leaders }: PlottedRun, time: number): string {
   const active = faults.filter(({ from, to }) => from <= time && time < (to ?? Infinity)).map(({ name }) => name);
   const leading = leadersAt(leaders, time).map(
     ({ node, role, term }) => `${node} ${role}${term === null ? '' : ` in term ${term}`}`,
@@ -15,8 +15,12 @@ export function momentText({ faults, leaders }: PlottedRun, time: number): strin
 }
 
 /** Describes how many operations are in view. `marks` is the number of points that the latency plot draws. */
-export function noteOn({ operations: { invoked }, total }: PlottedRun, { from, to }: TimeSpan, marks: number): string {
-  const shown = firstFrom(invoked, to) - firstFrom(invoked, from);
+export function describeView(
+  { operations: { invoked }, total }: PlottedRun,
+  { from, to }: TimeSpan,
+  marks: number,
+): string {
+  const shown = lowerBound(invoked, to) - lowerBound(invoked, from);
   const all =
     marks === shown
       ? `${pluralize(marks, 'operation')} in view.`
