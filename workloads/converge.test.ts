@@ -6,7 +6,7 @@ import { functionsOf, invoked, ok, play, type Played } from '../src/generators/t
 import { converge } from './converge.ts';
 
 const run = (keys: number, writeShare: number): Played[] => {
-  const values = { keys, 'write-share': writeShare };
+  const values = { keys, 'write-fraction': writeShare };
   const plan = { values, rate: 100, timeLimit: nanoseconds(1), nodeCount: 5, concurrency: 10 };
   return play({
     main: converge.generator(plan),
@@ -47,6 +47,6 @@ test('the nodes are asked for what they hold, which decides whether they converg
 
 test('a run that only writes says so, so that nobody demands a read before the end', () => {
   expect(functionsOf(calls(run(4, 1), 'main'))).not.toContain('read');
-  expect(converge.functions({ keys: 4, 'write-share': 1 })).toEqual(['write']);
-  expect(converge.functions({ keys: 4, 'write-share': 0.9 })).toEqual(['read', 'write']);
+  expect(converge.functions({ keys: 4, 'write-fraction': 1 })).toEqual(['write']);
+  expect(converge.functions({ keys: 4, 'write-fraction': 0.9 })).toEqual(['read', 'write']);
 });

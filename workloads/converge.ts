@@ -15,7 +15,7 @@ import type { OptionDefinition } from '../src/protocol/system.ts';
 const options: readonly OptionDefinition[] = [
   { name: 'keys', summary: 'Number of keys; all are in use all the time.', fallback: 10, range: [1, 200] },
   {
-    name: 'write-share',
+    name: 'write-fraction',
     summary: 'Share of the operations that write, from 0 to 1; the others read.',
     fallback: 0.5,
     range: [0.01, 1],
@@ -53,7 +53,7 @@ export const converge: Workload = {
   name: 'converge',
   summary: 'Reads and writes of single keys; in the end every node is asked for its contents, until all agree.',
   options,
-  functions: (values) => (Number(values['write-share']) === 1 ? ['write'] : operations),
+  functions: (values) => (Number(values['write-fraction']) === 1 ? ['write'] : operations),
   decides: [
     ...consistencyModels.map((model) => ({ model, dataModel: 'cas-register', operations })),
     { model: 'eventual', dataModel: 'cas-register', operations },
@@ -62,7 +62,7 @@ export const converge: Workload = {
   generator: ({ values }) =>
     new WritesAndReads(
       Array.from({ length: keyCount(values) }, () => 0),
-      Number(values['write-share']),
+      Number(values['write-fraction']),
     ),
   final: ({ values }) => finalReads({ newest: keyCount(values), sample: 0, repeats: 10 }),
 };

@@ -20,14 +20,19 @@ const options: readonly OptionDefinition[] = [
     range: [2, 1000],
   },
   {
-    name: 'read-share',
+    name: 'read-fraction',
     summary:
       'Share of the operations that read a counter, from 0 to 1; the others increment. Reserved readers come on top.',
     fallback: 0.3,
     range: [0, 0.95],
     fractions: true,
   },
-  { name: 'most', summary: 'The largest amount of an increment; the smallest is 1.', fallback: 5, range: [1, 1000] },
+  {
+    name: 'max-increment',
+    summary: 'The largest amount of an increment; the smallest is 1.',
+    fallback: 5,
+    range: [1, 1000],
+  },
 ];
 
 const operations = ['increment', 'count'];
@@ -48,10 +53,10 @@ export const counter: Workload = {
     return changesAndReads({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      readShare: Number(values['read-share']),
-      readers: values['read-share'] === 0 ? 0 : readersFor(plan),
+      readShare: Number(values['read-fraction']),
+      readers: values['read-fraction'] === 0 ? 0 : readersFor(plan),
       read: 'count',
-      change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['most'])) },
+      change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['max-increment'])) },
     });
   },
   final({ values }) {

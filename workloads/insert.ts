@@ -34,7 +34,7 @@ const options: readonly OptionDefinition[] = [
     range: [1, 1000],
   },
   {
-    name: 'hot-key-share',
+    name: 'hot-key-fraction',
     summary: 'Share of the operations that go to one of the keys, from 0 to 1, besides its equal part of the rest.',
     fallback: 0.5,
     range: [0, 1],
@@ -85,7 +85,7 @@ export const insert: Workload = {
     const settings = {
       readShare: read / (read + inserts),
       readers: read === 0 ? 0 : readersFor(plan),
-      hotShare: number(values, 'hot-key-share'),
+      hotShare: number(values, 'hot-key-fraction'),
     };
     return new InsertCalls(settings, KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), 0));
   },

@@ -17,14 +17,14 @@ const options: readonly OptionDefinition[] = [
     range: [2, 1000],
   },
   {
-    name: 'release-share',
+    name: 'release-fraction',
     summary: 'Share of the operations on a held lock that release it, from 0 to 1.',
     fallback: 0.4,
     range: [0.05, 0.95],
     fractions: true,
   },
   {
-    name: 'stranger-share',
+    name: 'non-owner-fraction',
     summary: 'Share of the other operations that try to release a lock without holding it, from 0 to 1.',
     fallback: 0.1,
     range: [0, 0.95],
@@ -45,8 +45,8 @@ export const lock: Workload = {
     lockCalls({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      releaseShare: Number(values['release-share']),
-      strangerShare: Number(values['stranger-share']),
+      releaseShare: Number(values['release-fraction']),
+      strangerShare: Number(values['non-owner-fraction']),
     }),
   final({ values }) {
     const keys = Number(values['keys']);

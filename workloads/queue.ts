@@ -18,7 +18,7 @@ const options: readonly OptionDefinition[] = [
     range: [2, 1000],
   },
   {
-    name: 'dequeue-share',
+    name: 'dequeue-fraction',
     summary: 'Share of the operations that dequeue, from 0 to 1; the others enqueue.',
     fallback: 0.45,
     range: [0.05, 0.95],
@@ -39,7 +39,7 @@ export const queue: Workload = {
     changesAndReads({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      readShare: Number(values['dequeue-share']),
+      readShare: Number(values['dequeue-fraction']),
       readers: 0,
       read: 'dequeue',
       change: { f: 'enqueue', input: (count) => count },

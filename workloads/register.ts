@@ -34,7 +34,7 @@ const options: readonly OptionDefinition[] = [
   share('write', 25),
   share('cas', 25),
   {
-    name: 'hot-key-share',
+    name: 'hot-key-fraction',
     summary: 'Share of the operations that go to one of the keys, from 0 to 1, besides its equal part of the rest.',
     fallback: 0,
     range: [0, 1],
@@ -168,7 +168,7 @@ export const register: Workload = {
     const settings = {
       shares,
       readers: shares.read === 0 ? 0 : readersFor(plan),
-      hotShare: number(values, 'hot-key-share'),
+      hotShare: number(values, 'hot-key-fraction'),
     };
     const keys = KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), unwritten);
     return new RegisterCalls(settings, keys);

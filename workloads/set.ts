@@ -20,7 +20,7 @@ const options: readonly OptionDefinition[] = [
     range: [2, 1000],
   },
   {
-    name: 'read-share',
+    name: 'read-fraction',
     summary: 'Share of the operations that read a set, from 0 to 1; the others add. Reserved readers come on top.',
     fallback: 0.3,
     range: [0, 0.95],
@@ -46,8 +46,8 @@ export const set: Workload = {
     return changesAndReads({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      readShare: Number(values['read-share']),
-      readers: values['read-share'] === 0 ? 0 : readersFor(plan),
+      readShare: Number(values['read-fraction']),
+      readers: values['read-fraction'] === 0 ? 0 : readersFor(plan),
       read: 'elements',
       change: { f: 'add', input: (count) => count },
     });

@@ -37,13 +37,13 @@ const optionsOf = ({ thing, change }: Kind): readonly OptionDefinition[] => [
     range: [2, 1000],
   },
   {
-    name: 'parts',
+    name: 'max-txn-length',
     summary: `The most reads and ${change}s that one transaction has.`,
     fallback: 4,
     range: [1, 50],
   },
   {
-    name: 'read-share',
+    name: 'read-fraction',
     summary: 'Share of reads among them, from 0 to 0.95.',
     fallback: 0.5,
     range: [0, 0.95],
@@ -97,7 +97,7 @@ export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'>
   decides: transactionModels.map((model) => ({ model, dataModel: kind.dataModel, operations: ['read', 'txn'] })),
   generator({ values }) {
     const number = (name: string): number => Number(values[name]);
-    const settings = { change: kind.change, most: number('parts'), readShare: number('read-share') };
+    const settings = { change: kind.change, most: number('max-txn-length'), readShare: number('read-fraction') };
     return new Transactions(settings, KeyRotation.of(number('keys'), number('operations-per-key'), 0));
   },
   final({ values }) {

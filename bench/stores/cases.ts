@@ -47,7 +47,7 @@ export const published: { readonly [store: string]: { readonly title: string; re
 
 const linearizable = ['--promise', 'linearizable'];
 /** Locks must be held for longer than their lease. */
-const longHeld = 'lease=2,operations-per-key=1000,release-share=0.05';
+const longHeld = 'lease=2,operations-per-key=1000,release-fraction=0.05';
 /** Long enough to replace the primary. */
 const failover = ['--nemesis', 'partition:primary', '--nemesis-interval', '8', '--time-limit', '40'];
 /** Containers share the disk of their engine, which keeps its power. */

@@ -10,7 +10,7 @@ import type { RunFolder } from '../harness/results/store.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configuredAgain } from './configuration.ts';
-import { bareFlags } from './bare-flags.ts';
+import { historyFileFlags } from './bare-flags.ts';
 import { sourceOfRun } from '../harness/results/stored-plan.ts';
 import { type Texts, textOf } from './flags.ts';
 import { correctRow } from './judged-again.ts';
@@ -19,7 +19,7 @@ import type { Terminal } from './terminal.ts';
 import { showRun } from './test-command.ts';
 
 export async function analyzeRun(path: string, flags: Texts, terminal: Terminal): Promise<number> {
-  const unused = Object.keys(bareFlags).find((flag) => flags[flag] !== undefined);
+  const unused = Object.keys(historyFileFlags).find((flag) => flags[flag] !== undefined);
   if (unused !== undefined && existsSync(path))
     throw new UsageError(
       `--${unused} works with a bare history file only. Leave it out: ${path} is a run, whose plan says how to check it.`,

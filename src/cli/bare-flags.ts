@@ -1,30 +1,22 @@
-/** The flags of `analyze`. In their own file because they load the whole library of checkers. */
+/** The flags of `analyze` for a history file. They have their own module because their descriptions load knossos-ts. */
 import { consistencyModels, fileModels, formatNames } from 'knossos-ts';
-import type { Options } from 'yargs';
-import { replayFlags, text } from './flags.ts';
+import { type Flags, inGroup, toggle, withValue } from './flag-definitions.ts';
 
-/** For a bare history file, which has no plan that says how to read and check it. */
-export const bareFlags: { readonly [flag: string]: Options } = {
-  model: text(
-    `data type or invariant of a history file: ${fileModels.join(', ')} (default: detected from its operations)`,
+export const historyFileFlags: Flags = inGroup('History files', {
+  model: withValue('NAME', `data type or invariant: ${fileModels.join(', ')} (default: detected from the operations)`),
+  models: withValue(
+    'NAMES',
+    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, isolation levels such as snapshot-isolation and serializable, or all`,
   ),
-  models: text(
-    `instead of --model, consistency models to check a history file for: all, or some of ${consistencyModels.join(', ')}; or isolation levels such as snapshot-isolation and serializable`,
+  format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
+  init: withValue('JSON', 'initial value (default null)'),
+  'time-limit': withValue('TIME', 'time limit for reading and checking (default 60s, for checking only)'),
+  ties: withValue(
+    'RULE',
+    'treat events with equal timestamps as concurrent, or as ordered by line (default concurrent)',
   ),
-  format: text(`format of the history file: ${formatNames.join(', ')} (default: detected from its first lines)`),
-  init: text('initial value, as JSON (default null)'),
-  'time-limit': text('seconds for reading and checking (default: 60 for checking)'),
-  ties: text('how to order events with the same time: concurrent, or ordered as in the file (default concurrent)'),
-  witness: { type: 'boolean', describe: 'show a valid order of the operations, if there is one' },
-  independent: {
-    type: 'boolean',
-    describe: 'EDN and JSON: values are [key value] pairs; --no-independent: they are not (default: detected)',
-  },
-  'nil-reads-match-anything': {
-    type: 'boolean',
-    describe: 'EDN and JSON: a read of nil may have returned anything, as in the test data of Knossos',
-  },
-  'allow-negative-balances': { type: 'boolean', describe: '--model bank: accounts may be overdrawn' },
-};
-
-export const analyzeFlags: { readonly [flag: string]: Options } = { ...replayFlags, ...bareFlags };
+  witness: toggle('show a valid order of the operations, if there is one'),
+  independent: toggle('EDN and JSON: read values as [key value] pairs; --no-independent does not (default: detected)'),
+  'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
+  'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
+});

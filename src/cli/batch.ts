@@ -1,4 +1,4 @@
-/** A batch is a campaign in which every seed runs the same plan: `test --test-count`, or one cell of a matrix. */
+/** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
 import { identityOf } from '../../reports/rows/summary.ts';
 import { type BatchReport, batchReport, checkedAgain, notableSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
@@ -64,10 +64,10 @@ function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total:
   const count = total - done;
   if (count === 0) return null;
   const next = repeatCommand(testOf(command, command.request.seed + done), programName(), namedStoreOf(command));
-  return { count, why: '', repeat: count === 1 ? next : `${next} --test-count ${count}` };
+  return { count, why: '', repeat: count === 1 ? next : `${next} --seeds ${count}` };
 }
 
-/** Runs `test --test-count` and resolves to the exit code. */
+/** Runs `test --seeds` and resolves to the exit code. */
 export async function batchCommand(command: TestCommand, count: number, signal: AbortSignal): Promise<number> {
   const { request, terminal, json, rows } = command;
   requireFolder(command.store, '--store');

@@ -49,7 +49,7 @@ export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<num
   const campaigns = countOf(flags, 'campaigns', ordinaryStrength.campaigns);
   const strength = {
     campaignSeconds: countOf(flags, 'campaign-seconds', ordinaryStrength.campaignSeconds, secondsOf),
-    twinRuns: countOf(flags, 'twin-runs', ordinaryStrength.twinRuns),
+    twinRuns: countOf(flags, 'control-runs', ordinaryStrength.twinRuns),
   };
   const [store, output] = [textOf(flags, 'store') ?? defaultStore, textOf(flags, 'output')];
   requireFolder(store, '--store');
@@ -185,6 +185,6 @@ function commandOf({ system, bug }: Wanted, campaigns: number, settings: Scorebo
     ...(bug === undefined ? [] : ['--bug', bug]),
     ...(nemesis === null ? [] : ['--nemesis', nemesis]),
   ];
-  const numbers = `--seed ${seed} --campaigns ${campaigns} --campaign-seconds ${campaignSeconds} --twin-runs ${twinRuns}`;
+  const numbers = `--seed ${seed} --campaigns ${campaigns} --campaign-seconds ${campaignSeconds} --control-runs ${twinRuns}`;
   return [programName(), 'bugs', ...words, numbers, '--fresh'].join(' ');
 }

@@ -1,5 +1,5 @@
 /**
- * Runs a campaign: many consecutive seeds that are judged together. `test --test-count`, `explore` and each cell of `matrix`
+ * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
  * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
  */
 import { UsageError, messageOf } from '../core/errors.ts';

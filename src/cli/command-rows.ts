@@ -11,7 +11,7 @@ import { knownRecords, newestRecords } from './known-records.ts';
 export interface CommandRowsSettings {
   readonly command: CommandRecord['command'];
   readonly store: string;
-  /** The folder of `--history`. */
+  /** The folder of `--past-results`. */
   readonly history: string | undefined;
   readonly reporters: readonly RowReporter[];
   /** Those that `--reporter` names. */

@@ -1,184 +1,211 @@
 /**
- * The commands, in the order of `--help`. Only the chosen one is loaded: loading all of them takes longer than most
- * commands take to run.
+ * The table of commands, in the order of `--help`. A command's code is loaded only when it runs, because loading all of it
+ * takes longer than most commands do.
  */
 import { readFileSync } from 'node:fs';
-import type { Options } from 'yargs';
 import {
-  type Texts,
+  type Choices,
+  type Flags,
   bugsFlags,
   cleanFlags,
   doctorFlags,
   exploreFlags,
   imagesFlags,
   listFlags,
-  partNames,
+  matrixFlags,
+  mergeFlags,
   replayFlags,
+  runsFlags,
+  serveFlags,
   testFlags,
-} from './flags.ts';
-import { cleanRunsFlags, mergeFlags, runsFlags, serveFlags } from './store-flags.ts';
+} from './flag-definitions.ts';
+import type { Texts } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 
-interface Command {
+export interface Command {
   readonly summary: string;
   readonly alias?: string;
-  /** A name that ends in `..` takes any number of words. */
-  readonly positional?: { readonly name: string; readonly describe: string };
-  /** `asksHelp`: whether the descriptions have to list the names to choose from. */
-  readonly flags: (asksHelp: boolean) => Promise<{ readonly [flag: string]: Options }>;
-  /** `line`: without the name of the program. */
-  readonly examples: readonly (readonly [line: string, purpose: string])[];
+  readonly positional?: Positional;
+  readonly flags: (choices: Choices) => Flags | Promise<Flags>;
+  /** Each line starts after the name of the program. */
+  readonly examples: readonly (readonly [line: string, comment: string])[];
   /** Resolves to the exit code. */
-  readonly run: (given: Texts, screen: Terminal) => Promise<number>;
+  readonly run: (flags: Texts, terminal: Terminal) => Promise<number>;
 }
 
-/** Commands that run systems. */
-const running = {
+interface Positional {
+  /** The key under which the command finds the argument among its flags. */
+  readonly name: string;
+  readonly placeholder: string;
+  readonly description: string;
+  readonly isVariadic?: true;
+}
+
+type Commands = { readonly [name: string]: Command };
+
+const testing: Commands = {
   test: {
-    summary: 'run a system while faults are injected, and check its history',
-    flags: async (asksHelp) => testFlags(await partNames(asksHelp)),
+    summary: 'run a system under faults and check its history',
+    flags: testFlags,
     examples: [
-      ['test --system raft --nemesis partition', 'one minute in containers, or in local processes'],
-      ['test --system raft --nemesis partition,kill --env sim --test-count 500 --seed 1', '500 simulated runs'],
-      ['test --system raft --bug stale-read --nemesis partition', 'see a planted bug found'],
+      ['test --system raft --nemesis partition', 'One minute in containers, or in local processes without Docker'],
+      ['test --system raft --nemesis partition,kill --env sim --seeds 500 --seed 1', '500 simulated runs'],
+      ['test --system raft --bug stale-read --nemesis partition', 'Watch the checker find a planted bug'],
     ],
-    run: async (given, screen) => (await import('./test.ts')).testCommand(given, screen),
+    run: async (flags, terminal) => (await import('./test.ts')).testCommand(flags, terminal),
   },
   explore: {
-    summary: 'run many simulated seeds, each with random faults, nodes, network and load',
-    flags: async (asksHelp) => exploreFlags(await partNames(asksHelp)),
+    summary: 'simulate many seeds, each with random faults, cluster size, network and load',
+    flags: exploreFlags,
     examples: [
-      ['explore --system raft --nemesis all --seeds 10000', 'until a seed fails'],
-      ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'list all seeds that fail'],
-      ['explore --system raft --nemesis all --seeds 100 --check-determinism 100', 'run each seed twice, and compare'],
+      ['explore --system raft --seeds 10000', 'Run until a seed fails'],
+      ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
+      ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
-    run: async (given, screen) => (await import('./explore.ts')).exploreCommand(given, screen),
+    run: async (flags, terminal) => (await import('./explore.ts')).exploreCommand(flags, terminal),
   },
   matrix: {
-    summary: 'run every combination of systems, options and faults, and show the results in one table',
-    flags: async (asksHelp) => (await import('./matrix-flags.ts')).matrixFlags(await partNames(asksHelp)),
+    summary: 'run every combination of systems, options and faults, and print one table',
+    flags: matrixFlags,
     examples: [
-      ['matrix --env sim', 'all systems under all faults, 20 seeds each'],
-      ['matrix --systems raft,quorum --nemeses partition,kill --env docker --time-limit 20', 'in containers'],
-      ['matrix --resume', 'continue after an interruption'],
+      ['matrix --env sim', 'All systems under all faults, 20 seeds each'],
+      ['matrix --system raft,quorum --nemesis partition,kill --env docker --time-limit 20', 'Four cells in containers'],
+      ['matrix --resume', 'Continue after an interruption'],
     ],
-    run: async (given, screen) => (await import('./matrix.ts')).matrixCommand(given, screen),
+    run: async (flags, terminal) => (await import('./matrix.ts')).matrixCommand(flags, terminal),
   },
   bugs: {
-    summary: 'check that every planted bug is found, and that no correct system is accused',
-    flags: async (asksHelp) => bugsFlags(await partNames(asksHelp)),
+    summary: 'verify that the harness finds every planted bug, with no false positives',
+    flags: bugsFlags,
     examples: [
-      ['bugs', 'all bugs; updates docs/track-record.md'],
-      ['bugs --system raft --bug stale-read --campaigns 1', 'one bug, once'],
+      ['bugs', 'All bugs'],
+      ['bugs --system raft --bug stale-read --campaigns 1', 'One bug, once'],
     ],
-    run: async (given, screen) => (await import('./bugs.ts')).bugsCommand(given, screen),
+    run: async (flags, terminal) => (await import('./bugs.ts')).bugsCommand(flags, terminal),
   },
-} satisfies { readonly [name: string]: Command };
+};
 
-/** Commands that prepare the environments. */
-const preparing = {
-  init: {
-    summary: 'write a configuration for a store of your own, with a small example',
-    flags: async () => ({}),
-    examples: [['init', 'in the folder of your store']],
-    run: async (_given, screen) => (await import('./init.ts')).initCommand(screen),
-  },
-  images: {
-    summary: 'build the images of the docker environment before the first run needs them',
-    flags: async () => imagesFlags,
-    examples: [
-      ['images', 'from the best image available'],
-      ['images --base node:22-bookworm-slim', 'from an image of your choice'],
-    ],
-    run: async (given, screen) => (await import('./images.ts')).imagesCommand(given, screen),
-  },
-  clean: {
-    summary: 'remove containers, networks and volumes that crashed runs left behind, or old runs of the store',
-    flags: async () => ({ ...cleanFlags, ...cleanRunsFlags }),
-    examples: [
-      ['clean', 'leaves running harnesses alone'],
-      ['clean --runs --older-than 14d', 'keeps the newest run of each plan'],
-    ],
-    run: async (given, screen) => (await import('./clean.ts')).cleanCommand(given, screen),
-  },
-  doctor: {
-    summary: 'check which environments and faults work here, and how to fix the others',
-    flags: async () => doctorFlags,
-    examples: [
-      ['doctor', 'all environments'],
-      ['doctor --env docker --json', 'one environment, as JSON'],
-    ],
-    run: async (given, screen) => (await import('./doctor.ts')).doctorCommand(given, screen),
-  },
-} satisfies { readonly [name: string]: Command };
-
-/** Commands that run nothing. */
-const reading = {
+const results: Commands = {
   analyze: {
-    summary: 'check a recorded run again, or your own history file (default: the latest run)',
+    summary: 'check a history file, or recheck a saved run',
     alias: 'check',
     positional: {
       name: 'path',
-      describe: 'folder of a run, history file, folder with a history file, or - for standard input',
+      placeholder: 'PATH',
+      description:
+        'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
-    flags: async () => (await import('./bare-flags.ts')).analyzeFlags,
+    flags: async () => ({ ...replayFlags, ...(await import('./bare-flags.ts')).historyFileFlags }),
     examples: [
-      ['analyze', 'the latest run'],
-      ['analyze history.edn', 'a history from Jepsen; its data type is detected'],
-      ['analyze history.edn --model cas-register --init 0', 'the same with a data type and an initial value'],
+      ['analyze', 'The latest run'],
+      ['analyze history.edn', 'A Jepsen history; its data type is detected'],
+      ['analyze history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
     ],
-    run: async (given, screen) => (await import('./analyze.ts')).analyzeCommand(given, screen),
+    run: async (flags, terminal) => (await import('./analyze.ts')).analyzeCommand(flags, terminal),
   },
   replay: {
-    summary: 'run a simulated run of the store again, step by step as it was (default: the latest run)',
-    positional: { name: 'path', describe: 'folder of a run' },
-    flags: async () => replayFlags,
-    examples: [['replay store/raft-register-kill/20261122T084501.210Z', 'the same steps, with the current code']],
-    run: async (given, screen) => (await import('./replay.ts')).replayCommand(given, screen),
+    summary: 'repeat a saved simulation run, step for step',
+    positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
+    flags: () => replayFlags,
+    examples: [['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code']],
+    run: async (flags, terminal) => (await import('./replay.ts')).replayCommand(flags, terminal),
   },
   runs: {
-    summary: 'list the results in the store, the newest first',
-    flags: async () => runsFlags,
+    summary: 'list saved results, newest first',
+    flags: () => runsFlags,
     examples: [
-      ['runs --verdict failed', 'what went wrong lately'],
-      ['runs --system raft --json', 'as JSON'],
+      ['runs --verdict failed', 'Recent failures'],
+      ['runs --system raft --json', 'All results for Raft, as JSON'],
     ],
-    run: async (given, screen) => (await import('./runs.ts')).runsCommand(given, screen),
+    run: async (flags, terminal) => (await import('./runs.ts')).runsCommand(flags, terminal),
   },
   serve: {
-    summary: 'show the store in the browser, with the tests that are running',
-    flags: async () => serveFlags,
-    examples: [['serve', 'on http://127.0.0.1:8080, for this machine only']],
-    run: async (given, screen) => (await import('./serve.ts')).serveCommand(given, screen),
+    summary: 'show saved results and running tests in the browser',
+    flags: () => serveFlags,
+    examples: [['serve', 'Listen on http://127.0.0.1:8080, for this machine only']],
+    run: async (flags, terminal) => (await import('./serve.ts')).serveCommand(flags, terminal),
   },
   merge: {
-    summary: 'join the stores of several machines, and judge their shards as one',
-    positional: { name: 'stores..', describe: 'folders that the machines wrote, which stay as they are' },
-    flags: async () => mergeFlags,
-    examples: [['merge shard-1 shard-2 --store all', 'the same result as one run without --shard']],
-    run: async (given, screen) => (await import('./merge.ts')).mergeCommand(given, screen),
+    summary: 'combine the results folders of several shards into one verdict',
+    positional: {
+      name: 'stores',
+      placeholder: 'DIR...',
+      description: 'results folders to merge; they are not modified',
+      isVariadic: true,
+    },
+    flags: () => mergeFlags,
+    examples: [['merge shard-1 shard-2 --store all', 'The same result as one command without --shard']],
+    run: async (flags, terminal) => (await import('./merge.ts')).mergeCommand(flags, terminal),
   },
+};
+
+const setup: Commands = {
   list: {
-    summary: 'show the systems with their bugs and options, the workloads, nemeses and reports',
-    positional: { name: 'name', describe: 'show only the system, workload, nemesis or report of this name' },
-    flags: async () => listFlags,
+    summary: 'list the systems, workloads, nemeses and reports, or describe one',
+    positional: { name: 'name', placeholder: 'NAME', description: 'system, workload, nemesis or report to describe' },
+    flags: () => listFlags,
     examples: [
-      ['list raft', 'one system'],
-      ['list --json', 'as JSON'],
-      ['list --claims', 'what each option set of each system promises'],
-      ['list --claims --measured', 'and what a simulation measures; updates docs/consistency.md'],
+      ['list raft', "Raft's claims, options and planted bugs"],
+      ['list --json', 'All details, as JSON'],
+      ['list --claims', 'The claims of each system under each option set'],
     ],
-    run: async (given, screen) => (await import('./list.ts')).listCommand(given, screen),
+    run: async (flags, terminal) => (await import('./list.ts')).listCommand(flags, terminal),
+  },
+  init: {
+    summary: 'create a configuration for your own store, with a small example',
+    flags: () => ({}),
+    examples: [['init', 'Run this in the folder of your project']],
+    run: async (_flags, terminal) => (await import('./init.ts')).initCommand(terminal),
+  },
+  doctor: {
+    summary: 'check which environments and faults work here, and how to fix the rest',
+    flags: () => doctorFlags,
+    examples: [
+      ['doctor', 'All environments'],
+      ['doctor --env docker --json', 'One environment, as JSON'],
+    ],
+    run: async (flags, terminal) => (await import('./doctor.ts')).doctorCommand(flags, terminal),
+  },
+  images: {
+    summary: 'build the Docker images ahead of the first run',
+    flags: () => imagesFlags,
+    examples: [
+      ['images', 'Build from the best available base image'],
+      ['images --base node:22-bookworm-slim', 'Build from an image of your choice'],
+    ],
+    run: async (flags, terminal) => (await import('./images.ts')).imagesCommand(flags, terminal),
+  },
+  clean: {
+    summary: 'remove the Docker leftovers of crashed runs, or delete old runs',
+    flags: () => cleanFlags,
+    examples: [
+      ['clean', 'Remove leftover containers, networks and volumes; running tests are not affected'],
+      ['clean --runs --older-than 14d', 'Delete old runs, except the newest run of each test'],
+    ],
+    run: async (flags, terminal) => (await import('./clean.ts')).cleanCommand(flags, terminal),
   },
   completion: {
-    summary: 'print a script with which bash and zsh complete commands, flags and names',
-    flags: async () => ({}),
-    examples: [['completion >> ~/.bashrc', 'or ~/.zshrc']],
-    run: async (_given, screen) => {
-      screen.print(readFileSync(new URL('../../../bin/completion.sh', import.meta.url), 'utf8').trimEnd());
+    summary: 'print the completion script for bash and zsh',
+    flags: () => ({}),
+    examples: [['completion >> ~/.bashrc', 'Enable completion in new shells; for zsh, use ~/.zshrc']],
+    run: async (_flags, terminal) => {
+      terminal.print(readFileSync(new URL('../../../bin/completion.sh', import.meta.url), 'utf8').trimEnd());
       return 0;
     },
   },
-} satisfies { readonly [name: string]: Command };
+};
 
-export const commands: { readonly [name: string]: Command } = { ...running, ...preparing, ...reading };
+/** The commands by their heading in the help. */
+export const commandGroups: { readonly [title: string]: Commands } = {
+  'Run tests': testing,
+  'Work with results': results,
+  'Set up': setup,
+};
+
+export const commands: Commands = { ...testing, ...results, ...setup };
+
+/** Returns the name and definition of the command with this name or alias. */
+export const findCommand = (word: string | undefined): readonly [name: string, command: Command] | undefined =>
+  word === undefined
+    ? undefined
+    : Object.entries(commands).find(([name, { alias }]) => word === name || word === alias);

@@ -1,7 +1,9 @@
 /** What a shell offers while a command line is typed. The catalogue is loaded only for its names. */
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
-import { commands } from './commands.ts';
+import { currentFlagName } from '../harness/plan/aliases.ts';
+import { commands, findCommand } from './commands.ts';
+import { noChoices, visibleFlags } from './flag-definitions.ts';
 
 /** `line`: the command line up to the cursor. Returns what can replace its last word; nothing where a file belongs. */
 export async function completionsOf(line: string): Promise<readonly string[]> {
@@ -13,27 +15,31 @@ export async function completionsOf(line: string): Promise<readonly string[]> {
 async function offers(words: readonly string[], word: string): Promise<readonly string[]> {
   const name = words.find((one) => one !== 'help');
   if (name === undefined) return word.startsWith('-') ? ['--help', '--version'] : [...Object.keys(commands), 'help'];
-  const command = Object.entries(commands).find(([known, { alias }]) => name === known || name === alias)?.[1];
+  const command = findCommand(name)?.[1];
   if (command === undefined) return [];
-  const flags = await command.flags(false);
+  const flags = await command.flags(noChoices);
   // As in --system=raft.
   const assigned = /^--[^=]+=/.exec(word)?.[0] ?? '';
-  const flag = (assigned === '' ? words.at(-1) : assigned.slice(0, -1))?.replace(/^--/, '') ?? '';
-  if (flags[flag]?.type === 'string') {
+  const previous = assigned === '' ? (words.at(-1) ?? '') : assigned.slice(0, -1);
+  const flag = previous.startsWith('--') ? currentFlagName(previous.slice(2)) : '';
+  if (flags[flag]?.value !== undefined) {
     const values = (await valuesOf[flag]?.({ name, words, value: word.slice(assigned.length) })) ?? [];
     return values.map((value) => `${assigned}${value}`);
   }
   if (command.positional !== undefined && !word.startsWith('-')) return name === 'list' ? await everyName() : [];
-  return Object.entries(flags)
-    .map(([known, { default: isOn }]) => (isOn === true ? `--no-${known}` : `--${known}`))
-    .filter((known) => known === '--set' || !words.includes(known));
+  return visibleFlags(flags)
+    .filter(([spelling, { isRepeatable }]) => isRepeatable === true || !words.includes(spelling))
+    .map(([spelling]) => spelling);
 }
 
 const catalogue = async (): Promise<Catalogue> => (await import('./catalogue.ts')).catalogue;
 
 const stores = async (): Promise<readonly string[]> => Object.keys((await import('../../stores/index.ts')).stores);
 
-const everyName = async (): Promise<readonly string[]> => Object.values(await catalogue()).flatMap(Object.keys);
+const everyName = async (): Promise<readonly string[]> => [
+  ...Object.values(await catalogue()).flatMap(Object.keys),
+  ...(await stores()),
+];
 
 interface Typed {
   /** Of the command. */
@@ -44,24 +50,33 @@ interface Typed {
 
 /** The flags whose values have names. Those of `matrix` are lists. */
 const valuesOf: { readonly [flag: string]: (typed: Typed) => Promise<readonly string[]> } = {
-  system: async ({ name }) => [...Object.keys((await catalogue()).systems), ...(name === 'test' ? await stores() : [])],
-  systems: async ({ value }) => listed(value, [...Object.keys((await catalogue()).systems), ...(await stores())]),
-  workload: async () => Object.keys((await catalogue()).workloads),
-  workloads: async ({ value }) => listed(value, Object.keys((await catalogue()).workloads)),
-  nemesis: async ({ value }) => nemesesAfter(value, value, Object.values((await catalogue()).nemeses)),
-  nemeses: async ({ value }) =>
-    // A cell may have several, as in kill,partition+kill.
-    nemesesAfter(value, value.slice(value.lastIndexOf(',') + 1), Object.values((await catalogue()).nemeses)),
+  system: async ({ name, value }) => {
+    const names = [
+      ...Object.keys((await catalogue()).systems),
+      ...(name === 'test' || name === 'matrix' ? await stores() : []),
+    ];
+    return name === 'matrix' ? listed(value, names) : names;
+  },
+  workload: async ({ name, value }) => {
+    const names = Object.keys((await catalogue()).workloads);
+    return name === 'matrix' ? listed(value, names) : names;
+  },
+  nemesis: async ({ name, value }) => {
+    // In a matrix, a comma starts another cell, as in kill,partition+kill.
+    const together = name === 'matrix' ? value.slice(value.lastIndexOf(',') + 1) : value;
+    return nemesesAfter(value, together, Object.values((await catalogue()).nemeses));
+  },
   bug: async ({ name: command, words }) => {
     const all = Object.values((await catalogue()).systems);
     if (command === 'matrix') return all.flatMap(({ name, bugs }) => bugs.map((bug) => `${name}:${bug.name}`));
     const chosen = all.filter(({ name }) => words.includes(name) || words.includes(`--system=${name}`));
     return (chosen.length === 0 ? all : chosen).flatMap(({ bugs }) => bugs.map(({ name }) => name));
   },
-  promise: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
+  claim: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
     const { environmentNames } = await import('./environments.ts');
+    if (name === 'explore' || name === 'bugs') return ['sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');
   },
 };

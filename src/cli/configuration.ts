@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { stores } from '../../stores/index.ts';
+import { currentFlagName } from '../harness/plan/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { Source } from '../harness/plan/plan.ts';
 import type { System } from '../protocol/system.ts';
@@ -63,7 +64,7 @@ export async function configuredAgain(source: Source | null, own: Catalogue, con
 }
 
 function sourceOf(system: string | undefined, config: string | undefined, parts: Configuration): Source | undefined {
-  const defaults = Object.keys(parts.defaults ?? {});
+  const defaults = Object.keys(parts.defaults ?? {}).map(currentFlagName);
   if (system !== undefined) return { flag: 'system', path: resolve(system), defaults };
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
@@ -73,7 +74,7 @@ const withDefaults = (given: Texts, { defaults = {} }: Configuration): Texts => 
   ...Object.fromEntries(
     Object.entries(defaults)
       .filter(([flag]) => given['nodes'] === undefined || !['node-count', 'env'].includes(flag))
-      .map(([flag, value]) => [flag, typeof value === 'number' ? String(value) : value]),
+      .map(([flag, value]) => [currentFlagName(flag), typeof value === 'number' ? String(value) : value]),
   ),
   ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
 });

@@ -5,6 +5,7 @@ import { type PullPolicy, pullPolicyOf } from '../environments/docker/images/pul
 import { type FaultSupport, type Capabilities, unusable } from '../environments/capabilities.ts';
 import { localCapabilities } from '../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../environments/simulation/simulated-fitness.ts';
+import { wrap } from './columns.ts';
 import { type Texts, textOf } from './flags.ts';
 import { isWindows, noNodesOnWindows } from './platform.ts';
 import { type Terminal, interruptible } from './terminal.ts';
@@ -49,31 +50,22 @@ export async function doctorCommand(flags: Texts, { print, note }: Terminal): Pr
 export function fitnessText({ environment, usable, summary, advice, facts, faults }: Capabilities): string {
   return [
     `--env ${environment} ${usable ? 'can be used' : 'cannot be used'}`,
-    ...wrapped(summary, 2),
-    ...(advice === null ? [] : advice.split('\n').flatMap((line, at) => wrapped(at === 0 ? `Fix: ${line}` : line, 2))),
-    ...facts.flatMap((fact) => wrapped(fact, 2)),
+    ...wrap(summary, 2, width),
+    ...(advice === null
+      ? []
+      : advice.split('\n').flatMap((line, at) => wrap(at === 0 ? `Fix: ${line}` : line, 2, width))),
+    ...facts.flatMap((fact) => wrap(fact, 2, width)),
     ...faults.flatMap(faultLines),
   ].join('\n');
 }
 
 const faultLines = ({ fault, can, seen, advice }: FaultSupport): readonly string[] => {
-  const [first = '', ...rest] = wrapped(seen, 23);
+  const [first = '', ...rest] = wrap(seen, 23, width);
   return [
     `  ${can ? 'yes' : ' no'}  ${fault.padEnd(16)}${first.trimStart()}`,
     ...rest,
-    ...(advice === null ? [] : wrapped(`Fix: ${advice}`, 23)),
+    ...(advice === null ? [] : wrap(`Fix: ${advice}`, 23, width)),
   ];
 };
 
 const width = 110;
-
-/** Wraps the text to `width`, all lines indented. A longer word stays whole. */
-function wrapped(text: string, indent: number): readonly string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1) ?? '';
-    if (line !== '' && indent + line.length + 1 + word.length > width) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines.map((line) => `${' '.repeat(indent)}${line}`);
-}

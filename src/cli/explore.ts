@@ -35,7 +35,7 @@ const maxSavedRuns = 3;
 
 export async function exploreCommand(given: Texts, terminal: Terminal): Promise<number> {
   await refuseOwnStore(given);
-  const flags: Texts = { ...given, reporter: await readReporter(given) };
+  const flags: Texts = { ...given, env: undefined, reporter: await readReporter(given) };
   const chosen = simulated();
   const asked = requestFrom(flags, Object.keys(catalogue.systems));
   const request = { ...asked, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };

@@ -1,5 +1,5 @@
 /**
- * All that is known of the runs in a store: its records, those of `--history`, and the runs that no record mentions, because
+ * All that is known of the runs in a store: its records, those of `--past-results`, and the runs that no record mentions, because
  * an older version made them, they were copied in, or their command was killed before its end.
  */
 import { createHash } from 'node:crypto';
@@ -14,7 +14,7 @@ import type { CommandRecord } from '../report/run-summary.ts';
 
 export interface KnownIn {
   readonly store: string;
-  /** The folder of `--history`. */
+  /** The folder of `--past-results`. */
   readonly history?: string | undefined;
 }
 
@@ -74,9 +74,9 @@ function recordOfRun(store: string, { name, startedAt }: StoredRun): CommandReco
       rows: [row],
       skipped: [],
     } as const;
-    if (recordIn(JSON.stringify(record)) === null) return null;
-    keep(store, record);
-    return record;
+    const checked = recordIn(JSON.stringify(record));
+    if (checked !== null) keep(store, checked);
+    return checked;
   } catch {
     return null;
   }

@@ -5,10 +5,11 @@ import { unknownName } from '../core/suggest.ts';
 import { defaultsOf } from '../harness/plan/plan.ts';
 import type { OptionDefinition } from '../protocol/system.ts';
 import { catalogue as own } from './catalogue.ts';
+import { terminalWidth } from './columns.ts';
 import { type Configured, configured } from './configuration.ts';
 import { type Texts, textOf } from './flags.ts';
 import { listClaims } from './list-claims.ts';
-import { type Listing, listingText } from './list-text.ts';
+import { type Listing, formatDetails, formatOverview } from './list-text.ts';
 import { reporters } from './reporters.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -18,10 +19,13 @@ export async function listCommand(flags: Texts, terminal: Terminal): Promise<num
   for (const flag of ['measured', 'seed', 'output'])
     if (flags[flag] !== undefined)
       throw new UsageError(`--${flag} works only with --claims. Add --claims, or leave --${flag} out.`);
-  const all = describe(await available(terminal.note));
+  const parts = await available(terminal.note);
+  const all = describe(parts);
   const name = textOf(flags, 'name');
   const listing = name === undefined ? all : partsNamed(name, all);
-  terminal.print(flags['json'] === true ? JSON.stringify(listing, null, 2) : listingText(listing));
+  if (flags['json'] === true) terminal.print(JSON.stringify(listing, null, 2));
+  else if (name !== undefined) terminal.print(formatDetails(listing, terminalWidth()));
+  else terminal.print(formatOverview(all, (system) => parts.catalogue.systems[system]?.kind === 'service'));
   return 0;
 }
 

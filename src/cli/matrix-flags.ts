@@ -1,43 +1,11 @@
-/** The flags of `matrix`, and how their values become the cells. */
-import type { Options } from 'yargs';
+/** Turns the flags of `matrix` into its axes. */
 import { stores } from '../../stores/index.ts';
 import { UsageError } from '../core/errors.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { Axes } from '../matrix/cells.ts';
 import type { MatrixDefaults } from '../stores/define-config.ts';
-import { type PartNames, type Texts, shardFlag, testFlags, text, textOf } from './flags.ts';
-import { failOnSkipFlag } from './store-flags.ts';
-
-export const matrixFlags = (names: PartNames): { readonly [flag: string]: Options } => {
-  const { system: _system, workload: _workload, nemesis: _nemesis, 'test-count': _count, ...rest } = testFlags(names);
-  return {
-    systems: text(
-      `systems to test, with commas between them: ${[...names.systems, ...names.stores].join(', ')} (default all but the existing stores)`,
-    ),
-    nemeses: text(
-      `faults, each in a cell of its own; those joined by + share one, as in partition,kill,partition+kill: ${names.nemeses.join(', ')} (default each one that breaks something)`,
-    ),
-    workloads: text(`what the clients do: ${names.workloads.join(', ')} (default the usual one of each system)`),
-    ...rest,
-    set: {
-      type: 'string',
-      array: true,
-      nargs: 1,
-      describe:
-        'an option set, as in read=1,write=5; once for each set. defaults: no options; all: every set of harness list --claims (default defaults)',
-    },
-    bug: text('SYSTEM:BUG: plant a bug in the cells whose faults reveal it, to see a matrix fail'),
-    seeds: text('runs of each cell, each with the next seed (default 1; in simulation 20)'),
-    seed: text('first seed of each cell (default: drawn and printed)'),
-    ...failOnSkipFlag,
-    ...shardFlag,
-    jobs: text('cells that run at the same time on real nodes; in simulation, the number of threads (default 1; all)'),
-    resume: {
-      type: 'boolean',
-      describe: 'continue the newest matrix in the store that was interrupted, with the same flags',
-    },
-  };
-};
+import { type Texts, textOf } from './flags.ts';
+import { currentFlagName } from '../harness/plan/aliases.ts';
 
 /** What the configuration says, as if it had been typed. */
 export const typedDefaults = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): Texts =>
@@ -65,18 +33,19 @@ export function axesFrom(flags: Texts, { systems, nemeses }: Catalogue): Axes {
     sets: sets === undefined ? ['defaults'] : distinct('set', [sets].flat()),
     nemeses: listOf(flags, 'nemeses') ?? breaking,
     workloads: listOf(flags, 'workloads') ?? listOf(flags, 'workload') ?? [],
-    bug: bugFrom(textOf(flags, 'bug')),
+    bug: bugFrom(textOf(flags, 'bug'), listOf(flags, 'systems') ?? listOf(flags, 'system') ?? []),
   };
 }
 
 /** `all` is the default. */
 function listOf(flags: Texts, flag: string): readonly string[] | undefined {
-  const given = textOf(flags, flag);
+  const name = currentFlagName(flag);
+  const given = textOf({ [name]: flags[flag] }, name);
   if (given === undefined || given.trim() === 'all') return undefined;
   const words = given.split(',').map((word) => word.trim());
   if (words.includes(''))
-    throw new UsageError(`--${flag} must be names with commas between them; got "${given}". Remove the empty one.`);
-  return distinct(flag, words);
+    throw new UsageError(`--${name} must be names with commas between them; got "${given}". Remove the empty one.`);
+  return distinct(name, words);
 }
 
 /** Throws a UsageError if a value is there twice. */
@@ -86,10 +55,13 @@ function distinct(flag: string, values: readonly string[]): readonly string[] {
   return values;
 }
 
-function bugFrom(given: string | undefined): Axes['bug'] {
+/** The name of the system may be left out if the matrix has only one. */
+function bugFrom(given: string | undefined, systems: readonly string[]): Axes['bug'] {
   if (given === undefined) return null;
   const [, system, name] = /^([^:]+):(.+)$/.exec(given) ?? [];
   if (system !== undefined && name !== undefined) return { system, name };
+  const [only, ...others] = systems;
+  if (only !== undefined && others.length === 0 && !given.includes(':')) return { system: only, name: given };
   throw new UsageError(
     `--bug must name its system, for example raft:stale-read; got "${given}". harness list shows them.`,
   );

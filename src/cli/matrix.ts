@@ -21,7 +21,7 @@ import { checkDefaults, refuseNodesOf } from './test.ts';
 import { requireFolder } from './writable.ts';
 
 export async function matrixCommand(given: Texts, terminal: Terminal): Promise<number> {
-  const { earlier, flags, catalogue, reports, source } = await startOf(given);
+  const { earlier, flags, catalogue, reports, source } = await startOf(withPluralAxes(given));
   const store = textOf(flags, 'store') ?? defaultStore;
   requireFolder(store, '--store');
   const shard = shardFrom(flags);
@@ -55,6 +55,14 @@ export async function matrixCommand(given: Texts, terminal: Terminal): Promise<n
   );
 }
 
+/** Moves the lists to plural keys, as the record stores them. The singular keys hold the defaults of `harness test`. */
+const withPluralAxes = ({ system, workload, nemesis, ...others }: Texts): Texts => ({
+  ...others,
+  systems: textOf({ system }, 'system'),
+  workloads: workload,
+  nemeses: nemesis,
+});
+
 interface Start extends Configured {
   /** The matrix to continue, or null. */
   readonly earlier: MatrixRecord | null;
@@ -80,6 +88,7 @@ async function withMatrixDefaults(given: Texts): Promise<Configured> {
   const parts = await configured(named, own);
   checkDefaults(parts.source?.defaults ?? []);
   const typed = Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined));
-  const { system } = parts.flags;
-  return { ...parts, flags: { ...parts.flags, ...typedDefaults(parts.matrix), ...typed, system } };
+  // The default number of seeds of `harness test` does not apply to a matrix.
+  const { system, seeds: _seeds, ...shared } = parts.flags;
+  return { ...parts, flags: { ...shared, ...typedDefaults(parts.matrix), ...typed, system } };
 }

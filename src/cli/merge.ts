@@ -37,7 +37,7 @@ export async function mergeCommand(flags: Texts, terminal: Terminal): Promise<nu
     for (const text of gapsOf(campaign)) terminal.note(text);
     const ids = campaign.shards.map(({ record }) => record.id);
     // An earlier merge may have had fewer shards.
-    for (const folder of [recordsFolder(target), textOf(flags, 'history')])
+    for (const folder of [recordsFolder(target), textOf(flags, 'past-results')])
       if (folder !== undefined) removeRecords(folder, ids);
     codes.push(await judgeShards(campaign, moved, flags, screen));
   }

@@ -8,13 +8,13 @@ import { type Texts, numberOf, secondsOf, textOf } from './flags.ts';
 /** Undefined without `--nodes`. */
 function clusterFrom(flags: Texts): PlanRequest['cluster'] {
   const nodes = textOf(flags, 'nodes');
-  const faults = textOf(flags, 'faults') ?? null;
+  const faults = textOf(flags, 'fault-script') ?? null;
   if (nodes !== undefined && textOf(flags, 'node-count') !== undefined)
     throw new UsageError('--nodes names every node. Leave --node-count out.');
   if (nodes !== undefined) return { nodes, faults };
   if (faults !== null)
     throw new UsageError(
-      '--faults is for a cluster that runs already. Add its addresses: --nodes host:port,host:port.',
+      '--fault-script is for a cluster that runs already. Add its addresses: --nodes host:port,host:port.',
     );
   return undefined;
 }
@@ -30,23 +30,24 @@ export function requestFrom(flags: Texts, systems: readonly string[]): PlanReque
     system,
     bug: textOf(flags, 'bug'),
     workload: textOf(flags, 'workload'),
-    nemesis: textOf(flags, 'nemesis'),
+    // `harness matrix` joins nemeses with a plus sign, so it is accepted here too.
+    nemesis: textOf(flags, 'nemesis')?.replaceAll('+', ','),
     nodeCount: cluster?.nodes.split(',').length ?? numberOf(flags, 'node-count'),
     cluster,
     concurrency: textOf(flags, 'concurrency'),
     rate: numberOf(flags, 'rate'),
     timeLimit: durationOf(flags, 'time-limit'),
     nemesisInterval: durationOf(flags, 'nemesis-interval'),
-    strikes: durationOf(flags, 'strikes'),
-    shifts: numberOf(flags, 'shifts'),
+    strikes: durationOf(flags, 'fault-bursts'),
+    shifts: numberOf(flags, 'quorum-churn'),
     attemptTimeout: durationOf(flags, 'attempt-timeout'),
     operationTimeout: durationOf(flags, 'operation-timeout'),
     seed: numberOf(flags, 'seed') ?? randomInt(2 ** 32),
-    weather: textOf(flags, 'weather'),
+    weather: textOf(flags, 'network'),
     nodeLimits: limitsFrom(flags),
     liveness: flags['liveness'] === true,
     stopsEarly: flags['stop-early'] === true,
-    promise: textOf(flags, 'promise'),
+    promise: textOf(flags, 'claim'),
     set: (flags['set'] as readonly string[] | undefined) ?? [],
   };
 }

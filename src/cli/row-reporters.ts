@@ -43,8 +43,8 @@ export function commandRows(
     variables: around.variables,
     store,
   };
-  const history = textOf(flags, 'history');
-  if (history !== undefined) requireFolder(history, '--history');
+  const history = textOf(flags, 'past-results');
+  if (history !== undefined) requireFolder(history, '--past-results');
   const chosen = chosenReporters(textOf(flags, 'reporter'), json, around);
   return new CommandRows({
     command,

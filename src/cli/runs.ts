@@ -20,7 +20,7 @@ export async function runsCommand(flags: Texts, { print, note }: Terminal): Prom
   const [system, verdict] = [textOf(flags, 'system'), textOf(flags, 'verdict')];
   if (verdict !== undefined && !(verdict in verdicts)) throw unknownName('verdict', verdict, Object.keys(verdicts));
   const limit = flags['limit'] === undefined && json ? Infinity : countOf(flags, 'limit', 20);
-  const records = knownRecords({ store, history: textOf(flags, 'history') });
+  const records = knownRecords({ store, history: textOf(flags, 'past-results') });
   const changes = changesOf(records);
   const isWanted = (row: RunSummary): boolean =>
     (system === undefined || row.system === system) && (verdict === undefined || row.exitCode === verdicts[verdict]);

@@ -19,7 +19,7 @@ export async function serveCommand(flags: Texts, { print, note }: Terminal): Pro
   const port = numberOf(flags, 'port') ?? 8080;
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new UsageError(`--port must be a whole number from 0 to 65535, where 0 is any free one; got ${port}.`);
-  const known = { store, history: textOf(flags, 'history') };
+  const known = { store, history: textOf(flags, 'past-results') };
   const server = storeServer({
     store,
     page: () => storePageOf(known, true),

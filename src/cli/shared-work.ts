@@ -9,7 +9,7 @@ import { programName } from './program.ts';
 /** Flags that do not change what is run, so that shards and resumed commands may have others. */
 const incidental = new Set([
   'store',
-  'history',
+  'past-results',
   'json',
   'reporter',
   'resume',

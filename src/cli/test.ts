@@ -15,7 +15,8 @@ import { batchCommand } from './batch.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configured } from './configuration.ts';
 import { chooseEnvironment, environmentNames } from './environments.ts';
-import { type Texts, countOf, defaultStore, testFlags, textOf } from './flags.ts';
+import { type Texts, countOf, defaultStore, textOf } from './flags.ts';
+import { noChoices, testFlags } from './flag-definitions.ts';
 import { limitsFrom, requestFrom } from './request.ts';
 import { progressView } from './progress.ts';
 import { commandRows } from './row-reporters.ts';
@@ -28,7 +29,7 @@ export async function testCommand(given: Texts, terminal: Terminal): Promise<num
   const file = textOf(flags, 'schedule');
   const schedule = file === undefined ? undefined : readSchedule(file, flags['liveness'] === true);
   const asked = { ...requestFrom(flags, Object.keys(catalogue.systems)), schedule, source };
-  const count = countOf(flags, 'test-count', 1);
+  const count = countOf(flags, 'seeds', 1);
   const pull = pullPolicyOf(textOf(flags, 'pull'));
   refuseNodesOf(catalogue.systems[asked.system], textOf(flags, 'env'));
   const choice = await chooseEnvironment(textOf(flags, 'env'), limitsFrom(flags), asked.cluster);
@@ -92,7 +93,7 @@ export function refuseNodesOf(system: System | undefined, environment: string | 
 
 /** @throws UsageError for a default of the configuration that is no flag, and would change nothing. */
 export function checkDefaults(defaults: readonly string[]): void {
-  const known = Object.keys(testFlags({ systems: [], stores: [], workloads: [], nemeses: [] }));
+  const known = Object.keys(testFlags(noChoices));
   const unknown = defaults.find((flag) => !known.includes(flag));
   if (unknown !== undefined) throw unknownName('flag in the defaults of the configuration', unknown, known);
 }

@@ -3,6 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
+import { originalOptionName } from '../harness/plan/aliases.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { parseSettings } from '../harness/plan/options.ts';
 import { timesIn } from '../harness/plan/pace.ts';
@@ -37,8 +38,8 @@ function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan'
 /** The options that the user set, by owner. */
 export const settingsOf = ({ set = [] }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
   parseSettings(set, [
-    { owner: 'system', definitions: system.options },
-    { owner: 'workload', definitions: workload.options },
+    { owner: 'system', name: system.name, definitions: system.options },
+    { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
 
 /** Whether an option of the system must keep its value: the user set it, or a planted bug needs it. */
@@ -55,7 +56,7 @@ export const drawSystem = (
   random: Random,
 ): readonly string[] =>
   test.system.options.flatMap(({ name, explored }) => {
-    const own = random.fork(name);
+    const own = random.fork(originalOptionName('system', test.system, name));
     if (explored === undefined || isGiven(set, test, name) || own.chance(0.5)) return [];
     return [`system.${name}=${own.pick(explored)}`];
   });
@@ -112,7 +113,7 @@ export function drawKnobs(
   random: Random,
 ): readonly string[] {
   return workload.options.flatMap(({ name, fallback, range, shareOf }) => {
-    const own = random.fork(name);
+    const own = random.fork(originalOptionName('workload', workload, name));
     if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
     if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];
     const [least, most] = range;

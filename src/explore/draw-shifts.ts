@@ -135,11 +135,13 @@ function drawKeys(test: Test, random: Random): ReadonlyMap<string, number> {
 /** Good enough for what systems promise about recovery. Echoes, copies and late requests are drawn only with `packets`. */
 function drawWeather(nemeses: readonly string[], pace: number, delay: number, random: Random): string {
   const times = (count: number): number => rounded(count * 1000 * Math.min(1, pace));
-  const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slowest=${times(0.1)}`];
+  const words = [`delay=${times(delay / 20)}-${times(delay)},slow=${random.pick([0.005, 0.1])},slow-max=${times(0.1)}`];
   if (!nemeses.includes('packets')) return words.join(',');
-  if (random.chance(0.65)) words.push(`echo=${random.pick([0.4, 0.9])},echoing=${times(15)}`);
+  if (random.chance(0.65)) words.push(`replay=${random.pick([0.4, 0.9])},replay-max-age=${times(15)}`);
   if (random.chance(0.2)) words.push('duplicate=0.2');
   if (random.chance(0.35))
-    words.push(`late=${rounded(between(0.05, 0.5, random))},latest=${times(between(0.03, 3, random))}`);
+    words.push(
+      `late-request=${rounded(between(0.05, 0.5, random))},late-request-max=${times(between(0.03, 3, random))}`,
+    );
   return words.join(',');
 }

@@ -97,10 +97,12 @@ function drawWeather(
   // On a slow network, states between two messages last long enough to be hit. Still, all timeouts leave time for answers.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];
-  if (scale < 1) words.push(`slowest=${rounded(40 * scale)}`);
+  if (scale < 1) words.push(`slow-max=${rounded(40 * scale)}`);
   if (nemeses.includes('packets')) {
-    if (random.chance(0.5)) words.push(`old=${rounded(0.01 * 20 ** random.unit())},oldest=${times(0.1, 2)}`);
-    if (random.chance(0.25)) words.push(`late=${rounded(0.02 * 15 ** random.unit())},latest=${times(0.3, 2)}`);
+    if (random.chance(0.5))
+      words.push(`late-duplicate=${rounded(0.01 * 20 ** random.unit())},late-duplicate-max=${times(0.1, 2)}`);
+    if (random.chance(0.25))
+      words.push(`late-request=${rounded(0.02 * 15 ** random.unit())},late-request-max=${times(0.3, 2)}`);
   }
   return words.length === 0 ? undefined : words.join(',');
 }

@@ -1,6 +1,7 @@
 /** What a shard of an exploration leaves in its store, to be joined with the others as if one machine had run all seeds. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { upgradeFlags } from '../harness/plan/aliases.ts';
 import { shareOf } from '../harness/plan/shard.ts';
 import { type SeedTotals, joined, noSeeds } from '../harness/seed-totals.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
@@ -31,7 +32,7 @@ export function readPart(store: string, record: string): ExploredPart | null {
   const path = pathOf(store, record);
   if (!existsSync(path)) return null;
   const part = JSON.parse(readFileSync(path, 'utf8')) as ExploredPart | null;
-  return part?.schema === 1 ? part : null;
+  return part?.schema === 1 ? { ...part, asked: upgradeFlags(part.asked) } : null;
 }
 
 /** How many seeds the shard still has to run. One that stopped at a failure has none left. */

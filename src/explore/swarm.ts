@@ -105,8 +105,8 @@ function drawWeather(random: Random): string | undefined {
   const kind = random.unit();
   if (kind < 0.4) return undefined;
   if (kind < 0.6) return `delay=${rounded(random.unit())}-${rounded(5 + 25 * random.unit())}`;
-  if (kind < 0.75) return `slow=${rounded(0.02 + 0.1 * random.unit())},slowest=${rounded(50 + 250 * random.unit())}`;
+  if (kind < 0.75) return `slow=${rounded(0.02 + 0.1 * random.unit())},slow-max=${rounded(50 + 250 * random.unit())}`;
   if (kind < 0.9) return `loss=${rounded(0.1 * random.unit())},duplicate=${rounded(0.1 * random.unit())}`;
   const delay = `delay=${rounded(2 * random.unit())}-${rounded(10 + 50 * random.unit())}`;
-  return `${delay},slow=0.05,slowest=${rounded(100 + 300 * random.unit())},loss=${rounded(0.05 * random.unit())}`;
+  return `${delay},slow=0.05,slow-max=${rounded(100 + 300 * random.unit())},loss=${rounded(0.05 * random.unit())}`;
 }

@@ -3,6 +3,7 @@ import { UnsupportedError, isUsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
+import { currentOptionName } from '../harness/plan/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { optionSetsOf } from '../harness/plan/option-sets.ts';
@@ -112,8 +113,10 @@ function attempt(words: CellWords, request: PlanRequest, plan: CellPlan): Cell &
 
 /** An option that only another system of this matrix has must not become one of the workload with the same name. */
 function refuseForeign({ system, set }: CellWords, { axes, catalogue: { systems } }: CellPlan): void {
-  const has = (name: string, option: string): boolean =>
-    Object.hasOwn(systems, name) && systems[name]?.options.some((known) => known.name === option) === true;
+  const has = (name: string, option: string): boolean => {
+    const found = Object.hasOwn(systems, name) ? systems[name] : undefined;
+    return found?.options.some((known) => known.name === currentOptionName('system', found, option)) === true;
+  };
   const foreign = set
     .split(',')
     .map((setting) => setting.split('=')[0]?.trim() ?? '')

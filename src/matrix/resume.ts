@@ -1,5 +1,6 @@
 /** Continues a matrix that was interrupted, from the record that it saved after every cell. */
 import { UsageError } from '../core/errors.ts';
+import { currentFlagName, upgradeTitle } from '../harness/plan/aliases.ts';
 import type { CommandRecord, MatrixProgress } from '../report/run-summary.ts';
 
 export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
@@ -32,16 +33,17 @@ export function unfinishedIn(
 
 const wordOf = (flag: string, value: unknown): string =>
   value === undefined
-    ? `no --${flag}`
+    ? `no --${currentFlagName(flag)}`
     : [value]
         .flat()
-        .map((one) => `--${flag} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
+        .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
         .join(' ');
 
 /** Throws a UsageError if the same flags mean other cells by now, because harness or the configuration has changed. */
 export function refuseOtherCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
-  const gone = matrix.cells.find((cell) => !cells.includes(cell));
-  const added = cells.find((cell) => !matrix.cells.includes(cell));
+  const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];
+  const gone = stored.find((cell) => !current.includes(cell));
+  const added = current.find((cell) => !stored.includes(cell));
   // Cells are found by their places.
   if (gone === undefined && added === undefined && cells.length === matrix.cells.length) return;
   const difference =

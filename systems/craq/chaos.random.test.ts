@@ -8,7 +8,7 @@ const seeds = Array.from({ length: sampleSize(1, 4, 12) }, (_, index) => index +
 
 test.each<[string, ChaosOptions]>([
   ['with its defaults', {}],
-  ['with logs that are compacted all the time', { values: { compactEvery: 2, chunk: 1, maxBatch: 1 } }],
+  ['with logs that are compacted all the time', { values: { compactEvery: 2, snapshotChunk: 1, maxBatch: 1 } }],
   ['as plain chain replication', { values: { reads: 'tail' } }],
 ])('CRAQ keeps its promise under random faults, %s', (_how, options) => {
   const counts = { ok: 0, fail: 0, info: 0, invoke: 0 };

@@ -85,7 +85,7 @@ test('a lease that was asked for in another life, or of another epoch, is none',
 });
 
 test('an answer counts for as long as it would be a lease, however many questions were asked since', () => {
-  const lease = new Lease(settingsOf({ bug: null, values: { beat: 5, lease: 1_000 } }));
+  const lease = new Lease(settingsOf({ bug: null, values: { heartbeat: 5, lease: 1_000 } }));
   const at = (count: number) => instant(milliseconds(count));
   const early = lease.ask(at(0));
   const late = lease.ask(at(5));

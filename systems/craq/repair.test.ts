@@ -73,7 +73,7 @@ test('a head that returns forgets what nobody else got, joins at the end and cat
 });
 
 test('one that was away for long gets a copy of the state in parts before it joins', async () => {
-  const stage = new Stage({ values: { compactEvery: 4, chunk: 2 } });
+  const stage = new Stage({ values: { compactEvery: 4, snapshotChunk: 2 } });
   const session = stage.withOne();
   stage.crash('n3');
   stage.until('n1', 'n1-n2');
@@ -91,7 +91,7 @@ test('one that was away for long gets a copy of the state in parts before it joi
 });
 
 test('a part of the copy that comes twice or late changes nothing', () => {
-  const stage = new Stage({ values: { compactEvery: 4, chunk: 1 } });
+  const stage = new Stage({ values: { compactEvery: 4, snapshotChunk: 1 } });
   const session = stage.withOne();
   stage.crash('n3');
   stage.until('n1', 'n1-n2');
@@ -114,7 +114,7 @@ function left(): {
   /** What n3 has missed. */
   readonly missed: Entry[];
 } {
-  const stage = new Stage({ values: { compactEvery: 2, chunk: 1 } });
+  const stage = new Stage({ values: { compactEvery: 2, snapshotChunk: 1 } });
   const session = stage.withOne();
   stage.crash('n3');
   stage.until('n1', 'n1-n2');

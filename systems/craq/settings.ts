@@ -28,14 +28,14 @@ export const options: readonly OptionDefinition[] = [
     explored: [400, 600],
   },
   {
-    name: 'beat',
+    name: 'heartbeat',
     summary: 'Milliseconds between two signs of life to the neighbours and two renewals of a lease.',
     fallback: 100,
     unit: 'ms',
     range: [1, 60_000],
   },
   {
-    name: 'suspicion',
+    name: 'failureTimeout',
     summary: 'Milliseconds of silence after which a node is taken out of the chain.',
     fallback: 1000,
     unit: 'ms',
@@ -58,7 +58,7 @@ export const options: readonly OptionDefinition[] = [
     explored: [1, 3],
   },
   {
-    name: 'chunk',
+    name: 'snapshotChunk',
     summary: 'How many values and sessions one part of a copy may carry.',
     fallback: 500,
     range: [1, 1_000_000],
@@ -106,25 +106,25 @@ export function settingsOf(given: SystemOptions): Settings {
     reads: (given.values['reads'] ?? 'apportioned') as ReadMode,
     lease,
     leaseEnds: longerThan(lease, maxDrift),
-    beat: milliseconds(number('beat')),
-    maxSilentBeats: Math.ceil(number('suspicion') / number('beat')),
+    beat: milliseconds(number('heartbeat')),
+    maxSilentBeats: Math.ceil(number('failureTimeout') / number('heartbeat')),
     maxDrift,
     maxBatch: number('maxBatch'),
-    chunk: number('chunk'),
+    chunk: number('snapshotChunk'),
     maxSessions: number('maxSessions'),
     compactEvery: number('compactEvery'),
     electionMax: serviceSettingsOf(serviceOptions(given)).electionMax,
     bugs: plantedBugs(given),
   };
   if (settings.beat >= settings.lease)
-    throw new UsageError('craq: beat must be shorter than lease, or leases would end before they are renewed.');
+    throw new UsageError('craq: heartbeat must be shorter than lease, or leases would end before they are renewed.');
   return settings;
 }
 
 /** The options of the Raft inside; all others have their defaults. */
 export function serviceOptions(given: SystemOptions): SystemOptions {
   const handed = Object.entries(given.values).filter(([name]) => serviceOptionNames.includes(name));
-  return { bug: null, values: { ...Object.fromEntries(handed), heartbeat: given.values['beat'] ?? 100 } };
+  return { bug: null, values: { ...Object.fromEntries(handed), heartbeat: given.values['heartbeat'] ?? 100 } };
 }
 
 /**

@@ -30,9 +30,9 @@ test('it promises linearizability while clocks keep pace, and progress while a m
 
 test('timeouts that contradict each other are refused with the reason', () => {
   expect(() => claimed({ lease: 100 })).toThrow(
-    'craq: beat must be shorter than lease, or leases would end before they are renewed.',
+    'craq: heartbeat must be shorter than lease, or leases would end before they are renewed.',
   );
-  expect(() => claimed({ beat: 550 })).toThrow('raft: heartbeat must be shorter than electionMin');
+  expect(() => claimed({ heartbeat: 550 })).toThrow('raft: heartbeat must be shorter than electionMin');
 });
 
 test('how soon it serves again follows from the timeouts, and nothing is said where slow answers outlast them', () => {
@@ -40,7 +40,7 @@ test('how soon it serves again follows from the timeouts, and nothing is said wh
 
   expect(within({})).toBeCloseTo(30 + 20 * (1 + 1.05 / 0.95), 6);
   expect(within({ lease: 199 })).toBeNaN();
-  expect(within({ suspicion: 100 })).toBeNaN();
+  expect(within({ failureTimeout: 100 })).toBeNaN();
 });
 
 test('the keeper waits for longer than any lease lasts, however clocks drift within what is assumed', () => {

@@ -53,7 +53,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
     name: 'lost-hint',
     summary: 'A hint is dropped when it was sent, not when it was answered: a replica that is cut off never gets it.',
     nemeses: ['partition'],
-    options: { antiEntropy: 'off', readRepair: 'off', writeBack: 'off', patience: 300, upkeep: 100 },
+    options: { antiEntropy: 'off', readRepair: 'off', writeBack: 'off', timeout: 300, repairInterval: 100 },
     workload: 'converge',
   },
   {

@@ -24,7 +24,7 @@ test.each<[BugName, ChaosOptions, Claims, number]>([
   ['stale-quorum', {}, all, 10],
   ['wall-clock-versions', {}, all, 10],
   ['forget-on-restart', {}, all, 30],
-  ['lost-hint', { values: { ...unrepaired, patience: 300, upkeep: 100 }, crashes: false }, all, 2],
+  ['lost-hint', { values: { ...unrepaired, timeout: 300, repairInterval: 100 }, crashes: false }, all, 2],
   ['repair-with-older', {}, all, 10],
   ['reused-stamp', {}, all, 5],
 ])('chaos finds the bug %s', (bug, options, claims, least) => {
@@ -33,7 +33,7 @@ test.each<[BugName, ChaosOptions, Claims, number]>([
 });
 
 test('and finds nothing in the correct twins with the options of these bugs', () => {
-  const handsOff = { values: { ...unrepaired, patience: 300, upkeep: 100 }, crashes: false };
+  const handsOff = { values: { ...unrepaired, timeout: 300, repairInterval: 100 }, crashes: false };
   for (const seed of seeds) {
     expect([seed, wrong(new Chaos(seed, { values: unrepaired }), linearizable)]).toEqual([seed, null]);
     expect([seed, wrong(new Chaos(seed, handsOff), all)]).toEqual([seed, null]);

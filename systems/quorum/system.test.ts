@@ -36,7 +36,7 @@ test('how long replicas may take to agree follows from upkeep, batch, the nodes,
 
   expect(within({})).toBeUndefined();
   expect(within({ read: 1, write: 1 })).toBe(9.1e9);
-  expect(within({ read: 1, write: 1, upkeep: 2000 })).toBe(81.1e9);
+  expect(within({ read: 1, write: 1, repairInterval: 2000 })).toBe(81.1e9);
   expect(within({ read: 1, write: 1, batch: 1 })).toBe(45.1e9);
   expect(within({ read: 1, write: 1, batch: 1, antiEntropy: 'off' })).toBe(9.9e9);
   expect(within({ read: 1, write: 1, resend: 60_000 })).toBe(69e9);
@@ -47,8 +47,8 @@ test('it serves again later where it looks less often at what is lost or late, a
 
   expect(recovers({})).toBe(5e9);
   expect(recovers({ resend: 60_000 })).toBe(300e9);
-  expect(recovers({ patience: 100 })).toBe(0.5e9);
-  expect(recovers({ patience: 1, resend: 1 })).toBeUndefined();
+  expect(recovers({ timeout: 100 })).toBe(0.5e9);
+  expect(recovers({ timeout: 1, resend: 1 })).toBeUndefined();
 });
 
 test('an operation must succeed while as many nodes are well as its rounds ask for', () => {

@@ -7,7 +7,7 @@ import { wrong } from './testing/trial.ts';
 
 const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
 
-const hasty: ChaosOptions = { values: { patience: 300 } };
+const hasty: ChaosOptions = { values: { timeout: 300 } };
 
 /** How it comes to light, and with how many of the seeds, at least. */
 test.each<[BugName, ChaosOptions, RegExp, number]>([

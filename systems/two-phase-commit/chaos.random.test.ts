@@ -9,7 +9,7 @@ const seeds = Array.from({ length: sampleSize(5, 20, 60) }, (_, index) => index 
 test.each<[string, ChaosOptions]>([
   ['with its defaults', {}],
   ['with journals that are compacted all the time', { values: { compactEvery: 1, batch: 1 } }],
-  ['with few open transactions', { values: { mostOpen: 3 } }],
+  ['with few open transactions', { values: { maxOpen: 3 } }],
   ['over two keys at a time', { together: true }],
 ])('the store keeps its promise under random faults, %s', (_how, options) => {
   const counts = { ok: 0, fail: 0, info: 0, invoke: 0 };

@@ -199,7 +199,7 @@ test('a node for which nothing is open sets no timer', () => {
 });
 
 test('a coordinator does not begin more than it can remember', () => {
-  const stage = new Stage({ values: { mostOpen: 2 } });
+  const stage = new Stage({ values: { maxOpen: 2 } });
   stage.isolate('n3');
   const requests = ['a', 'b', 'c'].map((key) => stage.request('n1', write(1, key)));
   expect(stage.saidTo(requests[2] ?? 0)).toBe('code 11');

@@ -15,7 +15,7 @@ export const options: readonly OptionDefinition[] = [
     range: [1, 60_000],
   },
   {
-    name: 'patience',
+    name: 'timeout',
     summary: 'Milliseconds that a coordinator waits for votes, and a read for a lock.',
     fallback: 600,
     unit: 'ms',
@@ -29,7 +29,7 @@ export const options: readonly OptionDefinition[] = [
     explored: [3],
   },
   {
-    name: 'mostOpen',
+    name: 'maxOpen',
     summary: 'Transactions that wait for acknowledgements before a coordinator refuses to begin more.',
     fallback: 1000,
     range: [1, 1_000_000],
@@ -58,9 +58,9 @@ export function settingsOf(given: SystemOptions): Settings {
   const number = numbersIn(options, given);
   return {
     resend: milliseconds(number('resend')),
-    timeout: milliseconds(number('patience')),
+    timeout: milliseconds(number('timeout')),
     batch: number('batch'),
-    mostOpen: number('mostOpen'),
+    mostOpen: number('maxOpen'),
     compactEvery: number('compactEvery'),
     bugs: plantedBugs(given),
   };

@@ -30,7 +30,7 @@ test('it serves again later where it looks less often at what is lost or late, a
 
   expect(recovers({})).toEqual([3e9, 3e9]);
   expect(recovers({ resend: 60_000 })).toEqual([300e9, 300e9]);
-  expect(recovers({ patience: 1, resend: 1 })).toEqual([undefined, undefined]);
+  expect(recovers({ timeout: 1, resend: 1 })).toEqual([undefined, undefined]);
 });
 
 test('every bug names options that exist and are in range', () => {

@@ -27,7 +27,7 @@ describe('bad arguments', () => {
   const cases: readonly (readonly [readonly string[], string])[] = [
     [
       [],
-      'Choose a command: test, explore, matrix, bugs, init, images, clean, doctor, analyze, replay, runs, serve, merge, list, completion. See harness --help.',
+      'Choose a command: test, explore, matrix, bugs, analyze, replay, runs, serve, merge, list, init, doctor, images, clean, completion. See harness --help.',
     ],
     [
       ['tets'],
@@ -50,7 +50,7 @@ describe('bad arguments', () => {
       '--measured measures all systems, for one page. Leave raft or --measured out.',
     ],
     [['check', 'a', 'b'], 'Unexpected argument "b". See harness check --help.'],
-    [['test', '--system'], '--system needs a value. See harness --help.'],
+    [['test', '--system'], '--system needs a value. See harness test --help.'],
     [
       ['test', '--env', 'sim'],
       'Choose a system to test: --system craq | quorum | raft | two-phase-commit | etcd | galera | nats | postgres | redis | zookeeper.',
@@ -121,7 +121,7 @@ describe('bad arguments', () => {
     ],
     [test('--system raft --node-count 0'), '--node-count must be a whole number from 1 to 99; got 0.'],
     [test('--system raft --seed 1.5'), '--seed must be a whole number from 0 to 9007199254740991; got 1.5.'],
-    [test('--system raft --test-count 0'), '--test-count must be a whole number from 1 to 1000000; got 0.'],
+    [test('--system raft --seeds 0'), '--seeds must be a whole number from 1 to 1000000; got 0.'],
     [test('--system raft --rate 1 --rate 2'), '--rate was given twice. Keep one.'],
     [
       test('--system raft --node-count 1 --nemesis partition'),
@@ -145,7 +145,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --set keyz=3'),
-      'Unknown option "keyz". Did you mean keys? Known: cas, electionMax, electionMin, heartbeat, hot-key-share, keys, ' +
+      'Unknown option "keyz". Did you mean keys? Known: cas, electionMax, electionMin, heartbeat, hot-key-fraction, keys, ' +
         'maxDrift, maxEntriesPerAppend, maxInFlight, maxSessions, operations-per-key, read, reads, snapshotChunk, snapshotEvery, write.',
     ],
     [
@@ -157,13 +157,14 @@ describe('bad arguments', () => {
       'The shares of read, write and cas are all 0, so there is nothing to do: raise one of them.',
     ],
     [
-      test('--system raft --weather storm=1'),
-      'Unknown kind of weather "storm". Did you mean slow? Known: delay, duplicate, echo, echoing, late, latest, loss, old, oldest, slow, slowest.',
+      test('--system raft --network storm=1'),
+      'Unknown kind of weather "storm". Did you mean slow? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
     ],
     [
-      ['test', '--system', 'raft', '--env', 'local', '--weather', 'loss=0.1'],
-      '--weather works only in simulation. Add --env sim, or leave --weather out.',
+      ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],
+      '--network works only in simulation. Add --env sim, or leave --network out.',
     ],
+    [explore('--env smi'), 'Unknown environment "smi". Did you mean sim? Known: sim.'],
     [explore('--seeds 0'), '--seeds must be a whole number from 1 to 1000000000000; got 0.'],
     [explore('--check-determinism -1'), '--check-determinism must be a whole number from 0 to 1000000; got -1.'],
     [
@@ -202,6 +203,14 @@ describe('bad arguments', () => {
     const { code, err } = await harness('list', '--al');
     vi.unstubAllEnvs();
     expect(err).toMatch(/^Unknown flag of harness list "--al"\./);
+    expect(code).toBe(254);
+  });
+
+  it('points to harness test when explore is asked for real nodes', async () => {
+    const { code, err } = await harness(...explore('--env docker'));
+    expect(err).toMatch(
+      /^This command runs only in simulation\. Remove --env, or test real nodes with: .* test --env docker$/,
+    );
     expect(code).toBe(254);
   });
 
@@ -275,7 +284,7 @@ describe('help', () => {
       }
     `);
     const { code, out } = await place.harness('test', '--help');
-    expect(out).toContain('harness test --system raft --nemesis partition ');
+    expect(out).toContain('harness test --system raft --nemesis partition\n');
     expect(out).toContain('--nemesis-interval');
     expect(code).toBe(0);
   });
@@ -300,7 +309,7 @@ describe('help', () => {
 
   it('lists only what has the name', async () => {
     const { out } = await harness('list', 'kill');
-    expect(out).toMatch(/^Nemeses \(--nemesis\)\n {2}kill .*\n( {4}kill:\w+ .*\n?)+$/);
+    expect(out).toMatch(/^kill \(nemesis\)\n( .*\n)+\nVariants \(--nemesis\):\n( {2}kill:\w+ .*\n?( {3}.*\n?)*)+$/);
     expect(JSON.parse((await harness('list', 'raft', '--json')).out)).toMatchObject({
       systems: [{ name: 'raft' }],
       workloads: [],
@@ -314,7 +323,7 @@ describe('help', () => {
 
   it('lists everything there is, also as JSON', async () => {
     const text = await harness('list');
-    for (const word of ['raft', 'stale-read', 'register', 'partition:ring', 'html']) expect(text.out).toContain(word);
+    for (const word of ['raft', 'etcd', 'register', 'partition', 'html']) expect(text.out).toContain(word);
     const { systems } = JSON.parse((await harness('list', '--json')).out) as {
       readonly systems: readonly { readonly name: string; readonly claims: readonly string[] }[];
     };

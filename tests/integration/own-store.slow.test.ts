@@ -24,7 +24,7 @@ it('harness init writes a store that keeps its promise, and never overwrites one
   const { code, out } = await place.harness(...run);
   expect([code, out]).toEqual([0, expect.stringContaining('✓ Mystore kept its promise: linearizable.')]);
   const listed = await place.harness('list', 'mystore');
-  expect([listed.code, listed.out]).toEqual([0, expect.stringMatching(/^Systems \(--system\)\n {2}mystore .*$/)]);
+  expect([listed.code, listed.out]).toEqual([0, expect.stringMatching(/^mystore \(system\)\n/)]);
   const again = await place.harness('init');
   expect([again.code, again.err]).toEqual([254, expect.stringMatching(/^harness\.config\.mjs exists already/)]);
 });

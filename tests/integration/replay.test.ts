@@ -9,7 +9,10 @@ const short = '--env sim --system raft --node-count 3 --time-limit 4';
 
 it('a stored run with strikes is repeated step by step, and its faults also on their own', async () => {
   using place = new Workplace();
-  const first = await place.harness('test', ...`${short} --nemesis kill,partition --strikes 0.5 --seed 3`.split(' '));
+  const first = await place.harness(
+    'test',
+    ...`${short} --nemesis kill,partition --fault-bursts 0.5 --seed 3`.split(' '),
+  );
   const events = /trace {7}([\d,]+) events/.exec(first.out)?.[1];
   const again = await place.harness('replay');
   expect(again.out).toContain(`steps       the same ${events} events as before`);
@@ -48,7 +51,7 @@ it('a schedule that cannot be used is refused in one sentence', async () => {
 
 it('a run with shifts and echoes ends after its moves, and is repeated step by step', async () => {
   using place = new Workplace();
-  const words = '--time-limit 1000 --strikes 1 --shifts 8 --weather echo=0.9,echoing=9000';
+  const words = '--time-limit 1000 --fault-bursts 1 --quorum-churn 8 --network replay=0.9,replay-max-age=9000';
   const system = '--env sim --system raft --node-count 3 --nemesis kill,partition,packets,membership --seed 3';
   const first = await place.harness('test', ...`${system} ${words}`.split(' '));
   const { command, durations, trace } = JSON.parse(
@@ -63,11 +66,11 @@ it('a run with shifts and echoes ends after its moves, and is repeated step by s
 
 it('shifts without a pace are refused', async () => {
   using place = new Workplace();
-  const { code, err } = await place.harness('test', ...`${short} --nemesis kill --shifts 8`.split(' '));
+  const { code, err } = await place.harness('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
   expect([code, err]).toMatchInlineSnapshot(`
     [
       254,
-      "--shifts needs the longest timeout of the system in seconds. Add --strikes 1, for example.",
+      "--quorum-churn needs the longest timeout of the system in seconds. Add --fault-bursts 1, for example.",
     ]
   `);
 });
@@ -84,7 +87,7 @@ it('a run says if its time limit cut the shifts short', async () => {
   using place = new Workplace();
   const { out } = await place.harness(
     'test',
-    ...`${short} --nemesis partition --strikes 1 --shifts 900 --seed 1`.split(' '),
+    ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
   );
   expect(out).toContain('The time limit ended the shifts before their 900 moves were over. Raise --time-limit.');
 });
@@ -92,10 +95,10 @@ it('a run says if its time limit cut the shifts short', async () => {
 it('shifts during which nothing was written prove too little, although clients were served before and after', async () => {
   using place = new Workplace();
   const words =
-    '--env sim --system two-phase-commit --nemesis partition --node-count 3 --strikes 1 --shifts 1 --seed 1';
+    '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-bursts 1 --quorum-churn 1 --seed 1';
   const { code, out } = await place.harness('test', ...words.split(' '));
   expect(code).toBe(2);
-  expect(out).toContain('No write succeeded during the shifts. Raise --shifts, or check the node logs.');
+  expect(out).toContain('No write succeeded during the shifts. Raise --quorum-churn, or check the node logs.');
 });
 
 it('the latest run is compared with its own steps, and not with those of its replay', async () => {

@@ -64,9 +64,9 @@ it('systems without transactions or inserts are refused for workloads that use t
 });
 
 it('the workloads are listed with what they decide', async () => {
-  const { out } = await place.harness('list');
+  const details = async (name: string): Promise<string> => (await place.harness('list', name)).out;
 
-  expect(out).toMatch(/ insert +Inserts of single keys.* Decides: linearizable\./u);
-  expect(out).toMatch(/ txn-bank +Transfers .* Decides: strict-serializable, session-serializable, serializable\./u);
-  expect(out).toMatch(/ two-phase-commit .*Claims: linearizable, strict-serializable\./u);
+  expect(await details('insert')).toContain('Can check: linearizable\n');
+  expect(await details('txn-bank')).toContain('Can check: strict-serializable, session-serializable, serializable\n');
+  expect(await details('two-phase-commit')).toContain('Claims by default: linearizable, strict-serializable\n');
 });

@@ -50,7 +50,7 @@ describe('every page', () => {
     expect(pages).toEqual(
       expect.arrayContaining([
         'README.md',
-        'docs/reference.md',
+        'docs/generated/reference.md',
         'systems/raft/README.md',
         'knossos-ts/docs/formats.md',
       ]),

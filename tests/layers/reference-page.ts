@@ -1,8 +1,8 @@
-/** docs/reference.md: everything that the command line can choose, as the registries describe it. */
+/** Generates docs/generated/reference.md from the command table and the registries. */
 import { stores } from '../../stores/index.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { commands } from '../../src/cli/commands.ts';
-import { partNames, testFlags } from '../../src/cli/flags.ts';
+import { loadChoices, visibleFlags } from '../../src/cli/flag-definitions.ts';
 import { reporters } from '../../src/cli/reporters.ts';
 import { UsageError } from '../../src/core/errors.ts';
 import { nodeNames } from '../../src/core/ids.ts';
@@ -14,10 +14,10 @@ import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/harn
 import { defaultsOf } from '../../src/harness/plan/plan.ts';
 import type { OptionDefinition, System } from '../../src/protocol/system.ts';
 
-/** What the page says about itself, and the test says when the page is stale. */
+/** The command that regenerates the page. */
 export const renew = 'npm run reference';
 
-const reason = 'this page asks';
+const reason = 'the reference is being generated';
 const simulated = { ...simulation(), reason };
 const environments: readonly EnvironmentChoice[] = [
   simulated,
@@ -30,92 +30,111 @@ const existing = Object.values(stores);
 const workloads = Object.values(catalogue.workloads);
 const nemeses = Object.values(catalogue.nemeses);
 
-/** Markdown, as the formatter of the project leaves it. */
+/** Returns the page as Markdown, already in the layout of the project's formatter. */
 export async function referencePage(): Promise<string> {
-  const flags = testFlags(await partNames(true));
   return [
     '# Reference',
-    `<!-- Generated from the registries by \`${renew}\`: do not edit. -->`,
-    'Everything that the command line can choose. `./bin/harness list` prints the same for the version that you have.',
-    '## Commands',
-    rows(['command', 'what it does'], Object.entries(commands), ([name, { summary }]) => [code(name), summary]),
-    [
-      '`./bin/harness COMMAND --help` shows the options and examples of each. After',
-      '`./bin/harness completion >> ~/.bashrc`, or `~/.zshrc`, new shells complete commands, options and names.',
-    ].join(' '),
-    '## Options of `harness test`',
-    rows(['option', 'meaning'], Object.entries(flags), ([name, { describe }]) => [
-      code(`--${name}`),
-      typeof describe === 'string' ? describe : '',
-    ]),
-    [
-      'Durations are seconds, or have units: `250ms`, `30s`, `1.5m`, `1h30m`. The environment variables `NO_COLOR` and',
-      '`FORCE_COLOR` switch colours off and on.',
-    ].join(' '),
-    '## Systems',
-    rows(['system', 'what it is', 'operations', 'promises by default'], systems, (system) => [
-      `[${code(system.name)}](../systems/${system.name}/README.md)`,
-      system.summary,
-      system.operations.join(', '),
-      promises(system),
-    ]),
-    '[consistency.md](consistency.md) lists what each system promises under other options, and what was measured.',
-    ...systems.flatMap(aboutSystem),
-    '## Existing stores',
-    rows(['store', 'what it is', 'promises by default'], existing, (store) => [
-      `[${code(store.name)}](../stores/${store.name}/README.md)`,
-      store.summary,
-      promises(store),
-    ]),
-    '[real-stores.md](real-stores.md) says what each needs, and how it did.',
-    ...existing.filter(({ options }) => options.length > 0).flatMap(optionsOfPart),
-    '## Workloads',
-    rows(['workload', 'what clients do', 'decides', 'systems'], workloads, ({ name, summary, decides }) => [
-      code(name),
-      summary,
-      decides.map(({ model }) => model).join(', '),
-      possible(systems, (system) => ({ system: system.name, workload: name })),
-    ]),
-    'A workload that asks for an operation which the system does not understand is refused before anything starts.',
-    ...workloads.flatMap(optionsOfPart),
-    '## Nemeses',
-    rows(['nemesis', 'what it breaks', 'environments'], nemeses, ({ name, summary }) => [
-      code(name),
-      summary,
-      environmentsOf(name),
-    ]),
-    [
-      '- `--nemesis partition,kill` combines several.',
-      '- `--nemesis partition:ring` takes one variant.',
-      '- `--nemesis all` takes everything that the environment and the system can do, within what the system assumes.',
-      `- Where a system names roles, as craq does, faults can be aimed at them: \`kill:tail\`, \`partition:head\`.`,
-      '- In containers, `packets` also needs support by the kernel; `./bin/harness doctor` tries it.',
-    ].join('\n'),
-    '### Variants',
-    rows(
-      ['variant', 'what it does', 'nodes', 'environments'],
-      nemeses.flatMap(({ name, variants }) =>
-        variants.map((variant) => ({ ...variant, name: `${name}:${variant.name}` })),
-      ),
-      ({ name, summary, minimumNodes }) => [code(name), summary, `${minimumNodes} or more`, environmentsOf(name)],
-    ),
+    `<!-- Generated by \`${renew}\`. Do not edit. -->`,
+    'All commands, flags, systems, workloads and nemeses. `harness COMMAND --help` and `harness list NAME` print the same for your version.',
+    ...(await commandSections()),
+    ...systemSections(),
+    ...workloadSections(),
+    ...nemesisSections(),
     '## Reports',
-    rows(['report', 'what it writes'], Object.values(reporters), ({ name, summary }) => [code(name), summary]),
-    '',
+    rows(['report', 'output'], Object.values(reporters), ({ name, summary }) => [code(name), summary]),
   ]
     .join('\n\n')
-    .replace(/\n+$/, '\n');
+    .concat('\n');
 }
 
-const optionsOfPart = ({ name, options }: Pick<System, 'name' | 'options'>): readonly string[] => [
+async function commandSections(): Promise<readonly string[]> {
+  const choices = await loadChoices();
+  const flagTables = await Promise.all(
+    Object.entries(commands).map(async ([name, command]) => {
+      const flags = visibleFlags(await command.flags(choices));
+      if (flags.length === 0) return [];
+      return [
+        `### Flags of \`harness ${name}\``,
+        rows(['flag', 'description'], flags, ([spelling, { value, description }]) => [
+          code(value === undefined ? spelling : `${spelling} ${value}`),
+          description,
+        ]),
+      ];
+    }),
+  );
+  return [
+    '## Commands',
+    rows(['command', 'description'], Object.entries(commands), ([name, { summary }]) => [code(name), summary]),
+    '`TIME` is a number of seconds, or has a unit: `250ms`, `30s`, `1.5m`, `1h30m`. The environment variables `NO_COLOR` and `FORCE_COLOR` turn colors off and on.',
+    ...flagTables.flat(),
+  ];
+}
+
+const systemSections = (): readonly string[] => [
+  '## Systems',
+  rows(['system', 'description', 'operations', 'default claims'], systems, (system) => [
+    `[${code(system.name)}](../../systems/${system.name}/README.md)`,
+    system.summary,
+    system.operations.join(', '),
+    defaultClaims(system),
+  ]),
+  '`harness list --claims` shows the claims of each system under other options.',
+  ...systems.flatMap(systemDetails),
+  '## Existing stores',
+  rows(['store', 'description', 'default claims'], existing, (store) => [
+    `[${code(store.name)}](../../stores/${store.name}/README.md)`,
+    store.summary,
+    defaultClaims(store),
+  ]),
+  "Each store's page lists its requirements and results.",
+  ...existing.filter(({ options }) => options.length > 0).flatMap(optionSection),
+];
+
+const workloadSections = (): readonly string[] => [
+  '## Workloads',
+  rows(['workload', 'description', 'can check', 'systems'], workloads, ({ name, summary, decides }) => [
+    code(name),
+    summary,
+    decides.map(({ model }) => model).join(', '),
+    supportedSystems(systems, (system) => ({ system: system.name, workload: name })),
+  ]),
+  'A workload is rejected before the run starts if it needs an operation that the system does not support.',
+  ...workloads.flatMap(optionSection),
+];
+
+const nemesisSections = (): readonly string[] => [
+  '## Nemeses',
+  rows(['nemesis', 'description', 'environments'], nemeses, ({ name, summary }) => [
+    code(name),
+    summary,
+    supportedEnvironments(name),
+  ]),
+  [
+    '- `--nemesis partition,kill` combines several nemeses.',
+    '- `--nemesis partition:ring` selects one variant.',
+    '- `--nemesis all` selects every fault that the environment and the system support and that the claims allow.',
+    `- If a system has roles, as craq does, a fault can target a role: \`kill:tail\`, \`partition:head\`.`,
+    '- In containers, `packets` needs kernel support; `harness doctor` checks for it.',
+  ].join('\n'),
+  '### Variants',
+  rows(
+    ['variant', 'description', 'nodes', 'environments'],
+    nemeses.flatMap(({ name, variants }) =>
+      variants.map((variant) => ({ ...variant, name: `${name}:${variant.name}` })),
+    ),
+    ({ name, summary, minimumNodes }) => [code(name), summary, `${minimumNodes} or more`, supportedEnvironments(name)],
+  ),
+];
+
+const optionSection = ({ name, options }: Pick<System, 'name' | 'options'>): readonly string[] => [
   `### Options of \`${name}\``,
   optionTable(options),
 ];
 
-const aboutSystem = ({ name, options, bugs }: System): readonly string[] => [
-  ...optionsOfPart({ name, options }),
+const systemDetails = ({ name, options, bugs }: System): readonly string[] => [
+  ...optionSection({ name, options }),
   `### Planted bugs of \`${name}\``,
-  rows(['bug', 'what is wrong', 'found under'], bugs, (bug) => [
+  rows(['bug', 'description', 'revealed by'], bugs, (bug) => [
     code(bug.name),
     bug.summary,
     [...bug.nemeses.map(code), ...(bug.workload === undefined ? [] : [`with \`--workload ${bug.workload}\``])].join(
@@ -125,31 +144,31 @@ const aboutSystem = ({ name, options, bugs }: System): readonly string[] => [
 ];
 
 const optionTable = (options: readonly OptionDefinition[]): string =>
-  rows(['`--set`', 'meaning', 'values'], options, ({ name, summary, fallback, choices, range }) => [
+  rows(['`--set`', 'description', 'values'], options, ({ name, summary, fallback, choices, range }) => [
     code(`${name}=${fallback}`),
     summary,
     choices?.join(', ') ?? range?.join(' to ') ?? 'true, false',
   ]);
 
-function promises(system: System): string {
+function defaultClaims(system: System): string {
   const values = Object.fromEntries(system.options.map(({ name, fallback }) => [name, fallback]));
   const claimed = system.claims({ bug: null, values }, nodeNames(defaultsOf('sim').nodeCount));
   return [...new Set(claimed.map(({ model }) => model))].join(', ');
 }
 
-const environmentsOf = (nemesis: string): string => {
-  const able = environments.filter((environment) =>
+const supportedEnvironments = (nemesis: string): string => {
+  const supported = environments.filter((environment) =>
     [...systems, ...existing].some(({ name }) => isPossible({ system: name, nemesis }, environment)),
   );
-  return able.length === environments.length ? 'all' : able.map(({ name }) => name).join(', ');
+  return supported.length === environments.length ? 'all' : supported.map(({ name }) => name).join(', ');
 };
 
-function possible(all: readonly System[], request: (system: System) => Omit<PlanRequest, 'seed'>): string {
-  const able = all.filter((system) => isPossible(request(system), simulated));
-  return able.length === all.length ? 'all' : able.map(({ name }) => code(name)).join(', ');
+function supportedSystems(all: readonly System[], request: (system: System) => Omit<PlanRequest, 'seed'>): string {
+  const supported = all.filter((system) => isPossible(request(system), simulated));
+  return supported.length === all.length ? 'all' : supported.map(({ name }) => code(name)).join(', ');
 }
 
-/** Asks what decides it for a run, too. */
+/** Uses the same validation as a real run. */
 function isPossible(request: Omit<PlanRequest, 'seed'>, environment: EnvironmentChoice): boolean {
   try {
     expand({ ...request, seed: 1 }, environment, { ...catalogue, systems: { ...catalogue.systems, ...stores } });

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { root } from './program.ts';
 import { referencePage, renew } from './reference-page.ts';
 
-it('docs/reference.md says what the registries say', async () => {
-  await expect(await referencePage(), `The page is stale. Renew it: ${renew}`).toMatchFileSnapshot(
-    join(root, 'docs/reference.md'),
+it('docs/generated/reference.md is up to date', async () => {
+  await expect(await referencePage(), `The page is stale. Regenerate it with: ${renew}`).toMatchFileSnapshot(
+    join(root, 'docs/generated/reference.md'),
   );
 });

@@ -20,10 +20,10 @@ function requestOf(command: string): PlanRequest {
     timeLimit: number('--time-limit'),
     nemesisInterval: number('--nemesis-interval'),
     seed: number('--seed') ?? -1,
-    weather: value('--weather'),
+    weather: value('--network'),
     nodeLimits: limitsOf(value('--node-memory'), number('--node-cpus')),
     liveness: words.includes('--liveness'),
-    promise: value('--promise'),
+    promise: value('--claim'),
     set: words.flatMap((word, index) => (words[index - 1] === '--set' ? [word] : [])),
   };
 }
@@ -43,7 +43,7 @@ const requests: fc.Arbitrary<Partial<PlanRequest>> = fc.record(
     timeLimit: fc.constantFrom(5, 12.5, 20),
     nemesisInterval: fc.constantFrom(0.25, 2, 3),
     seed: fc.nat(),
-    weather: fc.constantFrom('delay=0.5-20', 'slow=0.05,slowest=80,loss=0.01', 'duplicate=0.25'),
+    weather: fc.constantFrom('delay=0.5-20', 'slow=0.05,slow-max=80,loss=0.01', 'duplicate=0.25'),
     nodeLimits: fc.constantFrom({}, { memory: 2 ** 28 }, { memory: 100_000_001, cpus: 0.5 }, { cpus: 2 }),
     liveness: fc.boolean(),
     promise: fc.constant('linearizable'),
@@ -86,7 +86,7 @@ describe('the command that repeats a run', () => {
   it('names the nodes and the script of a cluster that runs already', () => {
     const cluster = { nodes: 'kv-0:80,kv-1:80,kv-2:80', faults: './my faults.sh' };
     expect(repeatCommand(fakeTest({ cluster, timeLimit: undefined, rate: undefined }), 'harness')).toBe(
-      "harness test --system ledger --workload scribble --nodes kv-0:80,kv-1:80,kv-2:80 --faults './my faults.sh' --seed 7",
+      "harness test --system ledger --workload scribble --nodes kv-0:80,kv-1:80,kv-2:80 --fault-script './my faults.sh' --seed 7",
     );
   });
 

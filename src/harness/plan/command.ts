@@ -2,6 +2,7 @@
 import { relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
+import { currentFlagName } from './aliases.ts';
 import { type Test, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { formatWeather } from './weather.ts';
@@ -11,7 +12,8 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   const defaults = defaultsOf(plan.environment);
   const words = [program, 'test', ...systemWords(plan)];
   const differs = (flag: string, value: string, fallback: string): void => {
-    if (value !== fallback || plan.source?.defaults.includes(flag.slice(2)) === true) words.push(flag, quote(value));
+    if (value !== fallback || plan.source?.defaults.map(currentFlagName).includes(flag.slice(2)) === true)
+      words.push(flag, quote(value));
   };
   if (plan.bug !== null) words.push('--bug', quote(plan.bug));
   differs('--workload', plan.workload, bug?.workload ?? defaults.workload);
@@ -24,18 +26,18 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   differs('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
   const interval = bug?.nemesisInterval ?? defaults.nemesisInterval;
   differs('--nemesis-interval', String(inSeconds(plan.nemesisInterval)), String(interval));
-  if (plan.strikes !== undefined) words.push('--strikes', String(inSeconds(plan.strikes)));
-  if (plan.shifts !== undefined) words.push('--shifts', String(plan.shifts));
+  if (plan.strikes !== undefined) words.push('--fault-bursts', String(inSeconds(plan.strikes)));
+  if (plan.shifts !== undefined) words.push('--quorum-churn', String(plan.shifts));
   if (plan.schedule !== undefined) words.push('--schedule', quote(plan.schedule.file));
   differs('--attempt-timeout', String(inSeconds(plan.attemptTimeout)), String(defaults.attemptTimeout));
   differs('--operation-timeout', String(inSeconds(plan.operationTimeout)), String(defaults.operationTimeout));
-  differs('--weather', formatWeather(plan.weather), '');
+  differs('--network', formatWeather(plan.weather), '');
   const { memory, cpus } = plan.nodeLimits;
   if (memory !== null) words.push('--node-memory', memoryWord(memory));
   if (cpus !== null) words.push('--node-cpus', String(cpus));
   if (plan.liveness) words.push('--liveness');
   if (plan.stopsEarly === true) words.push('--stop-early');
-  if (plan.promise !== undefined) words.push('--promise', plan.promise);
+  if (plan.promise !== undefined) words.push('--claim', plan.promise);
   const unset = {
     system: withFallbacks(system.options, bug?.options ?? {}),
     workload: workloadFallbacks(workload, system),
@@ -53,7 +55,7 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   if (plan.cluster === undefined) words.push('--env', plan.environment);
   else words.push('--nodes', quote(plan.cluster.nodes));
   const script = plan.cluster?.faults ?? null;
-  if (script !== null) words.push('--faults', quote(script));
+  if (script !== null) words.push('--fault-script', quote(script));
   words.push('--seed', String(plan.seed));
   if (store !== undefined) words.push('--store', quote(store));
   return words.join(' ');

@@ -2,7 +2,7 @@
 export const durationLimits = {
   'time-limit': [0.1, 86_400],
   'nemesis-interval': [0.01, 86_400],
-  strikes: [0.01, 3_600],
+  'fault-bursts': [0.01, 3_600],
   'attempt-timeout': [0.01, 3_600],
   'operation-timeout': [0.01, 3_600],
 } as const;

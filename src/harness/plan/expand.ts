@@ -15,6 +15,7 @@ import {
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
 import { assumptionsOf } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
+import { currentOptionName, renameKeys } from './aliases.ts';
 import { type Catalogue, find } from './catalogue.ts';
 import { refuseSchedule, refuseStrikes } from './fault-refusals.ts';
 import { durationLimits } from './duration-limits.ts';
@@ -93,8 +94,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     catalogue.workloads,
   );
   const set = parseSettings(request.set ?? [], [
-    { owner: 'system', definitions: system.options },
-    { owner: 'workload', definitions: workload.options },
+    { owner: 'system', name: system.name, definitions: system.options },
+    { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
   const systemOptions = withFallbacks(system.options, bug?.options ?? {}, set.system);
   const options = { bug: bug?.name ?? null, values: systemOptions };
@@ -122,8 +123,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     rate: number('--rate', request.rate ?? defaults.rate, 0.1, 1_000_000),
     timeLimit: seconds(timeLimit),
     nemesisInterval: seconds(duration('nemesis-interval', nemesisInterval)),
-    ...(request.strikes === undefined ? {} : { strikes: seconds(duration('strikes', request.strikes)) }),
-    ...(request.shifts === undefined ? {} : { shifts: whole('--shifts', request.shifts, 1, 100_000) }),
+    ...(request.strikes === undefined ? {} : { strikes: seconds(duration('fault-bursts', request.strikes)) }),
+    ...(request.shifts === undefined ? {} : { shifts: whole('--quorum-churn', request.shifts, 1, 100_000) }),
     ...(request.schedule === undefined ? {} : { schedule: request.schedule }),
     seed: whole('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
     attemptTimeout: seconds(duration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
@@ -202,11 +203,16 @@ function supportFor(system: System, environment: EnvironmentChoice): NemesisCont
 export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = find('system', plan.system, catalogue.systems);
   const nemeses = withRoles(catalogue.nemeses, system.roles);
+  const workload = find('workload', plan.workload, catalogue.workloads);
   return {
-    plan,
+    plan: {
+      ...plan,
+      systemOptions: renameKeys(plan.systemOptions, (name) => currentOptionName('system', system, name)),
+      workloadOptions: renameKeys(plan.workloadOptions, (name) => currentOptionName('workload', workload, name)),
+    },
     system,
     bug: plan.bug === null ? null : bugOf(system, plan.bug),
-    workload: find('workload', plan.workload, catalogue.workloads),
+    workload,
     selections: readSelection(plan.nemeses.join(','), nemeses, plan.nodes.length),
   };
 }
@@ -272,10 +278,10 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
       `${system.name} runs only on nodes that harness starts. Leave --nodes out, or choose a store with --system ./mystore.mjs.`,
     );
   if (environment.name !== 'sim' && Object.keys(plan.weather).length > 0)
-    throw new UsageError('--weather works only in simulation. Add --env sim, or leave --weather out.');
+    throw new UsageError('--network works only in simulation. Add --env sim, or leave --network out.');
   if (plan.promise !== undefined && !areClaimsDecidable(test))
     throw new UsageError(
-      `The workload ${workload.name} cannot decide ${plan.promise}. Choose another --workload, or one of these with --promise: ${workload.decides.map(({ model }) => model).join(', ')}.`,
+      `The workload ${workload.name} cannot decide ${plan.promise}. Choose another --workload, or one of these with --claim: ${workload.decides.map(({ model }) => model).join(', ')}.`,
     );
   refuseStrikes(test);
   refuseSchedule(test);

@@ -3,10 +3,13 @@ import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { OptionDefinition, System } from '../../protocol/system.ts';
+import { currentOptionName } from './aliases.ts';
 
 /** `owner`: the optional prefix of a name, as in `workload.keys=10`. */
 export interface OptionOwner {
   readonly owner: 'system' | 'workload';
+  /** The name of the system or workload, which selects the aliases of its options. */
+  readonly name?: string;
   readonly definitions: readonly OptionDefinition[];
 }
 
@@ -51,8 +54,12 @@ export const workloadFallbacks = (
   );
 
 function definitionOf(key: string, owners: readonly OptionOwner[]) {
-  const all = owners.flatMap((owner) => owner.definitions.map((definition) => ({ owner: owner.owner, definition })));
-  const found = all.filter(({ owner, definition }) => definition.name === key || `${owner}.${definition.name}` === key);
+  const all = owners.flatMap(({ owner, name = '', definitions }) => {
+    const option = key.startsWith(`${owner}.`) ? key.slice(owner.length + 1) : key;
+    const wanted = currentOptionName(owner, { name, options: definitions }, option);
+    return definitions.map((definition) => ({ owner, definition, wanted }));
+  });
+  const found = all.filter(({ definition, wanted }) => definition.name === key || definition.name === wanted);
   // If both have the name, it means the system's option. The other one is `workload.name`.
   const chosen = found.find(({ owner }) => owner === 'system') ?? found[0];
   if (chosen !== undefined) return chosen;

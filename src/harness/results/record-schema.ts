@@ -1,6 +1,7 @@
 /** Tells records from other files, because their folders are carried between machines and versions. */
 import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
+import { upgradeCommand, upgradeFlags, upgradeSettings } from '../plan/aliases.ts';
 import { mostShards } from '../plan/shard.ts';
 
 const number = v.pipe(v.number(), v.finite());
@@ -78,8 +79,21 @@ function isInstant(text: string): boolean {
 export function recordIn(text: string): CommandRecord | null {
   try {
     const content: unknown = JSON.parse(text);
-    return v.is(record, content) ? (content as CommandRecord) : null;
+    return v.is(record, content) ? upgradeRecord(content as CommandRecord) : null;
   } catch {
     return null;
   }
 }
+
+/** Replaces aliases by the current names, so that the rows compare equal to new runs of the same tests. */
+const upgradeRecord = (stored: CommandRecord): CommandRecord => ({
+  ...stored,
+  rows: stored.rows.map((summary) => ({
+    ...summary,
+    title: upgradeSettings(summary.title, summary),
+    set: upgradeSettings(summary.set, summary),
+    plan: upgradeCommand(summary.plan, summary),
+    repeat: upgradeCommand(summary.repeat, summary),
+  })),
+  ...(stored.matrix && { matrix: { ...stored.matrix, asked: upgradeFlags(stored.matrix.asked) } }),
+});

@@ -18,7 +18,7 @@ export interface ChaosOptions {
 }
 
 /** Most timers ring seldom, and time leaps to whichever does: a lease has to last for longer than it would. */
-const ordinary = { lease: 1_500, suspicion: 400, electionMin: 1_000, electionMax: 2_000 };
+const ordinary = { lease: 1_500, failureTimeout: 400, electionMin: 1_000, electionMax: 2_000 };
 
 const keys = ['a', 'b'];
 

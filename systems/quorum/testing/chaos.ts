@@ -17,7 +17,7 @@ export interface ChaosOptions {
 }
 
 /** Time leaps to the next timer that rings, so that timeouts pass quickly. */
-const ordinary = { patience: 5_000, upkeep: 500 };
+const ordinary = { timeout: 5_000, repairInterval: 500 };
 
 const keys = ['a', 'b'];
 

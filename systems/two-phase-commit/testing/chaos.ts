@@ -21,7 +21,7 @@ export interface ChaosOptions {
 }
 
 /** Time leaps to the next timer that rings, so that timeouts pass quickly. */
-const ordinary = { patience: 2_000 };
+const ordinary = { timeout: 2_000 };
 
 const keys = ['a', 'b'];
 

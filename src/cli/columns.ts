@@ -1,0 +1,30 @@
+/** Lays out text for the terminal: word wrapping, and tables of a term and its description. */
+
+/** Returns the width to wrap at. Longer lines are hard to read, even in a wide terminal. */
+export const terminalWidth = (): number => Math.min(110, process.stdout.columns || 100);
+
+/** Wraps the text at spaces and indents every line. A word that is too long for a line stays whole. */
+export function wrap(text: string, indent: number, width: number): readonly string[] {
+  const lines = [''];
+  for (const word of text.split(' ')) {
+    const line = lines.at(-1) ?? '';
+    if (line !== '' && indent + line.length + 1 + word.length > width) lines.push(word);
+    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
+  }
+  return lines.map((line) => `${' '.repeat(indent)}${line}`);
+}
+
+export interface Section {
+  readonly title: string;
+  readonly rows: readonly (readonly [term: string, description: string])[];
+}
+
+/** Formats each section that has rows. The descriptions of all sections start in the same column. */
+export function formatSections(sections: readonly Section[], width: number): readonly string[] {
+  const indent = 4 + Math.max(0, ...sections.flatMap(({ rows }) => rows.map(([term]) => term.length)));
+  const formatRow = ([term, description]: Section['rows'][number]): string =>
+    `  ${term.padEnd(indent - 2)}${wrap(description, indent, width).join('\n').trimStart()}`.trimEnd();
+  return sections
+    .filter(({ rows }) => rows.length > 0)
+    .map(({ title, rows }) => [title, ...rows.map(formatRow)].join('\n'));
+}

@@ -1,0 +1,349 @@
+/** The flags of all commands, with their help text. Their hidden aliases are in `src/harness/plan/aliases.ts`. */
+
+export interface Flag {
+  /** The placeholder for the value in the help, such as `FILE`. A flag without one is a switch. */
+  readonly value?: string;
+  readonly description: string;
+  /** The heading under which the help lists the flag. */
+  readonly group?: string;
+  readonly isRepeatable?: true;
+  /** Marks a switch that `--no-NAME` turns off. */
+  readonly isOnByDefault?: true;
+  /** Marks a flag that is accepted, but left out of help and completion. */
+  readonly isHidden?: true;
+}
+
+/** Flags by name, without the leading dashes. */
+export type Flags = { readonly [name: string]: Flag };
+
+/** The names that the descriptions list as choices. */
+export interface Choices {
+  readonly systems: readonly string[];
+  /** The existing stores, which run only on real nodes. */
+  readonly stores: readonly string[];
+  readonly workloads: readonly string[];
+  readonly nemeses: readonly string[];
+}
+
+/** Enough for parsing, which ignores the descriptions. */
+export const noChoices: Choices = { systems: [], stores: [], workloads: [], nemeses: [] };
+
+/** Loads the catalogue, which is slow. Only the help needs this. */
+export async function loadChoices(): Promise<Choices> {
+  const { systems, workloads, nemeses } = (await import('./catalogue.ts')).catalogue;
+  const { stores } = await import('../../stores/index.ts');
+  return {
+    systems: Object.keys(systems),
+    stores: Object.keys(stores),
+    workloads: Object.keys(workloads),
+    nemeses: Object.keys(nemeses),
+  };
+}
+
+/** Returns the flags that help and completion show, each spelled as the user types it. */
+export const visibleFlags = (flags: Flags): readonly (readonly [spelling: string, flag: Flag])[] =>
+  Object.entries(flags)
+    .filter(([, { isHidden }]) => isHidden !== true)
+    .map(([name, flag]) => [flag.isOnByDefault === true ? `--no-${name}` : `--${name}`, flag]);
+
+export const withValue = (value: string, description: string): Flag => ({ value, description });
+
+export const toggle = (description: string): Flag => ({ description });
+
+export const inGroup = (group: string, flags: Flags): Flags =>
+  Object.fromEntries(Object.entries(flags).map(([name, flag]) => [name, { ...flag, group }]));
+
+const store = withValue('DIR', 'results folder (default ./store)');
+const json = toggle('print the result as JSON');
+const pastResults = withValue(
+  'DIR',
+  'folder that carries results from one CI job to the next, so that a job can report what changed (docs/ci.md)',
+);
+const reporter = withValue(
+  'NAMES',
+  'log format: console, brief or github; add junit or json to also write a file, as in brief,junit=out.xml (default console; in CI, github or brief)',
+);
+const pull = withValue(
+  'POLICY',
+  'missing: pull the images that Docker lacks; never: do not contact a registry (default $HARNESS_PULL, or missing)',
+);
+const config = withValue(
+  'FILE',
+  'configuration with your own stores and defaults (default harness.config.ts, .mts, .js or .mjs)',
+);
+const claim = withValue(
+  'MODEL',
+  "consistency model to check under every fault, in place of the system's own claim; harness list WORKLOAD shows the models",
+);
+const set: Flag = {
+  ...withValue(
+    'NAME=VALUE',
+    "options of the system or workload, as in keys=10,lease=400; if both have the option, workload.NAME selects the workload's",
+  ),
+  isRepeatable: true,
+};
+const bug = withValue('NAME', 'enable a planted bug; harness list SYSTEM shows them');
+const faultBursts = withValue(
+  'TIME',
+  "inject short faults in quick succession, mostly at the leader; TIME is the system's longest timeout, such as 1s (simulation only)",
+);
+const network = withValue(
+  'PROFILE',
+  'simulated network conditions, as in delay=1-20,loss=0.01. Probabilities: loss, duplicate, slow, late-duplicate, late-request, replay. ' +
+    'Milliseconds: delay, slow-max, late-duplicate-max, late-request-max, replay-max-age (docs/simulation.md)',
+);
+const firstSeed = withValue('N', 'first random seed (default: chosen at random and printed)');
+const shard = withValue(
+  'I/N',
+  'run only part I of N, as in 2/5 on the second of five machines; needs --seed (docs/ci.md)',
+);
+const failOnSkip = toggle('exit with code 2 if a matrix cell is skipped as unsupported');
+const simulationOnly: Flag = { ...withValue('sim', 'this command always runs in simulation'), isHidden: true };
+
+const timeouts: Flags = {
+  'attempt-timeout': withValue('TIME', 'time before a client retries on another node (default 1s)'),
+  'operation-timeout': withValue('TIME', 'time before a client gives up on an operation (default 5s)'),
+};
+
+const faultTiming: Flags = {
+  'nemesis-interval': withValue(
+    'TIME',
+    'average length of a fault, and of the pause between faults (default 5s; in simulation 2s)',
+  ),
+  'fault-bursts': faultBursts,
+  'quorum-churn': withValue(
+    'N',
+    'with --fault-bursts: keep only a bare majority working and change its members; the main phase ends after N changes, such as 40',
+  ),
+  liveness: toggle('at the end, keep some nodes healthy, fail the others permanently, and require progress'),
+};
+
+const load: Flags = inGroup('Load', {
+  'time-limit': withValue('TIME', 'length of the main phase (default 60s; in simulation 20s of virtual time)'),
+  concurrency: withValue('N', 'number of clients, such as 10, or 2n for two per node (default 2n)'),
+  rate: withValue('N', 'operations per second, across all clients (default 100)'),
+  ...timeouts,
+});
+
+const environment: Flags = inGroup('Environment', {
+  env: withValue(
+    'NAME',
+    'docker: containers; local: processes on this machine; sim: deterministic simulation; attached: a running cluster, see --nodes (default docker if available, otherwise local)',
+  ),
+  'node-count': withValue('N', 'number of nodes (default 5)'),
+  network,
+  nodes: withValue('HOST:PORT,...', 'test a running cluster at these client addresses'),
+  'fault-script': withValue('FILE', 'with --nodes: script that injects and heals the faults (docs/your-own-store.md)'),
+  'node-memory': withValue('SIZE', 'memory limit per node, such as 256m or 2g (docker only; default no limit)'),
+  'node-cpus': withValue('N', 'CPU limit per node, such as 0.5 (docker only; default no limit)'),
+  pull,
+});
+
+const output: Flags = inGroup('Output', { store, 'past-results': pastResults, reporter, json });
+
+const schedule = withValue(
+  'FILE',
+  "inject exactly the faults in this file, such as a run's schedule.json; the default time limit grows to cover them",
+);
+const stopEarly = toggle('stop a run at its first violation; the exit code is the same');
+
+export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Flags => ({
+  ...inGroup('What to test', {
+    system: withValue('NAME', `system to test: ${[...systems, ...stores].join(', ')}`),
+    workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default register)`),
+    set,
+    bug,
+    claim,
+    config,
+  }),
+  ...inGroup('Faults', {
+    nemesis: withValue(
+      'NAMES',
+      `faults to inject, as in partition:ring,kill: ${nemeses.join(', ')}, or all (default none)`,
+    ),
+    ...faultTiming,
+    schedule,
+  }),
+  ...load,
+  ...environment,
+  ...inGroup('Runs', {
+    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1)'),
+    seed: firstSeed,
+    'stop-early': stopEarly,
+  }),
+  ...output,
+});
+
+const perSeed = '(default: varies by seed)';
+
+export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags => ({
+  ...inGroup('What to test', {
+    system: withValue('NAME', `system to test: ${systems.join(', ')}`),
+    workload: withValue('NAME', `client workload: ${workloads.join(', ')} (default register)`),
+    set,
+    bug,
+    claim,
+    config: withValue('FILE', 'configuration file; only its default for --reporter applies here'),
+  }),
+  ...inGroup('Faults', {
+    nemesis: withValue(
+      'NAMES',
+      `faults to choose from, as in partition,kill: ${nemeses.join(', ')}, or all (default all)`,
+    ),
+    search: withValue(
+      'NAME',
+      'mixed: long faults, fault bursts and quorum churn; bursts: long faults and fault bursts; classic: long faults only, which reproduces the seeds of version 0.1.0 (default mixed)',
+    ),
+    'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
+    'fault-bursts': faultBursts,
+    liveness: { ...toggle('skip the liveness phase that ends some of the runs'), isOnByDefault: true },
+  }),
+  ...inGroup('Load', {
+    'time-limit': withValue('TIME', `length of the main phase, in virtual time ${perSeed}`),
+    concurrency: withValue('N', `number of clients, such as 10, or 2n for two per node ${perSeed}`),
+    rate: withValue('N', `operations per second, across all clients ${perSeed}`),
+    'attempt-timeout': withValue('TIME', 'time before a client retries on another node'),
+    'operation-timeout': withValue('TIME', 'time before a client gives up on an operation'),
+  }),
+  ...inGroup('Environment', {
+    env: simulationOnly,
+    'node-count': withValue('N', `number of nodes ${perSeed}`),
+    network,
+  }),
+  ...inGroup('Runs', {
+    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1000)'),
+    seed: firstSeed,
+    shard,
+    'keep-going': toggle('continue after a failure, and list all failing seeds'),
+    'check-determinism': withValue(
+      'N',
+      'run the first N seeds twice, in different threads, and compare their steps (default 0)',
+    ),
+  }),
+  ...output,
+});
+
+export const matrixFlags = ({ systems, stores, workloads, nemeses }: Choices): Flags => ({
+  ...inGroup('What to test', {
+    system: withValue(
+      'NAMES',
+      `systems to test, separated by commas: ${[...systems, ...stores].join(', ')} (default: all except the existing stores)`,
+    ),
+    workload: withValue('NAMES', `client workloads: ${workloads.join(', ')} (default: each system's usual one)`),
+    set: {
+      ...set,
+      description:
+        'an option set, as in read=1,write=5; repeat the flag for more sets. Use defaults for no options, or all for every set in harness list --claims',
+    },
+    bug: withValue('SYSTEM:BUG', 'enable a planted bug in the cells whose faults reveal it, to see a matrix fail'),
+    claim,
+    config,
+  }),
+  ...inGroup('Faults', {
+    nemesis: withValue(
+      'NAMES',
+      `faults to inject, one cell each; join faults with + to combine them, as in kill,partition+kill: ${nemeses.join(', ')} (default: each except none)`,
+    ),
+    ...faultTiming,
+    // A released flag, but it has no effect on a matrix.
+    schedule: { ...schedule, isHidden: true },
+  }),
+  ...load,
+  ...environment,
+  ...inGroup('Runs', {
+    seeds: withValue('N', 'number of runs per cell, with consecutive seeds (default 1; in simulation 20)'),
+    seed: firstSeed,
+    'stop-early': stopEarly,
+    jobs: withValue('N', 'cells to run at once (default 1); in simulation, threads to use (default: one per CPU)'),
+    shard,
+    resume: toggle('continue the latest interrupted matrix in the results folder, with its flags'),
+    'fail-on-skip': failOnSkip,
+  }),
+  ...output,
+});
+
+export const bugsFlags = ({ systems }: Choices): Flags => ({
+  system: withValue('NAME', `search only for the bugs of this system: ${systems.join(', ')}`),
+  bug: withValue('NAME', 'search only for this bug; harness list SYSTEM shows them'),
+  nemesis: withValue(
+    'NAMES',
+    'inject these faults instead of the ones known to reveal the bug; with none, no bug should be found',
+  ),
+  env: simulationOnly,
+  campaigns: withValue('N', 'independent searches per bug, each with its own seeds (default 5)'),
+  'campaign-seconds': withValue('TIME', 'time before a campaign gives up (default 120s)'),
+  'control-runs': withValue('N', 'minimum number of runs with the bug disabled, across all campaigns (default 300)'),
+  seed: withValue('N', "first random seed (default: the saved scoreboard's, or chosen at random and printed)"),
+  fresh: toggle('search for these bugs again instead of resuming the saved scoreboard'),
+  output: withValue(
+    'FILE',
+    "write the table to this file (default: in a checkout, update the manual's table for each fully tested system)",
+  ),
+  store,
+  json,
+});
+
+export const imagesFlags: Flags = {
+  base: withValue('IMAGE', 'Debian image with Node.js to build from; it stays in use until the images are removed'),
+  pull,
+  json,
+};
+
+export const cleanFlags: Flags = {
+  images: toggle('also remove the harness images that no container uses'),
+  json,
+  ...inGroup('Old runs', {
+    runs: toggle('delete old runs from the results folder instead; needs --older-than, but not Docker'),
+    'older-than': withValue('TIME', 'minimum age of the runs to delete, such as 14d or 12h'),
+    'include-newest': toggle('also delete the newest run of each test, which is kept by default'),
+    'dry-run': toggle('only show what would be deleted'),
+    store,
+  }),
+};
+
+export const doctorFlags: Flags = {
+  env: withValue('NAME', 'check only this environment: docker, local or sim'),
+  pull,
+  json,
+};
+
+export const replayFlags: Flags = {
+  config: withValue('FILE', "the run's configuration or store file, if it has moved (default: the path in test.json)"),
+  store,
+  json,
+};
+
+const earlierResults = withValue('DIR', 'also include the results in this folder, as written by --past-results');
+
+export const runsFlags: Flags = {
+  system: withValue('NAME', 'show only the results of this system'),
+  verdict: withValue('NAME', 'show only the results with this verdict: passed, failed or undecided'),
+  limit: withValue('N', 'number of results to show (default 20; with --json, all)'),
+  'past-results': earlierResults,
+  store,
+  json,
+};
+
+export const serveFlags: Flags = {
+  port: withValue('N', 'port to listen on, or 0 for any free port (default 8080)'),
+  'past-results': earlierResults,
+  store,
+};
+
+export const mergeFlags: Flags = {
+  store: withValue('DIR', 'results folder to merge into (default ./store)'),
+  'fail-on-skip': failOnSkip,
+  'past-results': pastResults,
+  reporter,
+  json: toggle('print the JSON of the sharded command, or a list if there are several commands'),
+};
+
+export const listFlags: Flags = {
+  claims: toggle('show what each system claims under each option set'),
+  measured: toggle(
+    "with --claims: also measure them in simulation (about a minute); in a checkout, updates the manual's table",
+  ),
+  seed: withValue('N', 'with --measured: random seed (default 1)'),
+  output: withValue('FILE', 'with --measured: write the page to this file'),
+  json,
+};

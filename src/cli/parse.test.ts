@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { commands, findCommand } from './commands.ts';
+import { noChoices } from './flag-definitions.ts';
+import { parseFlags } from './parse.ts';
+
+async function parse(line: string): Promise<unknown> {
+  const [word, ...args] = line.split(' ');
+  const [name, command] = findCommand(word) ?? expect.unreachable();
+  return parseFlags(args, { name, flags: await command.flags(noChoices), positional: command.positional });
+}
+
+test.each([
+  ['test --weather loss=0.1 --strikes=1 --shifts 4', 'test --network loss=0.1 --fault-bursts 1 --quorum-churn 4'],
+  ['test --faults f --history h --promise causal', 'test --fault-script f --past-results h --claim causal'],
+  ['test --systems raft --nemeses kill --test-count 3', 'test --system raft --nemesis kill --seeds 3'],
+  ['explore --test-count 3 --workloads set --env sim', 'explore --seeds 3 --workload set --env sim'],
+  ['matrix --systems raft --nemeses kill --workloads set', 'matrix --system raft --nemesis kill --workload set'],
+  ['bugs --twin-runs 1', 'bugs --control-runs 1'],
+  ['runs --history h', 'runs --past-results h'],
+])('harness %s is the same as harness %s', async (aliased, current) => {
+  expect(await parse(aliased)).toEqual(await parse(current));
+});
+
+test('positional arguments stay strings, even a dash or a number', async () => {
+  expect(await parse('check - --json')).toEqual({ path: '-', json: true });
+  expect(await parse('merge 01 2 --store all')).toEqual({ stores: ['01', '2'], store: 'all' });
+  expect(await parse('list --claims raft')).toEqual({ name: 'raft', claims: true });
+});
+
+test.each([
+  ['serve --weather x', 'Unknown flag of harness serve "--weather".'],
+  ['test --system', '--system needs a value. See harness test --help.'],
+  ['test --set', '--set needs a value. See harness test --help.'],
+  ['test --json=yes', '--json takes no value. Write --json or --no-json.'],
+  ['replay a b', 'Unexpected argument "b". See harness replay --help.'],
+])('harness %s is rejected', async (line, message) => {
+  await expect(parse(line)).rejects.toThrow(message);
+});
+
+test('every example in the help parses', async () => {
+  const lines = Object.values(commands).flatMap(({ examples }) => examples.map(([line]) => line.replace(/ >>.*/, '')));
+  for (const line of lines) await expect(parse(line), line).resolves.toBeDefined();
+});

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { currentOptionName, originalOptionName, upgradeCommand, upgradeFlags, upgradeTitle } from './aliases.ts';
+
+test('a stored command gets the current names of flags, network keys and options', () => {
+  const stored =
+    'harness test --system quorum --workload counter --strikes 1 --shifts 4 --weather slow=0.1,slowest=80,echo=0.5,echoing=9 ' +
+    "--liveness --promise sequential --set patience=300 --set workload.most=2 --store 'a --weather b' --test-count 3";
+  expect(upgradeCommand(stored, { system: 'quorum', workload: 'counter' })).toBe(
+    'harness test --system quorum --workload counter --fault-bursts 1 --quorum-churn 4 --network slow=0.1,slow-max=80,replay=0.5,replay-max-age=9 ' +
+      "--liveness --claim sequential --set timeout=300 --set workload.max-increment=2 --store 'a --weather b' --seeds 3",
+  );
+});
+
+test('an option of another system keeps its name', () => {
+  const stored = '--system mykv --set patience=300';
+  expect(upgradeCommand(stored, { system: 'mykv', workload: 'register' })).toBe(stored);
+  expect(currentOptionName('system', { name: 'quorum', options: [{ name: 'patience' }] }, 'patience')).toBe('patience');
+});
+
+test('the title of a cell gets the current option names', () => {
+  expect(upgradeTitle('craq (beat=50, most=2) × kill,pause, counter')).toBe(
+    'craq (heartbeat=50, max-increment=2) × kill,pause, counter',
+  );
+  expect(upgradeTitle('raft (hot-key-share=1) × no faults')).toBe('raft (hot-key-fraction=1) × no faults');
+});
+
+test('the stored flags of a matrix keep their plural names', () => {
+  expect(upgradeFlags({ systems: 'raft', weather: 'loss=0.1' })).toEqual({ systems: 'raft', network: 'loss=0.1' });
+});
+
+test('a renamed option keeps the label of its random draws', () => {
+  expect(originalOptionName('system', { name: 'craq' }, 'snapshotChunk')).toBe('chunk');
+  expect(originalOptionName('system', { name: 'raft' }, 'snapshotChunk')).toBe('snapshotChunk');
+});

@@ -1,0 +1,116 @@
+/**
+ * The hidden aliases of flags, `--network` keys and `--set` options. Input may use an alias; help, completion and printed
+ * commands use only the current names. Stored plans and records are upgraded when they are read, so that a run from an
+ * earlier release still counts as the same test.
+ */
+
+/** Maps each alias to the current name. */
+type Aliases = ReadonlyMap<string, string>;
+
+const aliases = (names: { readonly [alias: string]: string }): Aliases => new Map(Object.entries(names));
+
+const renamedFlags = aliases({
+  weather: 'network',
+  strikes: 'fault-bursts',
+  shifts: 'quorum-churn',
+  faults: 'fault-script',
+  history: 'past-results',
+  promise: 'claim',
+  'twin-runs': 'control-runs',
+});
+
+/** These stay as they are in stored flags: the record of a matrix keeps its lists under the plural names. */
+const flagSynonyms = aliases({ 'test-count': 'seeds', systems: 'system', workloads: 'workload', nemeses: 'nemesis' });
+
+const networkKeys = aliases({
+  slowest: 'slow-max',
+  old: 'late-duplicate',
+  oldest: 'late-duplicate-max',
+  late: 'late-request',
+  latest: 'late-request-max',
+  echo: 'replay',
+  echoing: 'replay-max-age',
+});
+
+const hotKey = { 'hot-key-share': 'hot-key-fraction' };
+const reads = { 'read-share': 'read-fraction' };
+const transactions = { ...reads, parts: 'max-txn-length' };
+
+const optionAliases: ReadonlyMap<string, Aliases> = new Map([
+  ['system craq', aliases({ beat: 'heartbeat', suspicion: 'failureTimeout', chunk: 'snapshotChunk' })],
+  ['system quorum', aliases({ patience: 'timeout', upkeep: 'repairInterval' })],
+  ['system two-phase-commit', aliases({ patience: 'timeout', mostOpen: 'maxOpen' })],
+  ['workload register', aliases(hotKey)],
+  ['workload insert', aliases(hotKey)],
+  ['workload converge', aliases({ 'write-share': 'write-fraction' })],
+  ['workload append', aliases(transactions)],
+  ['workload wr', aliases(transactions)],
+  ['workload set', aliases(reads)],
+  ['workload counter', aliases({ ...reads, most: 'max-increment' })],
+  ['workload queue', aliases({ 'dequeue-share': 'dequeue-fraction' })],
+  ['workload lock', aliases({ 'release-share': 'release-fraction', 'stranger-share': 'non-owner-fraction' })],
+]);
+
+/** Returns the current name of a flag. Both names are without the leading dashes. */
+export const currentFlagName = (flag: string): string => renamedFlags.get(flag) ?? flagSynonyms.get(flag) ?? flag;
+
+export const currentNetworkKey = (key: string): string => networkKeys.get(key) ?? key;
+
+type OwnerKind = 'system' | 'workload';
+
+/** A system or a workload. */
+interface Owner {
+  readonly name: string;
+  readonly options: readonly { readonly name: string }[];
+}
+
+/** Returns the current name of an option. A declared option wins over an alias, since users may replace built-in parts. */
+export function currentOptionName(kind: OwnerKind, { name, options }: Owner, option: string): string {
+  if (options.some((declared) => declared.name === option)) return option;
+  return optionAliases.get(`${kind} ${name}`)?.get(option) ?? option;
+}
+
+/** Returns the name under which an option was first released. Random draws are labeled with it, so it must never change. */
+export const originalOptionName = (kind: OwnerKind, { name }: Pick<Owner, 'name'>, option: string): string =>
+  [...(optionAliases.get(`${kind} ${name}`) ?? [])].find(([, current]) => current === option)?.[0] ?? option;
+
+/** Returns a copy of the object with renamed keys, in the same order. */
+export const renameKeys = <T>(
+  values: { readonly [key: string]: T },
+  rename: (key: string) => string,
+): { readonly [key: string]: T } =>
+  Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value]));
+
+/** Upgrades the flags that a matrix or a shard has stored. */
+export const upgradeFlags = (flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } =>
+  renameKeys(flags, (flag) => renamedFlags.get(flag) ?? flag);
+
+interface Tested {
+  readonly system: string;
+  readonly workload: string;
+}
+
+/** Upgrades each `name=value` or `owner.name=value` in a text. */
+export const upgradeSettings = (text: string, { system, workload }: Tested): string =>
+  text.replaceAll(
+    /(?<=^|[\s,('.])[\w-]+(?==)/g,
+    (name) =>
+      optionAliases.get(`system ${system}`)?.get(name) ?? optionAliases.get(`workload ${workload}`)?.get(name) ?? name,
+  );
+
+/** Upgrades the title of a matrix cell, such as `quorum (read=1) × kill, counter`. */
+export function upgradeTitle(title: string): string {
+  const [, system = '', workload = 'register'] = /^(\S+) .*× .+?(?:, (\S+))?$/.exec(title) ?? [];
+  return upgradeSettings(title, { system, workload });
+}
+
+/** A flag and its value, if it has one. The value is a plain word, or in single quotes and may then contain `'\''`. */
+const flagWithValue = /(?<=^| )--([\w-]+)( '(?:[^']|'\\'')*'| (?!--)\S+)?/g;
+
+/** Upgrades a stored command line. */
+export const upgradeCommand = (command: string, tested: Tested): string =>
+  command.replaceAll(flagWithValue, (_match, alias: string, value: string = '') => {
+    const flag = currentFlagName(alias);
+    if (flag === 'set') return `--set${upgradeSettings(value, tested)}`;
+    return `--${flag}${flag === 'network' ? value.replaceAll(/[\w-]+(?==)/g, currentNetworkKey) : value}`;
+  });
