@@ -26,15 +26,15 @@ test('a violation is reported, from the verdict to the command that repeats it',
     ✗ Raft promised linearizable and did not keep it.
       21 of 51 keys have reads that no order can explain.
 
-      models      ✗ linearizable  claimed, violated: 21 of 51 keys violated
-                  ✓ sequential    not claimed, held: one order explains all 51 keys
-      operations  9,787: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
+      models      ✗ linearizable  violated (claimed): 21 of 51 keys violated
+                  ✓ sequential    holds (not claimed): one order explains all 51 keys
+      operations  9,787 total: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
                   read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
-                  60.0 s of operations, checked in 90.0 ms; 4 leader changes
-      faults      3 of 3 proven, 3 of 3 healed: 1 partition, 1 kill, 1 pause
-      because     Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.
-                  18.94 s, node n1, during partition n1 (primary) n2 | n3 n4 n5
-                  and 19 more keys like it
+                  ran for 60.0 s, checked in 90.0 ms; 4 leader changes
+      faults      3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
+      incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.
+                  at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
+                  also affects 19 other keys
                   and 1 more incident, see index.html
       report      store/raft-register-partition+kill+pause/20261120T134502.123Z/index.html
       repeat      harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42"
@@ -42,36 +42,35 @@ test('a violation is reported, from the verdict to the command that repeats it',
 });
 
 test('lost writes are counted', () => {
-  expect(summaryText(diverged().run, plain)).toContain(
-    '\n  replicas    1 acknowledged write lost without a successor\n',
-  );
+  expect(summaryText(diverged().run, plain)).toContain('\n  replicas    1 acknowledged write lost\n');
   expect(summaryText(violated().run, plain)).not.toContain('replicas');
 });
 
 test('a weaker promise that was kept is reported with what held, what did not, and how stale reads were', () => {
   expect(summaryText(weakerClaim().run, plain)).toContain(`
-  models      ✗ linearizable  not claimed, not kept: 21 of 51 keys violated
-              ✓ sequential    claimed, held: nothing in the whole history breaks it
-              held: 1 weaker (pram)
-  staleness   380 of 4,410 reads behind; writes missed p50 0, p99 3, max 9; late by p50 0 ns, p99 44.2 ms, max 165 ms
-              Had all reads begun 188 ms earlier, the run would be linearizable (Delta-atomicity).
+  models      ✗ linearizable  does not hold (not claimed): 21 of 51 keys violated
+              ✓ sequential    holds (claimed): no anomalies found
+              1 weaker model also holds (pram)
+  staleness   380 of 4,410 reads were stale, by up to 9 writes and 165 ms
+              lag of all reads: p50 0 writes and 0 ns, p99 3 writes and 44.2 ms
+              The history is linearizable if reads may be 188 ms stale (Delta-atomicity).
 `);
   expect(summaryText(weakerClaim().run, plain)).toContain('\n  example     Process 7 read 41');
 });
 
 test('a promise that is broken as a whole is explained in one sentence, with the node and the fault', () => {
   expect(summaryText(weakerClaimViolated().run, plain)).toContain(`
-  because     Process 7 read 41 from key 17, although the same process had already read 42.
-              18.94 s, node n1, during partition n1 (primary) n2 | n3 n4 n5
-              so even read-your-writes is broken
+  incident    Process 7 read 41 from key 17, although the same process had already read 42.
+              at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
+              this also violates a weaker model: read-your-writes
   report `);
 });
 
 test('an inconclusive run says what is missing and what to do about it', () => {
   expect(summaryText(inconclusive().run, plain)).toContain(`
-  faults      1 of 2 proven, 1 of 2 healed: 1 partition, 1 kill
+  faults      2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill
               ? kill n2 n5: no probe answered within 2 s
-  coverage    2 of 4 not met
+  coverage    2 of 4 requirements not met
               ? cas: no cas swapped; raise --time-limit or the share of cas
               ? fault 3: kill n2 n5 was never proved: no probe answered within 2 s
 `);
@@ -89,21 +88,21 @@ test('figures from the counters of the nodes come below the operations', () => {
   const figures = ['Of 100 reads 20.0% were answered at the tail.'];
 
   expect(summaryText({ ...run, figures }, plain)).toMatch(
-    /\n {2}counted {5}Of 100 reads 20\.0% were answered at the tail\.\n/u,
+    /\n {2}counters {4}Of 100 reads 20\.0% were answered at the tail\.\n/u,
   );
-  expect(summaryText(run, plain)).not.toContain('counted');
+  expect(summaryText(run, plain)).not.toContain('counters');
 });
 
 test('a crash is explained in one sentence, even if it has a stack trace', () => {
   expect(summaryText(finding().run, plain)).toContain(`
-  because     n3 failed: Invariant broken: commit index 811 beyond the last entry 809
-              12.30 s, node n3
+  incident    n3 failed: Invariant broken: commit index 811 beyond the last entry 809
+              at 12.30 s on n3
   report `);
 });
 
 test('a planted bug that did not show is said to be missing, instead of a promise that was kept', () => {
   expect(summaryText(missed().run, plain)).toMatch(
-    /^\n\? The planted bug stale-read was not found\.\n {2}Raft with the bug stale-read kept its promise: linearizable\.\n/u,
+    /^\n\? The planted bug stale-read was not found\.\n {2}Raft with the bug stale-read passed: the history is linearizable\.\n/u,
   );
 });
 

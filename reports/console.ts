@@ -4,6 +4,7 @@ import { styleText } from 'node:util';
 import { formatCount, pluralize } from '../src/core/format.ts';
 import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
+import { coverageLabel, modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 import { faultsOf, incidentsOf } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
@@ -33,10 +34,10 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['replicas', replicaLines(run)],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
-    ['counted', (run.figures ?? []).map((figure) => said(figure))],
+    ['counters', (run.figures ?? []).map((figure) => said(figure))],
     ['faults', faultLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
-    [run.outcome.exitCode === 1 ? 'because' : 'example', becauseLines(run)],
+    [run.outcome.exitCode === 1 ? 'incident' : 'example', becauseLines(run)],
     ['report', folder === null ? [] : [`${said(folder)}/index.html`]],
     ['repeat', [paint('strong', printable(run.command))]],
   ];
@@ -95,7 +96,7 @@ function headLines(run: RunReport, paint: Paint): readonly string[] {
 
 function versionLines({ plan: { system }, versions: { store: version } }: RunReport): readonly string[] {
   if (version === undefined) return [];
-  const hint = version === null ? ': no function `version` in its definition reported one' : '';
+  const hint = version === null ? ': add a `version` function to its definition to report it' : '';
   return [`${versionText({ system, version })}${hint}`];
 }
 
@@ -112,22 +113,22 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
   const { model, claimed, judged, valid, summary } = report;
   const [tone, mark, word] = (
     valid === true
-      ? ['good', '✓', 'held']
+      ? ['good', '✓', 'holds']
       : valid === 'unknown'
         ? ['open', '?', 'unknown']
-        : [claimed && judged ? 'bad' : 'quiet', '✗', claimed ? 'violated' : 'not kept']
+        : [claimed && judged ? 'bad' : 'quiet', '✗', claimed ? 'violated' : 'does not hold']
   ) as readonly [Tone, string, string];
-  return `${paint(tone, mark)} ${said(model, 24).padEnd(width)}  ${standingOf(report, run)}, ${paint(tone, word)}: ${said(summary)}`;
+  return `${paint(tone, mark)} ${said(model, 24).padEnd(width)}  ${paint(tone, word)} (${standingOf(report, run)}): ${said(summary)}`;
 }
 
 /** Empty unless reads were stale, which most systems never allow. */
 function stalenessLines({ staleness }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
-  const sum = `${formatCount(stale)} of ${pluralize(reads, 'read')} behind`;
-  const k = `writes missed p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}`;
+  const lag = (at: 'p50' | 'p99' | 'max'): string => `${pluralize(writes[at], 'write')} and ${duration(age[at])}`;
   return [
-    `${sum}; ${k}; late by p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}`,
+    `${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale, by up to ${lag('max')}`,
+    ...(writes.p99 === 0 && age.p99 === 0 ? [] : [`lag of all reads: p50 ${lag('p50')}, p99 ${lag('p99')}`]),
     deltaText(delta),
   ];
 }
@@ -135,7 +136,7 @@ function stalenessLines({ staleness }: RunReport): readonly string[] {
 /** Empty unless writes were lost. */
 function replicaLines({ convergence }: RunReport): readonly string[] {
   if (convergence === undefined || convergence.lost === 0) return [];
-  return [`${pluralize(convergence.lost, 'acknowledged write')} lost without a successor`];
+  return [`${pluralize(convergence.lost, 'acknowledged write')} lost`];
 }
 
 function operationLines({ counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
@@ -144,9 +145,9 @@ function operationLines({ counts, functions, durations, leaderChanges }: RunRepo
     .map(({ f, operations, ok }) => `${said(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
-  const took = `${duration(durations.run * 1e9)} of operations, checked in ${duration(durations.check * 1e9)}${leaders}`;
+  const took = `ran for ${duration(durations.run * 1e9)}, checked in ${duration(durations.check * 1e9)}${leaders}`;
   return [
-    `${formatCount(counts.operations)}: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
+    `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),
     took,
   ];
@@ -166,7 +167,11 @@ function faultLines(run: RunReport, paint: Paint): readonly string[] {
   if (faults.length === 0) return ['none'];
   const proven = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
-  const sum = `${proven} of ${faults.length} proven, ${healed} of ${faults.length} healed: ${said(tally(faults.map(({ nemesis }) => nemesis)))}`;
+  const status =
+    proven === faults.length && healed === faults.length
+      ? `${faults.length === 1 ? '' : 'all '}confirmed and healed`
+      : `${formatCount(proven)} confirmed, ${formatCount(healed)} healed`;
+  const sum = `${formatCount(faults.length)} injected, ${status}: ${said(tally(faults.map(({ nemesis }) => nemesis)))}`;
   const unproven = faults.filter(({ proof }) => !proof.held);
   return [
     sum,
@@ -183,8 +188,13 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   const { coverage } = run;
   const unmet = coverage.filter(({ met }) => !met);
   if (unmet.length === 0) return [];
-  const lines = listed(unmet, 4, ({ name, text }) => `${paint('open', '?')} ${said(name)}: ${said(brief(text))}`, run);
-  return [`${unmet.length} of ${coverage.length} not met`, ...lines];
+  const lines = listed(
+    unmet,
+    4,
+    ({ name, text }) => `${paint('open', '?')} ${said(coverageLabel(name))}: ${said(brief(text))}`,
+    run,
+  );
+  return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
 }
 
 /** The first incident, and how many keys and incidents there are beside it. */
@@ -197,8 +207,8 @@ function becauseLines(run: RunReport): readonly string[] {
     said(sentence),
     placeOf(first, run),
     ...(likelyCause === undefined ? [] : [`likely cause: ${said(likelyCause)}`]),
-    ...(weakest === undefined ? [] : [`so even ${said(weakest)} is broken`]),
-    ...(keyCount > 1 ? [`and ${pluralize(keyCount - 1, 'more key')} like it`] : []),
+    ...(weakest === undefined ? [] : [`this also violates a weaker model: ${said(modelNoun(weakest))}`]),
+    ...(keyCount > 1 ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
     ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
 }
@@ -206,7 +216,7 @@ function becauseLines(run: RunReport): readonly string[] {
 /** `18.94 s, node n1, during partition n1 | n2 n3, 494 ms after kill n2` */
 function placeOf(incident: Incident, run: RunReport): string {
   const { nodes, window } = incident;
-  const where = nodes.length === 0 ? [] : [`${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.slice(0, 9).join(' ')}`];
+  const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, 9).join(' ')}`;
   const when = faultsOf(incident, run)
     .slice(0, 2)
     .map((fault) => {
@@ -214,5 +224,5 @@ function placeOf(incident: Incident, run: RunReport): string {
       const since = endedAt === null || endedAt > window.to ? 'during' : `${duration(window.to - endedAt)} after`;
       return `${since} ${faultName(fault)}`;
     });
-  return said([moment(window.to, 2), ...where, ...when].join(', '));
+  return said([`at ${moment(window.to, 2)}${where}`, ...when].join(', '));
 }

@@ -7,7 +7,7 @@ import type { RunReport } from '../src/report/run-report.ts';
 
 export const jsonReport: Reporter = {
   name: 'json',
-  summary: 'results.json: the verdicts and everything that backs them, for other programs',
+  summary: 'results.json: the verdicts and their evidence, for other programs',
   async write(run, _history, files) {
     await files.write('results.json', resultsText(run));
   },

@@ -2,7 +2,7 @@
  * Selects the consistency models that a reader sees first. There are a dozen, and most verdicts follow from others.
  * Shown are the claimed models, the strongest that hold, and the weakest that are broken; the rest is one line.
  */
-import { formatCount } from '../src/core/format.ts';
+import { pluralize } from '../src/core/format.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 
 export interface NotableModels {
@@ -17,16 +17,14 @@ export function notableModels({ models, consistency }: Pick<RunReport, 'models' 
   const isShown = ({ model, claimed, keys }: ModelReport): boolean =>
     claimed || extreme.has(model) || keys.violated > 0 || model === 'eventual';
   const others = models.filter((model) => !isShown(model));
-  const parts = [
-    ['weaker', 'held', others.filter(({ valid }) => valid === true)],
-    ['stronger', 'broken', others.filter(({ valid }) => valid === false)],
-    ['', 'unknown', others.filter(({ valid }) => valid === 'unknown')],
+  const groups = [
+    [true, 'weaker model also holds', 'weaker models also hold'],
+    [false, 'stronger model does not hold either', 'stronger models do not hold either'],
+    ['unknown', 'model is undecided', 'models are undecided'],
   ] as const;
-  const rest = parts
-    .filter(([, , of]) => of.length > 0)
-    .map(
-      ([kind, word, of]) => `${word}: ${formatCount(of.length)} ${kind} (${of.map(({ model }) => model).join(', ')})`,
-    )
-    .map((text) => text.replace(/ {2,}/g, ' '));
+  const rest = groups.flatMap(([verdict, singular, plural]) => {
+    const names = others.filter(({ valid }) => valid === verdict).map(({ model }) => model);
+    return names.length === 0 ? [] : [`${pluralize(names.length, singular, plural)} (${names.join(', ')})`];
+  });
   return { shown: models.filter(isShown), rest: rest.join('; ') };
 }

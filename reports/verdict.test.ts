@@ -16,7 +16,7 @@ test('a planted bug turns the verdict around', () => {
 
 test('reasons that repeat a finding are left to its incident', () => {
   const { run } = finding();
-  const repeated = 'crash of n3: Invariant broken: commit index 811 beyond the last entry 809';
+  const repeated = 'crash on n3: Invariant broken: commit index 811 beyond the last entry 809';
   const outcome = { ...run.outcome, reasons: [repeated, 'Only 3 of 9 operations succeeded.'] };
   expect(reasonsOf({ ...run, outcome })).toEqual(['Only 3 of 9 operations succeeded.']);
 });

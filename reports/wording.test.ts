@@ -73,7 +73,7 @@ describe('what a system may return', () => {
   });
 
   test('is cut, without half a character, and says by how much', () => {
-    expect(clip('x'.repeat(2100), 2000)).toBe(`${'x'.repeat(2000)}… (100 characters more)`);
+    expect(clip('x'.repeat(2100), 2000)).toBe(`${'x'.repeat(2000)}… (100 more characters)`);
     expect(clip('ab🙂cd', 3)).toBe('ab…');
   });
 
@@ -153,14 +153,14 @@ test('a tally counts names in the order of their first appearance', () => {
 
 test('Delta-atomicity is a sentence for every result', () => {
   expect(deltaText({ kind: 'delta', nanoseconds: 44.2e6 })).toMatchInlineSnapshot(
-    `"Had all reads begun 44.2 ms earlier, the run would be linearizable (Delta-atomicity)."`,
+    `"The history is linearizable if reads may be 44.2 ms stale (Delta-atomicity)."`,
   );
   expect(deltaText({ kind: 'delta', nanoseconds: 0 })).toMatchInlineSnapshot(
-    `"Delta-atomicity: 0, since the run is linearizable as it is."`,
+    `"Delta-atomicity is 0: the history is linearizable."`,
   );
-  expect(deltaText({ kind: 'none' })).toContain('staleness is not the only problem');
+  expect(deltaText({ kind: 'none' })).toContain('Stale reads are not the only problem');
   expect(deltaText({ kind: 'unknown', seconds: 10 })).toMatchInlineSnapshot(
-    `"Delta-atomicity is unknown: it was not decided within 10.0 s."`,
+    `"Delta-atomicity is unknown: the check timed out after 10.0 s."`,
   );
 });
 
@@ -178,8 +178,5 @@ test('a model is claimed by the system, or required by the user', () => {
   const other = { ...claimed, claimed: false };
   const required = { plan: { ...run.plan, promise: claimed.model } };
   expect([claimed, other].map((model) => standingOf(model, run))).toEqual(['claimed', 'not claimed']);
-  expect([claimed, other].map((model) => standingOf(model, required))).toEqual([
-    'required by --promise',
-    'not required',
-  ]);
+  expect([claimed, other].map((model) => standingOf(model, required))).toEqual(['required by --claim', 'not required']);
 });

@@ -52,7 +52,7 @@ export function day(iso: string): string {
 export function clip(text: string, limit: number): string {
   if (text.length <= limit) return text;
   const kept = text.slice(0, limit).replace(/[\ud800-\udbff]$/, '');
-  return limit < 60 ? `${kept}…` : `${kept}… (${formatCount(text.length - kept.length)} characters more)`;
+  return limit < 60 ? `${kept}…` : `${kept}… (${formatCount(text.length - kept.length)} more characters)`;
 }
 
 /** A value in the notation of JSON; a big integer as its digits. Cut at `limit` characters. */
@@ -139,15 +139,15 @@ export function tally(names: readonly string[]): string {
 /** The Delta-atomicity of the run as a sentence. */
 export function deltaText(delta: DeltaReport): string {
   if (delta.kind === 'none')
-    return 'The run would not be linearizable even if all reads had begun earlier (no Delta-atomicity): staleness is not the only problem.';
+    return 'Stale reads are not the only problem: no bound on staleness makes the history linearizable (no Delta-atomicity).';
   if (delta.kind === 'unknown')
-    return `Delta-atomicity is unknown: it was not decided within ${duration(delta.seconds * 1e9)}.`;
-  if (delta.nanoseconds === 0) return 'Delta-atomicity: 0, since the run is linearizable as it is.';
-  return `Had all reads begun ${duration(delta.nanoseconds)} earlier, the run would be linearizable (Delta-atomicity).`;
+    return `Delta-atomicity is unknown: the check timed out after ${duration(delta.seconds * 1e9)}.`;
+  if (delta.nanoseconds === 0) return 'Delta-atomicity is 0: the history is linearizable.';
+  return `The history is linearizable if reads may be ${duration(delta.nanoseconds)} stale (Delta-atomicity).`;
 }
 
 /** Whether a run is judged by the model, and who says so. */
 export function standingOf({ claimed, judged }: ModelReport, { plan }: Pick<RunReport, 'plan'>): string {
-  if (plan.promise !== undefined) return claimed ? 'required by --promise' : 'not required';
-  return claimed ? (judged ? 'claimed' : 'claimed but not judged') : 'not claimed';
+  if (plan.promise !== undefined) return claimed ? 'required by --claim' : 'not required';
+  return claimed ? (judged ? 'claimed' : 'claimed but not enforced') : 'not claimed';
 }

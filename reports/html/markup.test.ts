@@ -17,7 +17,7 @@ describe('html', () => {
 
   test('truncates long text and notes the omitted length', () => {
     const text = escapeText('<'.repeat(1_000_000));
-    expect(text.endsWith('… (998,000 characters more)')).toBe(true);
+    expect(text.endsWith('… (998,000 more characters)')).toBe(true);
     expect(text.length).toBeLessThan(10_000);
   });
 

@@ -84,8 +84,8 @@ test('models are listed with their verdicts, and implied verdicts share one line
   expect(models(weakerClaim()).slice(0, 3)).toMatchInlineSnapshot(`
     [
       "Linearizable: not kept 21 of 51 keys violated",
-      "Sequential: held, claimed nothing in the whole history breaks it",
-      "held: 1 weaker (pram)",
+      "Sequential: held, claimed no anomalies found",
+      "1 weaker model also holds (pram)",
     ]
   `);
   const [, sequential, least, staleness, convergence] = models(weakerClaimViolated());
@@ -94,7 +94,7 @@ test('models are listed with their verdicts, and implied verdicts share one line
     `"Read-your-writes: not kept broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
   );
   expect(staleness).toMatchInlineSnapshot(
-    `"Staleness: 380 of 4,410 reads behind Writes missed: p50 0, p99 3, max 9. For how long: p50 0 ns, p99 44.2 ms, max 165 ms. Had all reads begun 188 ms earlier, the run would be linearizable (Delta-atomicity). Stale reads by the writes that they missed 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by how long the first of those had been complete up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
+    `"Staleness: 380 of 4,410 reads behind Writes missed: p50 0, p99 3, max 9. For how long: p50 0 ns, p99 44.2 ms, max 165 ms. The history is linearizable if reads may be 188 ms stale (Delta-atomicity). Stale reads by the writes that they missed 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by how long the first of those had been complete up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
   );
   expect(convergence).toMatchInlineSnapshot(
     `"Convergence: 10 of 10 keys the same at all 5 nodes 0 acknowledged writes lost without a successor. 202 ms after healing, at the latest."`,
@@ -122,7 +122,7 @@ describe('the summary', () => {
   test('has the same order in a run without incidents', () => {
     expect(order(faultFree()).slice(1, 5)).toMatchInlineSnapshot(`
       [
-        "Raft kept its promise: linearizable.",
+        "Raft passed: the history is linearizable.",
         "All 51 keys have an order that explains them. 3,615 operatio",
         "Nodes n1 n2 n3 n4 n5 environment local Faults none nothing w",
         "Repeat this run harness test --system raft --nemesis partiti",

@@ -12,10 +12,10 @@ export const markOf = ({ exitCode }: Pick<RunSummary, 'exitCode'>): string => ma
 
 type Named = Pick<RunSummary, 'exitCode' | 'title' | 'brief'>;
 
-/** `✗ raft × partition   linearizable broken` */
+/** `✗ raft × partition   linearizability violated` */
 export const briefLine = (row: Named): string => `${markOf(row)} ${said(row.title, 120)}   ${said(row.brief, 120)}`;
 
-/** `raft × partition: linearizable broken` */
+/** `raft × partition: linearizability violated` */
 export const headingOf = ({ title, brief }: Pick<Named, 'title' | 'brief'>): string =>
   `${said(title, 120)}: ${said(brief, 120)}`;
 

@@ -4,9 +4,9 @@ import type { Change, VerdictChange } from '../../src/report/changes.ts';
 import type { Drift } from '../../src/report/drift.ts';
 import { day, duration } from '../wording.ts';
 
-/** `new`, `still, 3 times since 20 Nov`, `recovered`; empty if there is nothing to say. */
+/** `new`, `3 times in a row since 20 Nov`, `recovered`; empty if there is nothing to say. */
 export function verdictChange(change: VerdictChange): string {
-  if (change.kind === 'still') return `still, ${change.times} times since ${dateOf(change.since)}`;
+  if (change.kind === 'still') return `${change.times} times in a row since ${dateOf(change.since)}`;
   return change.kind === 'new' || change.kind === 'recovered' ? change.kind : '';
 }
 

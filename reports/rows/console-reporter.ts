@@ -3,7 +3,7 @@ import { briefText } from './brief.ts';
 
 export const consoleReporter: RowReporterKind = {
   kind: 'log',
-  summary: 'the long summary of each run',
+  summary: 'the full summary of each run',
   make({ print, store }) {
     let hasText = false;
     return {

@@ -34,7 +34,12 @@ export function groupsOf(gaps: readonly Gap[]): readonly GapGroup[] {
 
 /** `raft × kill: not run`, `3 not run` */
 export const gapHeading = ({ titles, brief }: GapGroup): string =>
-  titles.length === 1 ? headingOf({ title: titles.join(), brief }) : `${formatCount(titles.length)} ${brief}`;
+  titles.length === 1
+    ? headingOf({ title: titles.join(), brief: gapLabel(brief) })
+    : `${formatCount(titles.length)} ${gapLabel(brief)}`;
+
+/** Returns the display text for a stored `Gap.brief`. */
+export const gapLabel = (brief: Gap['brief']): string => (brief === 'not kept' ? 'not saved' : brief);
 
 /** The reason, and the command that fills the gap. */
 export const gapText = ({ sentence, repeat }: Pick<Gap, 'sentence' | 'repeat'>): string =>

@@ -2,7 +2,7 @@ import type { RowReporterKind } from '../../src/report/row-reporter.ts';
 
 export const jsonReporter: RowReporterKind = {
   kind: 'file',
-  summary: 'the record of the command, for other programs',
+  summary: "the command's results as JSON, for other programs",
   file: 'record.json',
   content: (record) => `${JSON.stringify(record, null, 2)}\n`,
 };

@@ -4,7 +4,7 @@ import type { RunReport } from '../../src/report/run-report.ts';
 import { faultsOf } from '../incidents.ts';
 import { duration, faultName, moment } from '../wording.ts';
 
-/** `partition n3 | n1 n2; n1 leads since 6.50 s, n3 still believes it leads`; null if there was nothing of the kind. */
+/** `partition n3 | n1 n2; n1 is the leader (since 6.50 s), n3 still acts as leader`; null if there was nothing of the kind. */
 export function meanwhile(incident: Incident, run: Pick<RunReport, 'faults' | 'roles'>): string | null {
   const { to } = incident.window;
   const faults = faultsOf(incident, run)
@@ -12,7 +12,7 @@ export function meanwhile(incident: Incident, run: Pick<RunReport, 'faults' | 'r
     .map((fault) => {
       const { endedAt } = fault;
       const isActive = endedAt === null || endedAt > to;
-      return isActive ? faultName(fault) : `${faultName(fault)}, ended ${duration(to - endedAt)} before`;
+      return isActive ? faultName(fault) : `${faultName(fault)}, ended ${duration(to - endedAt)} earlier`;
     });
   const leaders = leadersAt(to, run.roles ?? []);
   const parts = [...faults, ...(leaders === '' ? [] : [leaders])];
@@ -27,6 +27,8 @@ function leadersAt(at: number, roles: readonly RoleChange[]): string {
     .filter(({ leads }) => leads)
     .toSorted((one, other) => (other.term ?? 0) - (one.term ?? 0) || other.at - one.at);
   if (newest === undefined) return '';
-  const since = newest.at === 0 ? '' : ` since ${moment(newest.at, 2)}`;
-  return [`${newest.node} leads${since}`, ...others.map(({ node }) => `${node} still believes it leads`)].join(', ');
+  const since = newest.at === 0 ? '' : ` (since ${moment(newest.at, 2)})`;
+  return [`${newest.node} is the leader${since}`, ...others.map(({ node }) => `${node} still acts as leader`)].join(
+    ', ',
+  );
 }

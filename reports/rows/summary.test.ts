@@ -11,7 +11,7 @@ const brief = (make: typeof valid): readonly string[] => briefText(summaryOf(mak
 test('a run that passed is one line', () => {
   expect(brief(valid)).toMatchInlineSnapshot(`
     [
-      "✓ raft × partition,kill,pause   linearizable held, 9,787 operations",
+      "✓ raft × partition,kill,pause   linearizability holds, 9,787 operations",
     ]
   `);
 });
@@ -40,9 +40,9 @@ test('a sentence about several failures says what they are, and how many seeds w
 test('a failure has five: what broke, the sentence, what happened meanwhile, the command and the report', () => {
   expect(brief(violated)).toMatchInlineSnapshot(`
     [
-      "✗ raft × partition,kill,pause   linearizable broken",
+      "✗ raft × partition,kill,pause   linearizability violated",
       "  Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)",
-      "  during: partition n1 (primary) n2 | n3 n4 n5; n3 leads since 18.45 s, n1 still believes it leads",
+      "  during: partition n1 (primary) n2 | n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
     ]
@@ -51,7 +51,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
     [
       "✗ raft × partition,kill,pause   n5 failed",
       "  n5 stopped itself 92 ms after it had come back from being killed: entry 811 would be replaced, but all up to 811 are committed.",
-      "  during: kill n2 n5, ended 372 ms before; n3 leads since 18.45 s",
+      "  during: kill n2 n5, ended 372 ms earlier; n3 is the leader (since 18.45 s)",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
     ]
@@ -60,7 +60,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
     [
       "✗ craq × partition,kill,pause   no progress",
       "  No operation succeeded in the 36.4 s after n2 and n5 had been killed: no node leads term 13.",
-      "  during: kill n2 n5, ended 31.4 s before",
+      "  during: kill n2 n5, ended 31.4 s earlier",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
     ]
@@ -70,7 +70,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
 test('what is missing from a run is its sentence', () => {
   expect(brief(inconclusive)).toMatchInlineSnapshot(`
     [
-      "? raft × partition,kill,pause   proved too little",
+      "? raft × partition,kill,pause   inconclusive",
       "  What was checked is linearizable, but the run proved too little.",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",

@@ -3,6 +3,7 @@ import type { Evidence, Incident } from '../../src/report/incident.ts';
 import type { RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
 import { figuresOf } from '../../src/report/figures.ts';
+import { modelNoun } from '../../src/report/labels.ts';
 import { incidentsOf } from '../incidents.ts';
 import { meanwhile } from './meanwhile.ts';
 import { planOf, setOf } from './plan-words.ts';
@@ -69,26 +70,26 @@ export function titleOf({ system, bug, set, workload, nemesis }: Titled): string
   return `${who} × ${nemesis === 'none' ? 'no faults' : nemesis}${workload === 'register' ? '' : `, ${workload}`}`;
 }
 
-/** What broke: `linearizable broken`. */
+/** What broke: `linearizability violated`. */
 function troubleOf({ models: [model], evidence, nodes }: Incident): string {
-  return model === undefined ? troubles[evidence.kind](nodes[0] ?? 'a node') : `${model} broken`;
+  return model === undefined ? troubles[evidence.kind](nodes[0] ?? 'a node') : `${modelNoun(model)} violated`;
 }
 
 const troubles: { readonly [kind in Evidence['kind']]: (node: string) => string } = {
-  key: () => 'consistency broken',
-  cycle: () => 'consistency broken',
-  replicas: () => 'replicas differ',
+  key: () => 'consistency violated',
+  cycle: () => 'consistency violated',
+  replicas: () => 'replicas diverged',
   crash: (node) => `${node} failed`,
   progress: () => 'no progress',
 };
 
 /** What is said of a run without an incident. */
 export const outcomeWords: { readonly [kind in RunOutcome['kind']]: string } = {
-  valid: 'kept its promise',
-  violated: 'promise broken',
-  finding: 'something failed',
+  valid: 'passed',
+  violated: 'claim violated',
+  finding: 'failed',
   unknown: 'undecided',
-  inconclusive: 'proved too little',
+  inconclusive: 'inconclusive',
 };
 
 /** What is said of a run without an incident; null if nothing is missing. */
@@ -101,5 +102,7 @@ function sentenceWithout(run: RunReport): string | null {
 function briefOf(run: RunReport): string {
   if (verdictOf(run) === 'missed') return 'bug not found';
   const held = run.models.find(({ claimed, judged, valid }) => claimed && judged && valid === true);
-  return run.outcome.kind === 'valid' && held !== undefined ? `${held.model} held` : outcomeWords[run.outcome.kind];
+  return run.outcome.kind === 'valid' && held !== undefined
+    ? `${modelNoun(held.model)} holds`
+    : outcomeWords[run.outcome.kind];
 }

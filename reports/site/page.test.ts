@@ -46,7 +46,7 @@ test('after three matrices, the second with a planted bug, the page shows what f
   expect(headline(root)).toBe('Everything passes: raft × partition has recovered.');
   expect(texts(root, 'ul', 'notable')).toMatchInlineSnapshot(`
     [
-      "raft × partition linearizable held recovered Before, on 2 Jan 2027, 02:00 UTC: linearizable broken. Process 0 read 6 from key k2. (first of 4 failures)",
+      "raft × partition linearizability holds recovered Before, on 2 Jan 2027, 02:00 UTC: linearizability violated. Process 0 read 6 from key k2. (first of 4 failures)",
     ]
   `);
   const [third, second, first] = byClass(root, 'table', 'grid');
@@ -91,10 +91,10 @@ test('new failures come first, then ongoing failures, recoveries and drifts', ()
   ]);
   expect(headline(root)).toBe('2 plans fail, 1 of them new.');
   expect(byClass(root, 'ul', 'notable')[0]?.children.map((item) => textOf(item).replace(/ \.\/bin.*$/, ''))).toEqual([
-    'raft × partition linearizable broken new',
-    'raft × kill linearizable broken still, 2 times since 10 Jan',
-    expect.stringMatching(/^craq × partition linearizable held recovered Last failure /),
-    'craq × kill linearizable held throughput 9.5/s, usually 95.0/s',
+    'raft × partition linearizability violated new',
+    'raft × kill linearizability violated 2 times in a row since 10 Jan',
+    expect.stringMatching(/^craq × partition linearizability holds recovered Last failure /),
+    'craq × kill linearizability holds throughput 9.5/s, usually 95.0/s',
   ]);
   expect(texts(root, 'small', 'worse')).toEqual(['▼ usually 95.0/s']);
   expect(headline(read([...steady, recordOf(10, [slow])]))).toMatchInlineSnapshot(

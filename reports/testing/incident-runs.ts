@@ -220,7 +220,7 @@ export function crashed(): Fixture {
   return failedRun(
     {
       system: 'raft',
-      outcome: { kind: 'finding', headline: 'Raft misbehaved: one finding.' },
+      outcome: { kind: 'finding', headline: 'Raft failed with 1 finding (crash).' },
       incidents: [incident],
       findings: [{ kind: 'crash', node: 'n5', at: 38.502e9, text }],
       roles: roleChanges(
@@ -281,7 +281,7 @@ export function stuck(): Fixture {
   return failedRun(
     {
       system: 'craq',
-      outcome: { kind: 'finding', headline: 'Craq misbehaved: one finding.' },
+      outcome: { kind: 'finding', headline: 'Craq failed with 1 finding (liveness).' },
       incidents: [incident],
       findings: [{ kind: 'liveness', node: '', at: 69.5e9, text }],
       roles: roleChanges(

@@ -224,7 +224,7 @@ export const weakerClaim = (): Fixture => ({
     outcome: { ...base.outcome, headline: 'Raft passed: the history is sequentially consistent.' },
     models: [
       { ...violatedModel([staleReadCounterexample()]), claimed: false, judged: false },
-      { ...linearizable, model: 'sequential', summary: 'nothing in the whole history breaks it', keys: noKeys },
+      { ...linearizable, model: 'sequential', summary: 'no anomalies found', keys: noKeys },
       {
         ...linearizable,
         model: 'pram',

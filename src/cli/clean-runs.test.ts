@@ -93,12 +93,12 @@ describe('harness runs', () => {
     for (const record of [recordOf(1, [{}]), recordOf(2, [{ ...failed, folder }]), matrix]) writeRecord(store, record);
     expect((await run('runs', '--store', store, '--limit', '3'))[1].split('\n')).toEqual([
       '3 Jan 2027, 02:00 UTC, harness matrix',
-      '  ✓ raft × partition   linearizable held, seed 1',
-      '  ✗ craq × kill   linearizable broken, 20 seeds from 1, 3 of them failed; still, 2 times since 2 Jan',
+      '  ✓ raft × partition   linearizability holds, seed 1',
+      '  ✗ craq × kill   linearizability violated, 20 seeds from 1, 3 of them failed; 2 times in a row since 2 Jan',
       '    Process 1 read 2. (20 seeds run)',
       '',
       '2 Jan 2027, 02:00 UTC, harness test',
-      '  ✗ craq × kill   linearizable broken, seed 1; new',
+      '  ✗ craq × kill   linearizability violated, seed 1; new',
       '    Process 1 read 2.',
       `    report: STORE/${folder}/index.html`,
       '',

@@ -21,8 +21,8 @@ test('the row of a run that is judged again has the new verdict', () => {
   const [record] = readRecords(store);
   expect(record?.exitCode).toBe(1);
   expect(record?.rows.map(({ brief, plan, startedAt }) => [brief, plan, startedAt])).toEqual([
-    ['linearizable broken', 'kept', night(1)],
-    ['linearizable held', rowOf().plan, night(1)],
+    ['linearizability violated', 'kept', night(1)],
+    ['linearizability holds', rowOf().plan, night(1)],
   ]);
   correctRow({ path, name }, valid().run);
   expect(readRecords(store)[0]?.exitCode).toBe(0);
@@ -33,12 +33,12 @@ const seeds = (exitCode: RunSummary['exitCode'], failed: number): RunSummary =>
   rowOf({ exitCode, seeds: { first: 1, count: 20, failed } });
 
 test.each([
-  ['passed, and still does', seeds(0, 0), 0, [0, 0, 'linearizable held']],
-  ['passed, and its run fails now', seeds(0, 0), 1, [1, 1, 'linearizable broken']],
-  ['failed in one seed, which passes now', seeds(1, 1), 0, [0, 0, 'linearizable held']],
-  ['failed in three seeds, one of which passes now', seeds(1, 3), 0, [1, 2, 'promise broken']],
-  ['proved too little in all, though its run passes', seeds(2, 0), 0, [2, 0, 'proved too little']],
-  ['passed, and its run proves too little now', seeds(0, 0), 2, [2, 0, 'proved too little']],
+  ['passed, and still does', seeds(0, 0), 0, [0, 0, 'linearizability holds']],
+  ['passed, and its run fails now', seeds(0, 0), 1, [1, 1, 'linearizability violated']],
+  ['failed in one seed, which passes now', seeds(1, 1), 0, [0, 0, 'linearizability holds']],
+  ['failed in three seeds, one of which passes now', seeds(1, 3), 0, [1, 2, 'claim violated']],
+  ['proved too little in all, though its run passes', seeds(2, 0), 0, [2, 0, 'inconclusive']],
+  ['passed, and its run proves too little now', seeds(0, 0), 2, [2, 0, 'inconclusive']],
 ] as const)('a row of many seeds that %s', (_, row, exitCode, expected) => {
   const { seeds: after, brief, ...again } = judgedAgain(row, rowOf({ exitCode }));
   expect([again.exitCode, after.failed, brief]).toEqual(expected);

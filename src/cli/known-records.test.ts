@@ -34,8 +34,8 @@ test('a run without a record gets one, from its report', () => {
   symlinkSync('20261120T134502.123Z', join(store, 'raft-register-partition', 'latest'));
   const records = knownRecords({ store });
   expect(records.flatMap(({ rows }) => rows.map(({ folder, brief }) => [folder, brief]))).toEqual([
-    [first, 'linearizable held'],
-    [second, 'linearizable broken'],
+    [first, 'linearizability holds'],
+    [second, 'linearizability violated'],
   ]);
   expect(readdirSync(join(store, 'records'))).toEqual(records.map(({ id }) => `${id}.json`));
   // The report is not read again.

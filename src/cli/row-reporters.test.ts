@@ -17,7 +17,7 @@ const command = (): void => {};
 const laptop = { variables: {}, isTerminal: true, command };
 const service = { variables: { CI: 'true' }, isTerminal: false, command };
 const row = summaryOf(valid().run);
-const short = '✓ raft × partition,kill,pause   linearizable held, 9,787 operations';
+const short = '✓ raft × partition,kill,pause   linearizability holds, 9,787 operations';
 
 /** What standard output and standard error get from a command with one run that passes. */
 async function shown(flags: Texts, around: Surroundings): Promise<{ readonly out: string[]; readonly err: string[] }> {

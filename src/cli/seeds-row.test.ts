@@ -29,11 +29,11 @@ test('seeds that are missing are the next thing to run, whatever the kept run sa
   const kept = rowOf({
     exitCode: 2,
     kind: 'inconclusive',
-    brief: 'proved too little',
+    brief: 'inconclusive',
     sentence: 'No write succeeded.',
   });
   const text =
-    '? raft × partition   proved too little\n  Only 10 of 20 seeds were run. Missing: shard 2 of 2.\n' +
+    '? raft × partition   inconclusive\n  Only 10 of 20 seeds were run. Missing: shard 2 of 2.\n' +
     '  continue: harness explore --shard 2/2';
   expect([textOf({ left }), textOf({ left, kept })]).toEqual([text, text]);
   expect(row({ left }).seeds).toEqual({ first: 1, count: 10, failed: 0, left: 10 });
@@ -51,5 +51,5 @@ test('a planted bug that no seed found leaves the row undecided', () => {
     '? raft × partition   bug not found\n  The planted bug stale-read was not found. (10 seeds run)\n  repeat: ...';
   expect(textOf({ bug: 'stale-read' })).toBe(missed);
   expect(textOf({ bug: 'stale-read', kept: rowOf({ exitCode: 2, kind: 'inconclusive' }) })).toBe(missed);
-  expect(textOf({})).toBe('✓ raft × partition   kept its promise, 10 seeds, 0 operations');
+  expect(textOf({})).toBe('✓ raft × partition   passed, 10 seeds, 0 operations');
 });

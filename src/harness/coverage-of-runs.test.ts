@@ -76,7 +76,7 @@ describe('a schedule', () => {
     expect(verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "The set-up took 6.02 s, which cut 1 of the 2 faults in faults.json to less than half. Add "timesFrom": "main-phase" to the file, so that its times count from the end of the set-up.",
+        "Setup took 6.02 s, which cut 1 of the 2 faults in faults.json to less than half their length. Add "timesFrom": "main-phase" to the file, so that its times count from the end of setup.",
       ]
     `);
   });
@@ -91,14 +91,14 @@ describe('a schedule', () => {
     expect(verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "Only 1 of the 2 faults in faults.json were injected. The schedule needs a whole run with --time-limit 8.",
+        "Only 1 of the 2 faults in faults.json were injected. The schedule needs an uninterrupted run with --time-limit 8.",
       ]
     `);
   });
 
   it.each<[string, readonly [number, number], string]>([
     ['starts after the time limit', [6, 7], 'None of the faults in faults.json was injected.'],
-    ['fills the whole run', [0, 5], 'Leave time without faults in the schedule, or raise --time-limit.'],
+    ['fills the whole run', [0, 5], 'Leave a gap without faults in the schedule, or raise --time-limit.'],
   ])('gets no advice about --nemesis-interval if it %s', async (_case, times, advice) => {
     const { report } = await ran({}, { timeLimit: 5, schedule: scheduleOf(cutOffN3, times) });
     const texts = report.coverage.map(({ text }) => text).join('\n');
@@ -114,7 +114,7 @@ describe('a run in which no operation succeeds during faults', () => {
     return (await ran({ refuses, ...more }, request)).verdict.filter((text) => !text.startsWith('Failover'));
   };
   const remark =
-    'No operation succeeded during any fault, so only the recovery from faults was tested. If the system should stay available, make the faults longer.';
+    'No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.';
 
   it('is inconclusive if a connected majority had a leader for two operation timeouts', async () => {
     expect(await during(cutOffN3, 3)).toMatchInlineSnapshot(`
@@ -158,7 +158,7 @@ describe('final reads', () => {
     expect((await ran(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
-        "Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing at n2. Check the node logs.",
+        "Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing on n2. Check the node logs.",
       ]
     `);
   });

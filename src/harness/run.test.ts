@@ -39,7 +39,7 @@ describe('a run of a correct store', () => {
     expect(report.outcome).toMatchObject({
       kind: 'valid',
       exitCode: 0,
-      headline: 'Ledger kept its promise: linearizable.',
+      headline: 'Ledger passed: the history is linearizable.',
     });
     expect(report.counts.ok).toBeGreaterThan(200);
     expect(report.counts.okDuringFaults).toBeGreaterThan(10);
@@ -79,7 +79,7 @@ describe('a run of a correct store', () => {
     const { report } = await ran({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
     expect(report.outcome.reasons).toMatchInlineSnapshot(`
       [
-        "cut:seventh never happened. Select it alone, or run longer.",
+        "No cut:seventh fault was injected. Run longer, or select fewer nemeses.",
       ]
     `);
   });
@@ -106,7 +106,7 @@ describe('a run that goes wrong', () => {
     const { report } = await ran({ begin: () => ({ ok: false, error: 'the link still delivers' }) });
     expect(report.models[0]?.valid).toBe(true);
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
-    expect(report.outcome.reasons[0]).toMatchInlineSnapshot(`"No fault of cut was proven."`);
+    expect(report.outcome.reasons[0]).toMatchInlineSnapshot(`"No cut fault was confirmed."`);
   });
 
   it('is inconclusive when a fault did not heal', async () => {
@@ -116,7 +116,7 @@ describe('a run that goes wrong', () => {
 
   it('is a finding when a node threw, although every read was right', async () => {
     const { report } = await ran({ findings: [{ kind: 'crash', node: 'n1' as never, at: 1 as never, text: 'boom' }] });
-    expect(report.outcome).toMatchObject({ kind: 'finding', exitCode: 1, reasons: ['crash of n1: boom'] });
+    expect(report.outcome).toMatchObject({ kind: 'finding', exitCode: 1, reasons: ['crash on n1: boom'] });
   });
 
   it('ends when the environment fails, and is inconclusive with what became of it', async () => {
@@ -155,7 +155,7 @@ describe('a run that goes wrong', () => {
       signal: new AbortController().signal,
     });
     expect(report.models[0]).toMatchObject({ valid: false, claimed: true, judged: false });
-    expect(report.models[0]?.summary).toMatch(/; not judged: 1 node was down or cut off at once, /);
+    expect(report.models[0]?.summary).toMatch(/; not enforced, because 1 node was down or cut off at once, /);
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
   });
 
@@ -217,7 +217,7 @@ describe('a history that was cut short', () => {
     expect(models[0]?.valid).toBe(true);
     expect(outcome).toMatchObject({
       kind: 'inconclusive',
-      reasons: ['The history has no end mark: the run was cut short. Run it again.'],
+      reasons: ['The run was cut short: its history has no end mark. Run it again.'],
     });
   });
 

@@ -12,7 +12,7 @@ const rows = [
     kind: 'violated',
     exitCode: 1,
     seeds: { first: 1, count: 7, failed: 1, wanted: 20 },
-    brief: 'linearizable broken',
+    brief: 'linearizability violated',
     sentence,
     failures: 13,
     holds: ['read-your-writes', 'pram'],
@@ -47,7 +47,7 @@ it('shows every cell, what went wrong with the command that repeats it, and what
                                                  eventual                   99.1 %    1.20 s      42,104
     ? craq × pause                               –                               –         –           0
 
-    ✗ raft (bug stale-read) × partition   linearizable broken
+    ✗ raft (bug stale-read) × partition   linearizability violated
       While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1,
       108 ms after process 9 had been told that 7 was written. (first of 13 failures; 7 of 20 seeds run)
       harness test --plan raft (bug stale-read) × partition --seed 1

@@ -79,7 +79,7 @@ export interface RunOutcome {
   readonly kind: 'valid' | 'violated' | 'unknown' | 'inconclusive' | 'finding';
   /** 0 valid, 1 violated or finding, 2 unknown or inconclusive. */
   readonly exitCode: 0 | 1 | 2;
-  /** One sentence without jargon except the names of models: `Raft kept its promise: linearizable.` */
+  /** One sentence without jargon except the names of models: `Raft passed: the history is linearizable.` */
   readonly headline: string;
   /** Whole sentences, the most important first. */
   readonly reasons: readonly string[];

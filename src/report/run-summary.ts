@@ -33,13 +33,13 @@ export interface RunSummary {
   readonly seconds: number;
   readonly kind: RunOutcome['kind'];
   readonly exitCode: RunOutcome['exitCode'];
-  /** `linearizable broken`, `linearizable held` */
+  /** `linearizability violated`, `linearizability holds` */
   readonly brief: string;
   /** What went wrong, or is missing: the sentence of the first incident, or the first reason; null if nothing. */
   readonly sentence: string | null;
   /** How many failures there are of which the sentence describes the first. */
   readonly failures: number;
-  /** `partition n3 | n1 n2; n1 leads since 6.50 s, n3 still believes it leads`; null without an incident. */
+  /** `partition n3 | n1 n2; n1 is the leader (since 6.50 s), n3 still acts as leader`; null without an incident. */
   readonly during: string | null;
   /** The command that repeats the run, or the seed that failed, or that runs the seeds that are left. */
   readonly repeat: string;

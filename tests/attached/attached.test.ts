@@ -27,7 +27,7 @@ test('a correct store passes while the script kills and pauses its nodes, and ru
     ...words('--faults', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
   );
   expect(out).toContain('Faults in the environment attached: kill, pause. Left out: clock, ');
-  expect(out).toMatch(/faults +(\d+) of \1 proven, \1 of \1 healed: \d+ kill, \d+ pause/);
+  expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
   expect(out).toMatch(/repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --faults \.\/faults\.sh --seed 1$/m);
   expect({ code, states: running.states().includes('T') }).toEqual({ code: 0, states: false });
   const calls = readFileSync(running.place.path('calls'), 'utf8').trim().split('\n');
@@ -42,7 +42,7 @@ test('a script that fails makes the run inconclusive, shows its output, and does
   const { code, out } = await running.place.harness(
     ...words('--faults', './broken.sh', '--nemesis', 'kill:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
   );
-  expect(out).toMatch(/was not proven: "\.\/broken\.sh begin kill (127\S+)" ended with exit code 5: no key for \1/);
+  expect(out).toMatch(/was not confirmed: "\.\/broken\.sh begin kill (127\S+)" ended with exit code 5: no key for \1/);
   expect(code).toBe(2);
 });
 

@@ -39,10 +39,10 @@ const torn = (history: string): string => history.slice(0, -20);
 describe('analyze', () => {
   it('gives the verdict of the run again, with its exit code', async () => {
     const good = await place.harness('analyze', '--store', 'good');
-    expect(good.out).toContain('✓ Raft kept its promise: linearizable.');
+    expect(good.out).toContain('✓ Raft passed: the history is linearizable.');
     expect(good.code).toBe(0);
     const bad = await place.harness('analyze', 'bad/latest');
-    expect(bad.out).toContain('✗ Raft with the bug stale-read broke its promise: linearizable.');
+    expect(bad.out).toContain('✗ Raft with the bug stale-read violated linearizability.');
     expect(bad.code).toBe(1);
   });
 
@@ -52,7 +52,7 @@ describe('analyze', () => {
     mkdirSync(`${copy}/history.edn`);
     const { code, out, err } = await place.harness('analyze', copy);
     expect(err).toMatch(/^Warning: history\.edn could not be written: /);
-    expect(out).toContain('✓ Raft kept its promise: linearizable.');
+    expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(code).toBe(0);
   });
 
@@ -70,7 +70,7 @@ describe('analyze', () => {
   it('drops a torn last line with a warning, and is then inconclusive: the end mark was in it', async () => {
     const { code, out, err } = await place.harness('analyze', damaged('good', torn));
     expect(err).toMatchInlineSnapshot(`"Warning: the last line of the history is incomplete and was ignored."`);
-    expect(out).toContain('The history has no end mark: the run was cut short. Run it again.');
+    expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(code).toBe(2);
   });
 

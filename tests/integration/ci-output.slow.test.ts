@@ -33,8 +33,10 @@ test('a plain log has five lines for the failure and one for what passed, and th
     '  repeat:',
     '  report:',
   ]);
-  expect(lines).toContainEqual(expect.stringMatching(/^✓ quorum × partition {3}linearizable held, [\d,]+ operations$/));
-  expect(junit).toContain(`<failure message="${said} (first of 4 failures)" type="linearizable broken">`);
+  expect(lines).toContainEqual(
+    expect.stringMatching(/^✓ quorum × partition {3}linearizability holds, [\d,]+ operations$/),
+  );
+  expect(junit).toContain(`<failure message="${said} (first of 4 failures)" type="linearizability violated">`);
 });
 
 test('on GitHub, the annotation, the summary of the job and the JUnit file have the same sentence', async () => {

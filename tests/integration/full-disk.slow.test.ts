@@ -45,13 +45,13 @@ describe('a store that is full', () => {
     disk.fill(32);
     const { code, out } = await simulated(disk.path);
     expect(out.split('\n').slice(2, 4)).toEqual([
-      '? The run proved too little to say whether Raft keeps its promise.',
+      '? Inconclusive: this run did not test Raft thoroughly enough.',
       `  The record is incomplete. ${noSpace(disk.path)}`,
     ]);
-    expect(out).toMatch(/✓ linearizable {2}claimed, held/);
+    expect(out).toMatch(/✓ linearizable {2}holds \(claimed\)/);
     expect(code).toBe(2);
     const again = await place.harness('analyze', join(disk.path, 'latest'));
-    expect(again.out).toContain('The history has no end mark: the run was cut short.');
+    expect(again.out).toContain('The run was cut short: its history has no end mark.');
     expect(again.code).toBe(2);
   });
 
@@ -63,7 +63,7 @@ describe('a store that is full', () => {
       `Warning: history.edn could not be written: ${noSpace(disk.path)}`,
       `The run could not be kept: ${noSpace(disk.path)}`,
     ]);
-    expect(out).toContain('✓ Raft kept its promise: linearizable.');
+    expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(out).not.toContain('index.html');
     expect(code).toBe(2);
   });

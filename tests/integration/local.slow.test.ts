@@ -42,9 +42,9 @@ describe('a run on local processes', () => {
   it('of Raft with local reads is sequential and not linearizable, and its nodes agree in the end', async () => {
     const more = ['--set', 'reads=local', '--workload', 'converge', '--nemesis', 'partition', '--time-limit', '10'];
     const { code, out } = await place.harness(...words, ...more, '--store', 'stale');
-    expect(out).toContain('✓ Raft kept its promise: sequential.');
-    expect(out).toMatch(/✗ linearizable +not claimed, not kept/);
-    expect(out).toMatch(/✓ eventual .*all 3 nodes agree on 10 keys/);
+    expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
+    expect(out).toMatch(/✗ linearizable +does not hold \(not claimed\)/);
+    expect(out).toMatch(/✓ eventual .*3 nodes converged on 10 keys/);
     expect(code).toBe(0);
   });
 
@@ -58,7 +58,7 @@ describe('a run on local processes', () => {
       '--store',
       'cut',
     );
-    expect(out).toContain('✓ Raft kept its promise: linearizable.');
+    expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(code).toBe(0);
     const { counts, faults } = resultsIn('cut');
     expect(counts.ok).toBeGreaterThan(100);
@@ -114,7 +114,7 @@ describe('a run on local processes', () => {
     running.kill('SIGKILL');
     await running;
     const { code, out } = await place.harness('analyze', 'killed/latest');
-    expect(out).toContain('The history has no end mark: the run was cut short. Run it again.');
+    expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(out).toMatch(/models {6}✓ linearizable/);
     expect(code).toBe(2);
   });

@@ -22,7 +22,7 @@ it('harness init writes a store that keeps its promise, and never overwrites one
   const written = await place.harness('init');
   expect([written.code, written.out]).toEqual([0, expect.stringContaining('harness.config.mjs')]);
   const { code, out } = await place.harness(...run);
-  expect([code, out]).toEqual([0, expect.stringContaining('✓ Mystore kept its promise: linearizable.')]);
+  expect([code, out]).toEqual([0, expect.stringContaining('✓ Mystore passed: the history is linearizable.')]);
   const listed = await place.harness('list', 'mystore');
   expect([listed.code, listed.out]).toEqual([0, expect.stringMatching(/^mystore \(system\)\n/)]);
   const again = await place.harness('init');
@@ -38,7 +38,7 @@ it('finds a store that answers from its own copy, although its client throws out
     'client: ({ url }) => (setInterval(() => {}, 1000), setTimeout(() => { throw new Error("stray"); }, 500), {',
   ]);
   const { code, out } = await place.harness(...run);
-  expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore broke its promise: linearizable.')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore violated linearizability.')]);
 });
 
 it('a matrix gives the command of harness test, without options that nobody has set', async () => {

@@ -89,7 +89,7 @@ it('a run says if its time limit cut the shifts short', async () => {
     'test',
     ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
   );
-  expect(out).toContain('The time limit ended the shifts before their 900 moves were over. Raise --time-limit.');
+  expect(out).toContain('The time limit ended quorum churn before all 900 moves were made. Raise --time-limit.');
 });
 
 it('shifts during which nothing was written prove too little, although clients were served before and after', async () => {

@@ -20,7 +20,7 @@ test('a closed terminal, which sends SIGHUP twice, ends a run with what was reco
     },
   );
   expect(out).toContain('The harness received SIGHUP.');
-  expect(out).toMatch(/✓ linearizable +claimed, held/);
+  expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 
@@ -35,7 +35,7 @@ test('Ctrl-C, which reaches a whole process group, disturbs neither the nodes no
   );
   expect(out).toContain('The run was interrupted before its time limit. Run it again.');
   expect(out).not.toContain('which harness did not send');
-  expect(out).toMatch(/✓ linearizable +claimed, held/);
+  expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 
@@ -59,7 +59,7 @@ test('a signal while the history is checked does not change the verdict', async 
     ({ harness }) => isAlive(harness) && process.kill(harness, 'SIGTERM'),
     2,
   );
-  expect(out).toMatch(/✓ linearizable +claimed, held/);
+  expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   const results = JSON.parse(readFileSync(place.path('store/latest/results.json'), 'utf8')) as object;
   expect(results).toMatchObject({ outcome: { exitCode: code } });
   expect(out).not.toContain('The harness received');

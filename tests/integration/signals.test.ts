@@ -17,9 +17,9 @@ test('SIGTERM to all processes of a run at once ends it with what was recorded, 
       for (const pid of [...nodes, ...supervisors, harness]) process.kill(pid, 'SIGTERM');
     },
   );
-  expect(out).toMatch(/^\? The run proved too little/m);
+  expect(out).toMatch(/^\? Inconclusive: /m);
   expect(out).toMatch(/n1 was ended by SIGTERM, which harness did not send \(\d+\.\d s after the start\)/);
-  expect(out).toMatch(/✓ linearizable +claimed, held/);
+  expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   expect(err).toContain('The harness received SIGTERM. Interrupted: ');
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });

@@ -16,7 +16,7 @@ describe('a simulated run', () => {
     const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--seed', '1');
     const lines = out.split('\n');
     expect(lines[0]).toMatchInlineSnapshot(`"Environment: sim, because --env sim was given. Seed: 1."`);
-    expect(out).toContain('✓ Raft kept its promise: linearizable.');
+    expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --env sim --seed 1');
     expect(code).toBe(0);
     expect(readdirSync(place.path('store/latest/')).toSorted()).toEqual([
@@ -36,7 +36,7 @@ describe('a simulated run', () => {
 
   it('that tested nothing is inconclusive, and exits 2', async () => {
     const { code, out } = await simulated('--time-limit', '0.1', '--rate', '1', '--store', 'idle', '--seed', '1');
-    expect(out).toContain('? The run proved too little to say whether Raft keeps its promise.');
+    expect(out).toContain('? Inconclusive: this run did not test Raft thoroughly enough.');
     expect(code).toBe(2);
   });
 

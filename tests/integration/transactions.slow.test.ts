@@ -11,7 +11,7 @@ const bank = ['--env', 'sim', '--system', 'two-phase-commit', '--workload', 'txn
 it('two-phase-commit keeps its promise of transactions, and the total is reported', async () => {
   const { code, out } = await place.harness('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
 
-  expect(out).toContain('✓ Two-phase-commit kept its promise: strict-serializable.');
+  expect(out).toContain('✓ Two-phase-commit passed: the history is strict serializable.');
   expect(out).toMatch(/The total of all accounts was 500 whenever it was read, \d+ times\./u);
   expect(code).toBe(0);
 });
@@ -31,9 +31,9 @@ it('half of a transaction is found, and analyze says the same of the recorded ru
   ];
   const run = await place.harness('test', ...bank, ...words);
   const again = await place.harness('analyze', '--store', 'bad');
-  const because = (out: string): string => /^ +because +(.*)/mu.exec(out)?.[1] ?? 'nothing';
+  const because = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
 
-  expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged broke its promise: strict-serializable.');
+  expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability.');
   expect(because(run.out)).toContain('transaction #');
   expect(because(again.out)).toBe(because(run.out));
   expect([run.code, again.code]).toEqual([1, 1]);

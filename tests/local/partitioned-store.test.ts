@@ -49,7 +49,7 @@ test('the links of local processes are cut with proof, or it is said before the 
   const command = 'test --system ./store.mjs --env local --nemesis partition:one --node-count 3 --seed 1';
   const { code, out, err } = await place.harness(...command.split(' '), '--time-limit', '6', '--nemesis-interval', '1');
   const obstacle = whyNoNamespaces();
-  const proven = /faults +(\d+) of \1 proven, \1 of \1 healed: \1 partition/.test(out);
+  const proven = /faults +(\d+) injected, (?:all )?confirmed and healed: \1 partition/.test(out);
   expect(obstacle === null ? { code, proven } : { code, err }).toEqual(
     obstacle === null ? { code: 0, proven: true } : { code: 254, err: obstacle },
   );

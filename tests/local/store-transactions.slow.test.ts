@@ -72,23 +72,23 @@ const run = (...more: readonly string[]) =>
 
 test('a store with transactions alone is tested with them, and keeps its promise', async () => {
   const { code, out } = await run();
-  expect(out).toContain('✓ Lists kept its promise: serializable.');
+  expect(out).toContain('✓ Lists passed: the history is serializable.');
   expect(out).toMatch(/txn \d+ of \d+ ok/);
   expect(code).toBe(0);
 });
 
 test('one that only looks serializable is found', async () => {
   const { code, out } = await run('--set', 'isolation=snapshot');
-  expect(out).toContain('✗ Lists broke its promise: serializable.');
-  expect(out).toMatch(/serializable +claimed, violated: broken by \d+ operations \(G2-item\)/);
+  expect(out).toContain('✗ Lists violated serializability.');
+  expect(out).toMatch(/serializable +violated \(claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(1);
 });
 
 test('the same store keeps a promise of snapshot isolation', async () => {
   writeFileSync(place.path('store.mjs'), promising('snapshot-isolation'));
   const { code, out } = await run('--set', 'isolation=snapshot');
-  expect(out).toContain('✓ Lists kept its promise: snapshot-isolation.');
-  expect(out).toMatch(/serializable +not claimed, not kept: broken by \d+ operations \(G2-item\)/);
+  expect(out).toContain('✓ Lists passed: the history satisfies snapshot isolation.');
+  expect(out).toMatch(/serializable +does not hold \(not claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(0);
 });
 

@@ -5,7 +5,7 @@ import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.
 import { clip, testedLines } from '../../wording.ts';
 import { changeTexts, verdictChange } from '../change-words.ts';
 import { briefLine, headingOf, markOf, sentenceOf } from '../brief.ts';
-import { type GapGroup, gapHeading, gapsIn, groupsOf } from '../gaps.ts';
+import { type GapGroup, gapHeading, gapLabel, gapsIn, groupsOf } from '../gaps.ts';
 import { codeBlock, plain } from './markdown.ts';
 import { tableOf } from './table.ts';
 
@@ -39,7 +39,7 @@ const skippedLines = ({ rows, skipped }: CommandRecord): readonly string[] =>
     ? skipped.map(({ title, reason }) => `- ${plain(title)} was skipped: ${plain(reason)}\n`)
     : skipped.length === 0
       ? []
-      : [`Not possible here, and skipped: ${skipped.map(({ title }) => plain(title)).join('; ')}\n`];
+      : [`Skipped, because they cannot run here: ${skipped.map(({ title }) => plain(title)).join('; ')}\n`];
 
 /** What a reader has to act on. */
 interface Trouble {
@@ -54,7 +54,7 @@ function troubleOf(row: RunSummary, { rows }: CommandRecord, changes: Changes, p
 
 function missing(group: GapGroup): Trouble {
   const { titles, sentence, repeat } = group;
-  const line = `? ${titles.join('; ')}: ${group.brief}`;
+  const line = `? ${titles.join('; ')}: ${gapLabel(group.brief)}`;
   const details = [
     `#### ? ${plain(gapHeading(group))}\n`,
     ...(titles.length === 1 ? [] : [`${titles.map((title) => `- ${plain(title)}`).join('\n')}\n`]),
@@ -78,7 +78,7 @@ function headline(record: CommandRecord): string {
     ...(['not run', 'not kept'] as const).map((word) => ({
       mark: '?',
       number: gaps.filter(({ brief }) => brief === word).length,
-      word,
+      word: gapLabel(word),
     })),
     { mark: '✓', number: having(0), word: 'passed' },
     { mark: '–', number: skipped.length, word: 'skipped' },
@@ -99,7 +99,7 @@ function detailsOf(row: RunSummary, change: VerdictChange | undefined, { artifac
   ].join('\n');
 }
 
-/** `**New:** `, `**Still, 3 times since 20 Nov:** ` */
+/** `**New:** `, `**3 times in a row since 20 Nov:** ` */
 function newsOf(change: VerdictChange | undefined): string {
   const text = change === undefined ? '' : verdictChange(change);
   return text === '' ? '' : `**${capitalize(text)}:** `;
@@ -132,7 +132,7 @@ function shortened(head: string, troubles: readonly Trouble[], room: number): st
   return sizeOf(whole) <= room ? whole : '';
 }
 
-const moreText = (number: number): string => `- ${pluralize(number, 'more failure')}, which the log shows\n`;
+const moreText = (number: number): string => `- ${pluralize(number, 'more failure')}; see the log\n`;
 
 /** The first parts, as lines of at most `room` bytes. */
 function thatFit(parts: readonly string[], room: number): readonly string[] {

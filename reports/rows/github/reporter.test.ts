@@ -54,20 +54,20 @@ test('each run is a group with its long text, and what did not pass is annotated
   expect(
     parseWorkflowCommands(log).map(({ command, properties, data }) => [command, properties, data.split('\n')[0]]),
   ).toEqual([
-    ['group', '', '✓ raft × partition,kill,pause   linearizable held, 9,787 operations'],
+    ['group', '', '✓ raft × partition,kill,pause   linearizability holds, 9,787 operations'],
     ['endgroup', '', ''],
-    ['group', '', '✗ raft × partition,kill,pause   linearizable broken'],
+    ['group', '', '✗ raft × partition,kill,pause   linearizability violated'],
     ['endgroup', '', ''],
-    ['group', '', '? raft × partition,kill,pause   proved too little'],
+    ['group', '', '? raft × partition,kill,pause   inconclusive'],
     ['endgroup', '', ''],
     [
       'error',
-      'title=raft × partition,kill,pause: linearizable broken',
+      'title=raft × partition,kill,pause: linearizability violated',
       'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)',
     ],
     [
       'warning',
-      'title=raft × partition,kill,pause: proved too little',
+      'title=raft × partition,kill,pause: inconclusive',
       'What was checked is linearizable, but the run proved too little.',
     ],
   ]);
@@ -122,14 +122,14 @@ test('new failures come first, in the annotations and in the summary', async () 
   } as const;
   const { log, summary } = await shown([old, fresh], '', [{ ...record, rows: [before] }]);
   expect(parseWorkflowCommands(log).map(({ properties }) => properties)).toEqual([
-    'title=fresh: linearizable broken',
-    'title=old: linearizable broken',
+    'title=fresh: linearizability violated',
+    'title=old: linearizability violated',
   ]);
   expect(summary.match(/^(?:#### . \w+|\*\*.*?\*\*)/gm)).toEqual([
     '#### ✗ fresh',
     '**New:**',
     '#### ✗ old',
-    '**Still, 2 times since 19 Nov:**',
+    '**2 times in a row since 19 Nov:**',
   ]);
 });
 
@@ -154,11 +154,11 @@ test('the summary shows failures with their details, and a table of all', async 
     | raft | ✓ | ✗ |
     | craq, counter | ✓ |  |
 
-    #### ✗ raft (bug x) × partition: linearizable broken
+    #### ✗ raft (bug x) × partition: linearizability violated
 
     Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)
 
-    During: partition n1 (primary) n2 &#124; n3 n4 n5; n3 leads since 18.45 s, n1 still believes it leads
+    During: partition n1 (primary) n2 &#124; n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader
 
     \`\`\`sh
     harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42
@@ -184,11 +184,11 @@ test('a summary that is nearly full keeps a line for each failure before details
   writeFileSync(path, 'x'.repeat(limit - 2_000));
   const last = (await shown(many)).summary;
   expect(Buffer.byteLength(last)).toBeLessThanOrEqual(limit);
-  expect(last).toMatch(/- 1,9\d\d more failures, which the log shows\n/);
+  expect(last).toMatch(/- 1,9\d\d more failures; see the log\n/);
 });
 
 test('runs that passed leave half of the summary to later failures', async () => {
   writeFileSync(join(folder, 'summary.md'), 'x'.repeat(2 ** 19));
   expect((await shown([rowOf(valid)])).summary).toHaveLength(2 ** 19);
-  expect((await shown(failures(1))).summary).toContain('linearizable broken');
+  expect((await shown(failures(1))).summary).toContain('linearizability violated');
 });

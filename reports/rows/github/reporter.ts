@@ -10,7 +10,7 @@ import { type Changes, type SummaryPlace, jobSummary } from './job-summary.ts';
 
 export const githubReporter: RowReporterKind = {
   kind: 'log',
-  summary: 'groups, annotations and the job summary of GitHub Actions',
+  summary: 'log groups, annotations and a job summary for GitHub Actions',
   make: (place) => ({
     name: 'github',
     row(row, details) {

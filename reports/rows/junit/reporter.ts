@@ -8,7 +8,7 @@ import { element, textElement } from './xml.ts';
 
 export const junitReporter: RowReporterKind = {
   kind: 'file',
-  summary: 'test cases for GitLab, Jenkins, Buildkite and others that read JUnit files',
+  summary: 'JUnit XML for GitLab, Jenkins, Buildkite and other CI services',
   file: 'junit.xml',
   content(record, store) {
     const { command, rows, skipped, startedAt, seconds } = record;

@@ -67,7 +67,7 @@ test('a model that the workload cannot decide is unknown, with the reason', asyn
 
   expect(found.get('sequential')).toMatchObject({
     valid: 'unknown',
-    summary: 'the workload scribble cannot decide it',
+    summary: 'the scribble workload cannot check this model',
   });
 });
 

@@ -18,8 +18,10 @@ import {
   weakerThan,
 } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, anyTransactionModels, isOfTransactions } from '../../protocol/system.ts';
+import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { deciderOf, extremeLevels } from './isolation.ts';
 import { type Found, noKeys, undecided } from './model-finding.ts';
@@ -57,7 +59,7 @@ export async function decide(
   const first = await linearizability(events, dataType, { ...means, milliseconds: means.milliseconds * share });
   if (asked.includes('linearizable')) found.set('linearizable', first);
   if (first.valid === true) {
-    const summary = 'follows from linearizable';
+    const summary = 'implied by linearizability';
     for (const model of asked.filter((one) => one !== 'linearizable'))
       found.set(model, { ...first, summary, keys: noKeys, impliedBy: 'linearizable' });
     return found;
@@ -88,8 +90,10 @@ const isDecidable = (workload: Workload, model: AnyConsistencyModel): boolean =>
 };
 
 function obstacleTo(workload: Workload, model: AnyConsistencyModel): string {
-  if (deciderOf(workload, model) === undefined) return `the workload ${workload.name} cannot decide it`;
-  return isDecidable(workload, model) ? 'nothing decided it' : 'no checker for it exists yet';
+  if (deciderOf(workload, model) === undefined) return `the ${workload.name} workload cannot check this model`;
+  return isDecidable(workload, model)
+    ? 'the checker returned no verdict'
+    : 'there is no checker for this model and data type';
 }
 
 async function linearizability(
@@ -147,11 +151,14 @@ function weakFound(verdict: ModelVerdict): Found {
   const { impliedBy } = verdict;
   const implied = impliedBy === undefined ? {} : { impliedBy };
   if (verdict.valid) {
-    const summary = impliedBy === undefined ? 'nothing in the whole history breaks it' : `follows from ${impliedBy}`;
+    const summary = impliedBy === undefined ? 'no anomalies found' : `implied by ${modelNoun(impliedBy)}`;
     return { valid: true, summary, keys: noKeys, counterexamples: [], ...implied };
   }
   const { sentence, operations, cycle, verified, impossible } = verdict.counterexample;
-  const summary = impliedBy === undefined ? `broken by ${operations.length} operations` : `${impliedBy} is broken`;
+  const summary =
+    impliedBy === undefined
+      ? `counterexample with ${pluralize(operations.length, 'operation')}`
+      : `it requires ${modelNoun(impliedBy)}, which does not hold`;
   const refutation = { sentence, operations, cycle, verified, ...(impossible === undefined ? {} : { impossible }) };
   return { valid: false, summary, keys: noKeys, counterexamples: [], refutation, ...implied };
 }

@@ -79,7 +79,7 @@ describe('the coverage gate', () => {
       unmet({ ...given([...steps, ...fault, ...work]), primaryTargets: ['cut:primary'] });
     expect(waiting()).toMatchInlineSnapshot(`
       [
-        "No fault of cut:primary was proven. cut:primary waits until a node reports that it leads. Check that one does, or run longer.",
+        "No cut:primary fault was confirmed. cut:primary waits until a node reports that it is the leader. Check that the nodes report their role, or run longer.",
       ]
     `);
     expect(waiting({ mark: 'leader', node: 'n1', term: null })).toEqual([]);
@@ -97,7 +97,7 @@ describe('the coverage gate', () => {
   it('names the missing function when nothing could be written', () => {
     expect(unmet({ ...given(op(1, 'read', null, null)), functions: ['read'], nemeses: [] })).toMatchInlineSnapshot(`
       [
-        "Nothing was written. Does the client have a function write, spelt like that?",
+        "Nothing was written. Check that the client has a function named "write".",
       ]
     `);
   });
@@ -111,13 +111,13 @@ describe('the coverage gate', () => {
     expect(of(...added, ...refused)).toEqual([]);
     expect(of(...added)).toMatchInlineSnapshot(`
       [
-        "No insert ever met another value, so its effect was not tested. Run longer, or on fewer keys.",
+        "No insert found an existing value, so insert was not fully tested. Run longer, or use fewer keys.",
       ]
     `);
     expect(of(...refused)).toMatchInlineSnapshot(`
       [
-        "No insert ever added its pair, so its effect was not tested. Run longer, or on fewer keys.",
-        "No read saw another process's write. Run longer, or on fewer keys.",
+        "No insert added a key, so insert was not fully tested. Run longer, or use fewer keys.",
+        "No read saw another process's write. Run longer, or use fewer keys.",
       ]
     `);
   });
@@ -139,21 +139,21 @@ describe('the coverage gate', () => {
 
     expect(of(...committed, ...refused, ...audit)).toMatchInlineSnapshot(`
       [
-        "A txn that writes was committed 2 times and refused once.",
+        "Write transactions committed 2 times and were rejected once.",
       ]
     `);
     expect(of(...opened, ...refused, ...audit)).toMatchInlineSnapshot(`
       [
-        "No txn that writes over what another one wrote was ever committed, so its effect was not tested. Run longer.",
+        "No two committed transactions wrote the same key, so conflicts were not tested. Run longer.",
       ]
     `);
     expect(of(...refused, ...audit)).toMatchInlineSnapshot(`
       [
-        "No txn that writes was ever committed, so its effect was not tested. Run longer.",
-        "No read saw another process's write. Run longer, or on fewer keys.",
+        "No write transaction committed, so transactions were not tested. Run longer.",
+        "No read saw another process's write. Run longer, or use fewer keys.",
       ]
     `);
-    expect(of(...committed)).toContain("No read saw another process's write. Run longer, or on fewer keys.");
+    expect(of(...committed)).toContain("No read saw another process's write. Run longer, or use fewer keys.");
   });
 
   it('asks of locks that they were acquired, refused and released', () => {
@@ -166,25 +166,23 @@ describe('the coverage gate', () => {
     ];
 
     expect(unmetOf(got, refused, released)).toEqual([]);
-    expect(unmetOf(refused, op(1, 'release', 'a', false))).toEqual([
-      expect.stringMatching('No acquire ever got a lock'),
-    ]);
-    expect(unmetOf(got, released)).toEqual([expect.stringMatching('No acquire was ever refused')]);
+    expect(unmetOf(refused, op(1, 'release', 'a', false))).toEqual([expect.stringMatching('No lock was acquired')]);
+    expect(unmetOf(got, released)).toEqual([expect.stringMatching('No acquire was refused')]);
     expect(unmetOf(got, refused, op(2, 'release', 'b', false))).toEqual([
-      expect.stringMatching('No lock was ever released'),
+      expect.stringMatching('No lock was released'),
     ]);
   });
 
   it('is not met by an empty run', () => {
     expect(unmet(given([]))).toMatchInlineSnapshot(`
       [
-        "read never succeeded outside of faults (0 times in all). Check the node logs.",
-        "write never succeeded outside of faults (0 times in all). Check the node logs.",
-        "cas never succeeded outside of faults (0 times in all). Check the node logs.",
-        "No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.",
-        "No read saw another process's write. Run longer, or on fewer keys.",
-        "The run never came to its final reads. Run it again.",
-        "No fault of cut was proven. Run longer, or make --nemesis-interval shorter.",
+        "read never succeeded. Check the node logs.",
+        "write never succeeded. Check the node logs.",
+        "cas never succeeded. Check the node logs.",
+        "No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.",
+        "No read saw another process's write. Run longer, or use fewer keys.",
+        "The run ended before the final reads. Run it again.",
+        "No cut fault was confirmed. Run longer, or lower --nemesis-interval.",
       ]
     `);
   });
@@ -198,7 +196,7 @@ describe('the coverage gate', () => {
       return unmet({ ...input, functions: functions.filter((f) => f === 'write'), operations });
     };
     const complaint =
-      'write never succeeded outside of faults (once in all). Leave more time between faults (--nemesis-interval).';
+      'write succeeded once, but only during faults. Leave more time between faults (--nemesis-interval).';
     expect(only([invoke, begin, ok, begun, end, ended])).toEqual([complaint]);
     expect(only([begin, invoke, ok, begun, end, ended])).toEqual([complaint]);
     expect(only([begin, begun, end, invoke, ended, ok])).toEqual([complaint]);
@@ -216,7 +214,7 @@ describe('the coverage gate', () => {
       unmet({ ...given([...fault, ...work, ...once]), finalFrom: Infinity }).filter((text) => text.startsWith('write')),
     ).toEqual([]);
     expect(unmet({ ...given([...fault, ...work, ...twice]), finalFrom: Infinity })).toContain(
-      'write succeeded only 1 of 3 times outside of faults. Check the node logs.',
+      'write succeeded only 1 of 3 times while no fault was active. Check the node logs.',
     );
   });
 
@@ -231,12 +229,12 @@ describe('the coverage gate', () => {
     const finalFrom = fault.length + work.length - 1;
     expect(unmet({ ...input, finalFrom })).toMatchInlineSnapshot(`
       [
-        "Only 1 of 2 final reads succeeded after all faults had healed. The others kept failing at n1. Check the node logs.",
+        "Only 1 of 2 final reads succeeded after all faults had healed. The others kept failing on n1. Check the node logs.",
       ]
     `);
     expect(unmet({ ...input, finalFrom: Infinity })).toMatchInlineSnapshot(`
       [
-        "The run never came to its final reads. Run it again.",
+        "The run ended before the final reads. Run it again.",
       ]
     `);
     expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads were not done in time.'] }))
@@ -251,10 +249,10 @@ describe('the coverage gate', () => {
     const refused = op(1, 'cas', [5, 2], { swapped: false, current: 1 });
     expect(unmet(given([...fault, ...op(1, 'write', 1), ...op(2, 'read', null, 1), ...refused])))
       .toMatchInlineSnapshot(`
-      [
-        "No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.",
-      ]
-    `);
+        [
+          "No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.",
+        ]
+      `);
   });
 
   it('wants reads that saw what another process wrote, not their own and not nothing', () => {
@@ -266,7 +264,7 @@ describe('the coverage gate', () => {
     ];
     expect(unmet(given([...fault, ...own]))).toMatchInlineSnapshot(`
       [
-        "No read saw another process's write. Run longer, or on fewer keys.",
+        "No read saw another process's write. Run longer, or use fewer keys.",
       ]
     `);
   });
@@ -275,20 +273,20 @@ describe('the coverage gate', () => {
     const seen = (swapped: boolean): readonly string[] =>
       unmet(given([...fault, ...work.slice(0, 2), ...op(1, 'cas', [1, 7], { swapped }), ...op(2, 'read', null, 7)]));
     expect(seen(true)).toEqual([]);
-    expect(seen(false)).toContain("No read saw another process's write. Run longer, or on fewer keys.");
+    expect(seen(false)).toContain("No read saw another process's write. Run longer, or use fewer keys.");
   });
 
   it('wants every fault proven and healed', () => {
     const unproven: Step = { mark: 'begun', id: 1, kind: 'kill', held: false, text: 'n1 still answers' };
     expect(unmet(given([begin, unproven, end, ended, ...work]))).toMatchInlineSnapshot(`
       [
-        "No fault of cut was proven.",
-        "Fault 1 (n1 | n2) was not proven: n1 still answers",
+        "No cut fault was confirmed.",
+        "Fault 1 (n1 | n2) was not confirmed: n1 still answers",
       ]
     `);
     expect(unmet(given([...work, begin, begun]))).toMatchInlineSnapshot(`
       [
-        "Fault 1 (n1 | n2) did not end as it should: The run ended before it was healed.",
+        "Fault 1 (n1 | n2) did not heal cleanly: The run ended before the fault was healed.",
       ]
     `);
   });
@@ -297,7 +295,7 @@ describe('the coverage gate', () => {
     const input = given([...fault, ...work]);
     expect(unmet({ ...input, ended: false })).toMatchInlineSnapshot(`
       [
-        "The history has no end mark: the run was cut short. Run it again.",
+        "The run was cut short: its history has no end mark. Run it again.",
       ]
     `);
     expect(unmet({ ...input, interrupted: true })).toMatchInlineSnapshot(`

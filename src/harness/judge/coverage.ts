@@ -3,6 +3,7 @@
  * item must be met, or the run is inconclusive. Only operations that the workload generates are required.
  */
 import { type Operation, type Value, operationsByKey } from 'knossos-ts';
+import { formatCount } from '../../core/format.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type FaultCoverageInput, faultCoverage } from './fault-coverage.ts';
@@ -50,34 +51,39 @@ export function coverageOf(input: CoverageInput): readonly CoverageItem[] {
 
 function wholeRun({ ended, interrupted, shortcomings }: CoverageInput): CoverageItem {
   const name = 'whole run';
-  if (!ended) return { name, met: false, text: 'The history has no end mark: the run was cut short. Run it again.' };
+  if (!ended) return { name, met: false, text: 'The run was cut short: its history has no end mark. Run it again.' };
   if (interrupted && shortcomings.length > 0)
-    return { name, met: false, text: 'The run was ended before its time limit.' };
+    return { name, met: false, text: 'The run was stopped before its time limit.' };
   if (interrupted) return { name, met: false, text: 'The run was interrupted before its time limit. Run it again.' };
-  return { name, met: true, text: 'The run went to its end.' };
+  return { name, met: true, text: 'The run completed.' };
 }
 
 function everyPhase({ shortcomings }: CoverageInput): CoverageItem {
   const name = 'every phase';
   if (shortcomings.length > 0) return { name, met: false, text: shortcomings.join(' ') };
-  return { name, met: true, text: 'Set-up, recovery and final reads were done in time.' };
+  return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
 }
 
 function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: CoverageInput): CoverageItem {
   const { outside, okOutside: ok, ok: inAll } = tally;
   const name = `${f} ok`;
   if (ok > 0 && ok >= leastShareOk * outside)
-    return { name, met: true, text: `${f} succeeded ${times(ok)} outside of faults.` };
+    return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
   if (ok > 0) {
-    const share = `${number(ok)} of ${number(outside)}`;
-    return { name, met: false, text: `${f} succeeded only ${share} times outside of faults. Check the node logs.` };
+    const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
+    return {
+      name,
+      met: false,
+      text: `${f} succeeded only ${ratio} times while no fault was active. Check the node logs.`,
+    };
   }
   const moreTime =
     schedule === undefined
       ? 'Leave more time between faults (--nemesis-interval).'
-      : 'Leave time without faults in the schedule, or raise --time-limit.';
+      : 'Leave a gap without faults in the schedule, or raise --time-limit.';
   const advice = inAll > 0 ? moreTime : 'Check the node logs.';
-  return { name, met: false, text: `${f} never succeeded outside of faults (${times(inAll)} in all). ${advice}` };
+  const found = inAll > 0 ? `${f} succeeded ${times(inAll)}, but only during faults.` : `${f} never succeeded.`;
+  return { name, met: false, text: `${found} ${advice}` };
 }
 
 /** The operations before the first move and after the last one would meet all other items by themselves. */
@@ -87,14 +93,18 @@ function wroteDuringShifts({ operations, faults: [first] }: CoverageInput, until
   let ok = 0;
   for (const { f, type, completedAt } of operations)
     if (type === 'ok' && completedAt > from && completedAt < until && !['read', 'elements', 'count'].includes(f)) ok++;
-  if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during the shifts.` };
-  return { name, met: false, text: 'No write succeeded during the shifts. Raise --shifts, or check the node logs.' };
+  if (ok > 0) return { name, met: true, text: `Writes succeeded ${times(ok)} during quorum churn.` };
+  return {
+    name,
+    met: false,
+    text: 'No write succeeded during quorum churn. Raise --quorum-churn, or check the node logs.',
+  };
 }
 
 function casSwapped({ accepted: swapped }: FunctionTally): CoverageItem {
   const name = 'cas swapped';
   if (swapped > 0) return { name, met: true, text: `cas swapped ${times(swapped)}.` };
-  return { name, met: false, text: 'No cas ever swapped, so its effect was not tested. Run longer, or on fewer keys.' };
+  return { name, met: false, text: 'No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.' };
 }
 
 /** Needs an insert that added its pair and one that was refused: with only one of them, it could be a write or a read. */
@@ -102,9 +112,13 @@ function insertsMet({ ok, accepted: added }: FunctionTally): CoverageItem {
   const name = 'inserts met';
   const refused = ok - added;
   if (added > 0 && refused > 0)
-    return { name, met: true, text: `An insert added its pair ${times(added)} and met another ${times(refused)}.` };
-  const never = added === 0 ? 'No insert ever added its pair' : 'No insert ever met another value';
-  return { name, met: false, text: `${never}, so its effect was not tested. Run longer, or on fewer keys.` };
+    return {
+      name,
+      met: true,
+      text: `insert added a key ${times(added)} and found an existing value ${times(refused)}.`,
+    };
+  const never = added === 0 ? 'No insert added a key' : 'No insert found an existing value';
+  return { name, met: false, text: `${never}, so insert was not fully tested. Run longer, or use fewer keys.` };
 }
 
 /**
@@ -127,10 +141,12 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
     return {
       name,
       met: true,
-      text: `A txn that writes was committed ${times(committed)} and refused ${times(refused)}.`,
+      text: `Write transactions committed ${times(committed)} and were rejected ${times(refused)}.`,
     };
-  const never = committed === 0 ? 'was ever committed' : 'over what another one wrote was ever committed';
-  const text = `No txn that writes ${never}, so its effect was not tested. Run longer.`;
+  const text =
+    committed === 0
+      ? 'No write transaction committed, so transactions were not tested. Run longer.'
+      : 'No two committed transactions wrote the same key, so conflicts were not tested. Run longer.';
   return { name, met: false, text };
 }
 
@@ -142,8 +158,8 @@ function readsObservedWrites({ functions, operations }: CoverageInput): Coverage
   for (const part of parts) observed += observationsIn(part);
   if (observed > 0) return { name, met: true, text: `Reads saw another process's write ${times(observed)}.` };
   if (functions.every((f) => f === 'read'))
-    return { name, met: false, text: 'Nothing was written. Does the client have a function write, spelt like that?' };
-  return { name, met: false, text: "No read saw another process's write. Run longer, or on fewer keys." };
+    return { name, met: false, text: 'Nothing was written. Check that the client has a function named "write".' };
+  return { name, met: false, text: "No read saw another process's write. Run longer, or use fewer keys." };
 }
 
 /** A place that several processes wrote to. */
@@ -173,7 +189,7 @@ function observationsIn(operations: readonly Operation[]): number {
 function countsGrew({ aboveZero: grown }: FunctionTally): CoverageItem {
   const name = 'counts grew';
   if (grown > 0) return { name, met: true, text: `Reads saw increments ${times(grown)}.` };
-  return { name, met: false, text: 'No read saw an increment. Run longer, or on fewer keys.' };
+  return { name, met: false, text: 'No read saw an increment. Run longer, or use fewer keys.' };
 }
 
 /** Needs a refused acquire, too: without one, no two owners ever wanted the same lock. */
@@ -181,12 +197,11 @@ function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageI
   const name = 'locks changed owners';
   const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
   if (acquired > 0 && refused > 0 && released > 0) {
-    const text = `Acquires got a lock ${times(acquired)} and were refused ${times(refused)}; it was released ${times(released)}.`;
+    const text = `Locks were acquired ${times(acquired)}, refused ${times(refused)} and released ${times(released)}.`;
     return { name, met: true, text };
   }
-  const never =
-    acquired === 0 ? 'acquire ever got a lock' : released === 0 ? 'lock was ever released' : 'acquire was ever refused';
-  return { name, met: false, text: `No ${never}, so locks were not tested. Run longer, or on fewer keys.` };
+  const never = acquired === 0 ? 'lock was acquired' : released === 0 ? 'lock was released' : 'acquire was refused';
+  return { name, met: false, text: `No ${never}, so locks were not fully tested. Run longer, or use fewer keys.` };
 }
 
 /** Equal for equal keys and values. Most keys are strings, and most values numbers. */
@@ -195,6 +210,4 @@ const placeOf = (key: Value, value: Value): string =>
     ? `${value} ${key}`
     : JSON.stringify([key, value], (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
 
-const times = (count: number): string => (count === 1 ? 'once' : `${number(count)} times`);
-
-const number = (count: number): string => count.toLocaleString('en');
+const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);

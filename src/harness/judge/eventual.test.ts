@@ -43,7 +43,10 @@ const reportOf = async (
 
 test('is kept by nodes that agree on what was issued', async () => {
   const { outcome, convergence } = await reportOf();
-  expect(outcome).toMatchObject({ exitCode: 0, headline: 'Ledger kept its promise: eventual.' });
+  expect(outcome).toMatchObject({
+    exitCode: 0,
+    headline: 'Ledger passed: the history satisfies eventual consistency.',
+  });
   expect(convergence).toMatchObject({ valid: true, keys: 1, nodes: 3, agreed: 1, lost: 0 });
 });
 
@@ -51,7 +54,7 @@ test('is broken by a node that keeps something else, and the sentence says which
   const { outcome, models } = await reportOf({
     peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }),
   });
-  expect(outcome).toMatchObject({ exitCode: 1, headline: 'Ledger broke its promise: eventual.' });
+  expect(outcome).toMatchObject({ exitCode: 1, headline: 'Ledger violated eventual consistency.' });
   expect(models.find(({ model }) => model === 'eventual')?.refutation?.sentence).toBe(
     'Replica n1 ended with 2 for key k and replica n3 with 1.',
   );
@@ -133,7 +136,7 @@ test('is not judged if it may take longer than the harness waits', async () => {
   expect(models.find(({ model }) => model === 'eventual')).toMatchObject({
     judged: false,
     summary:
-      '0 of 1 keys are the same at all 3 nodes; not judged: with these options replicas may take 4800 s to agree, ' +
+      'the 3 nodes agree on 0 of 1 key; not enforced, because these options allow replicas 4800 s to converge, ' +
       'which is longer than the harness waits',
   });
   const soon = await reportOf({}, true, { convergesWithin: () => seconds(4800) });

@@ -29,13 +29,13 @@ function during(fault: Fault, from: number, to: number): readonly (readonly [num
 
 it('says that failover was not tested if no other node led while the leader was paused', () => {
   expect(remark([0, leader('n1')], ...during(pause, 1, 5), ...during(pause, 7, 10))).toMatchInlineSnapshot(
-    `"Failover was not tested: 2 faults hit the leader for up to 4.0 s, and no other node took over. If one should, make the faults longer (--nemesis-interval, or endAt in a schedule)."`,
+    `"Failover was not tested: 2 faults hit the leader for up to 4.0 s, but no other node took over. If you expect a failover, make the faults longer (--nemesis-interval, or endAt in a schedule)."`,
   );
 });
 
 it('counts a partition that separates the leader from a majority, and no other', () => {
   const cut = (...links: (readonly [typeof n1, typeof n1])[]): Fault => ({ kind: 'partition', cut: links });
-  expect(remark([0, leader('n1')], ...during(cut([n1, n2], [n3, n1]), 1, 5))).toContain('A fault hit the leader');
+  expect(remark([0, leader('n1')], ...during(cut([n1, n2], [n3, n1]), 1, 5))).toContain('a fault hit the leader');
   expect(remark([0, leader('n1')], ...during(cut([n1, n2], [n2, n1]), 1, 5))).toBeNull();
 });
 

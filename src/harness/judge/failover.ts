@@ -33,8 +33,8 @@ export function failoverRemark(
     longest = Math.max(longest, end - begunAt);
   }
   if (hits === 0) return null;
-  const hit = hits === 1 ? 'A fault hit the leader' : `${hits} faults hit the leader`;
-  return `Failover was not tested: ${hit} for up to ${(longest / 1e9).toFixed(1)} s, and no other node took over. If one should, make the faults longer (--nemesis-interval, or endAt in a schedule).`;
+  const hit = hits === 1 ? 'a fault hit the leader for' : `${hits} faults hit the leader for up to`;
+  return `Failover was not tested: ${hit} ${(longest / 1e9).toFixed(1)} s, but no other node took over. If you expect a failover, make the faults longer (--nemesis-interval, or endAt in a schedule).`;
 }
 
 /** Whether the other nodes have to do without this one: it is down, or cannot exchange messages with a majority. */

@@ -1,5 +1,6 @@
 /** The part of the coverage gate about faults: all requested faults took effect, were healed, and met some clients. */
 import type { Operation } from 'knossos-ts';
+import { pluralize } from '../../core/format.ts';
 import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
@@ -36,7 +37,7 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
   const injected = faults.filter(({ begin }) => begin.nemesis !== 'liveness').length;
   const count = `${injected} of the ${planned.length} faults in ${schedule.file} were injected`;
   if (injected < planned.length) {
-    const advice = `The schedule needs a whole run with --time-limit ${timeLimitFor(schedule)}.`;
+    const advice = `The schedule needs an uninterrupted run with --time-limit ${timeLimitFor(schedule)}.`;
     const found = injected === 0 ? `None of the faults in ${schedule.file} was injected` : `Only ${count}`;
     return { name, met: false, text: `${found}. ${advice}` };
   }
@@ -44,8 +45,8 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
   const shortened = planned.filter(({ at, until }) => until > at && mainAt - at > until - mainAt).length;
   if (shortened === 0) return { name, met: true, text: `${count}.` };
   const text =
-    `The set-up took ${secondsText(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
-    'to less than half. Add "timesFrom": "main-phase" to the file, so that its times count from the end of the set-up.';
+    `Setup took ${secondsText(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
+    'to less than half their length. Add "timesFrom": "main-phase" to the file, so that its times count from the end of setup.';
   return { name, met: false, text };
 }
 
@@ -62,35 +63,40 @@ function faultsHappened({ nemeses, faults, marks, schedule, primaryTargets = [] 
       (!hadLeader || missing.some((nemesis) => target.startsWith(`${nemesis}:`))),
   );
   if (missing.length === 0 && waiting === undefined) {
-    const count = `${faults.length} ${faults.length === 1 ? 'fault' : 'faults'}`;
-    return { name, met: true, text: `${count}, of ${nemeses.join(', ')}.` };
+    return { name, met: true, text: `${pluralize(faults.length, 'fault')} injected (${nemeses.join(', ')}).` };
   }
-  const text = `No fault of ${missing.join(', ') || waiting} was proven.`;
+  const text = `No ${missing.join(' or ') || waiting} fault was confirmed.`;
   if (waiting !== undefined) {
-    const advice = `${waiting} waits until a node reports that it leads. Check that one does, or run longer.`;
+    const advice = `${waiting} waits until a node reports that it is the leader. Check that the nodes report their role, or run longer.`;
     return { name, met: false, text: `${text} ${advice}` };
   }
   // Other items explain faults that failed, and scheduled faults that were left out.
   const isTried = missing.every((nemesis) => faults.some(({ begin }) => begin.nemesis === nemesis));
-  const advice = isTried || schedule !== undefined ? '' : ' Run longer, or make --nemesis-interval shorter.';
+  const advice = isTried || schedule !== undefined ? '' : ' Run longer, or lower --nemesis-interval.';
   return { name, met: false, text: `${text}${advice}` };
 }
 
 function faultsProven({ faults }: FaultCoverageInput): CoverageItem {
   const name = 'faults proven';
   const bad = faults.find(({ proof }) => !proof.held);
-  if (bad === undefined) return { name, met: true, text: `${faults.length} of ${faults.length} faults took effect.` };
-  return { name, met: false, text: `Fault ${bad.begin.id} (${bad.begin.targets}) was not proven: ${bad.proof.text}` };
+  if (bad === undefined)
+    return { name, met: true, text: `${faults.length} of ${pluralize(faults.length, 'fault')} took effect.` };
+  return {
+    name,
+    met: false,
+    text: `Fault ${bad.begin.id} (${bad.begin.targets}) was not confirmed: ${bad.proof.text}`,
+  };
 }
 
 function faultsHealed({ faults }: FaultCoverageInput): CoverageItem {
   const name = 'faults healed';
   const bad = faults.find(({ healed }) => !healed.held);
-  if (bad === undefined) return { name, met: true, text: `${faults.length} of ${faults.length} faults were healed.` };
+  if (bad === undefined)
+    return { name, met: true, text: `${faults.length} of ${pluralize(faults.length, 'fault')} healed.` };
   return {
     name,
     met: false,
-    text: `Fault ${bad.begin.id} (${bad.begin.targets}) did not end as it should: ${bad.healed.text}`,
+    text: `Fault ${bad.begin.id} (${bad.begin.targets}) did not heal cleanly: ${bad.healed.text}`,
   };
 }
 
@@ -106,7 +112,7 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
     return {
       name,
       met: true,
-      text: 'Not required: no leader of a connected majority was observed for two operation timeouts during a fault.',
+      text: 'Not required: during the faults, no node was seen leading a connected majority for two operation timeouts.',
     };
   const text =
     `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ` +
@@ -118,7 +124,7 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
   if (!input.faults.some(({ proof }) => proof.held) || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
-    'No operation succeeded during any fault, so only the recovery from faults was tested. If the system should stay available, make the faults longer.',
+    'No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.',
   ];
 }
 

@@ -34,8 +34,8 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
         begunAt: at,
         endedAt: null,
         active: { from: Infinity, to: Infinity },
-        proof: missing('The run ended before the fault was proven.'),
-        healed: missing('The run ended before it was healed.'),
+        proof: missing('The run ended before the fault was confirmed.'),
+        healed: missing('The run ended before the fault was healed.'),
       });
       continue;
     }

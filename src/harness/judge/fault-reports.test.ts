@@ -111,8 +111,8 @@ describe('the log of faults', () => {
     const [fault] = faultReports(logged(begin), [], ['n2']);
     expect(fault).toMatchObject({
       endedAt: null,
-      proof: { held: false, text: 'The run ended before the fault was proven.' },
-      healed: { held: false, text: 'The run ended before it was healed.' },
+      proof: { held: false, text: 'The run ended before the fault was confirmed.' },
+      healed: { held: false, text: 'The run ended before the fault was healed.' },
     });
   });
 });

@@ -34,12 +34,12 @@ export function finalReadsServed(operations: readonly Operation[], finalFrom: nu
     if (operation.type === 'ok') reads.set(id, null);
     else if (!reads.has(id)) reads.set(id, operation);
   }
-  if (reads.size === 0) return { name, met: false, text: 'The run never came to its final reads. Run it again.' };
+  if (reads.size === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
   const failed = [...reads.values()].filter((read) => read !== null);
   const count = `${(reads.size - failed.length).toLocaleString('en')} of ${reads.size.toLocaleString('en')}`;
   if (failed.length === 0)
     return { name, met: true, text: `${count} final reads succeeded after all faults had healed.` };
   const nodes = [...new Set(failed.map(homeOfOperation))].toSorted().join(', ');
-  const text = `Only ${count} final reads succeeded after all faults had healed. The others kept failing at ${nodes}. Check the node logs.`;
+  const text = `Only ${count} final reads succeeded after all faults had healed. The others kept failing on ${nodes}. Check the node logs.`;
   return { name, met: false, text };
 }

@@ -8,6 +8,7 @@ import {
   levelOf,
   transactionModels,
 } from 'knossos-ts';
+import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, type AnyTransactionModel, isOfTransactions } from '../../protocol/system.ts';
 import { type Found, noKeys, undecided } from './model-finding.ts';
@@ -57,11 +58,14 @@ export function levelFound(
   if (verdict === true)
     return {
       valid: true,
-      summary: `nothing that it forbids in ${transactions.toLocaleString('en')} transactions`,
+      summary: `no anomalies in ${pluralize(transactions, 'transaction')}`,
       ...none,
     };
   const proof = verdict === false ? smallest(anomalies.filter((one) => impliesLevel(level, one.level))) : undefined;
-  if (proof === undefined) return undecided('there was no time to order the writes, or one of them happened twice');
+  if (proof === undefined)
+    return undecided(
+      'the order of the writes is unknown, because the checker ran out of time or a value was written twice',
+    );
   const { anomaly, sentence, operations, cycle, verified } = proof;
   return {
     valid: false,
@@ -72,10 +76,10 @@ export function levelFound(
 }
 
 export const brokenBy = (operations: number, anomaly: string): string =>
-  `broken by ${operations === 1 ? 'one operation' : `${operations} operations`} (${anomaly})`;
+  `${anomaly} anomaly in ${pluralize(operations, 'operation')}`;
 
 export const whatHolds = (levels: readonly IsolationLevel[]): string =>
-  `what holds: ${levels.join(', ') || 'no isolation level'}`;
+  levels.length === 0 ? 'no isolation level holds' : `still holds: ${levels.join(', ')}`;
 
 const smallest = (anomalies: readonly IsolationAnomaly[]): IsolationAnomaly | undefined =>
   anomalies.toSorted((one, other) => one.operations.length - other.operations.length)[0];

@@ -6,6 +6,6 @@ test('operations are judged together only if they fit into memory, and the reaso
   const events = Array<HistoryEvent>(4_000_000);
   expect(crowded(events, 2 ** 31)).toBe(null);
   expect(crowded(events, 2 ** 30)).toMatchInlineSnapshot(
-    `"2,000,000 operations do not fit into memory together. Give Node more of it: NODE_OPTIONS=--max-old-space-size=2048"`,
+    `"2,000,000 operations do not fit in memory at once. Raise the heap limit with NODE_OPTIONS=--max-old-space-size=2048"`,
   );
 });

@@ -17,5 +17,5 @@ export function crowded(
   const bytes = operations * bytesPerOperation;
   if (bytes <= memory) return null;
   const megabytes = Math.ceil(bytes / 2 ** 30) * 1024;
-  return `${operations.toLocaleString('en')} operations do not fit into memory together. Give Node more of it: NODE_OPTIONS=--max-old-space-size=${megabytes}`;
+  return `${operations.toLocaleString('en')} operations do not fit in memory at once. Raise the heap limit with NODE_OPTIONS=--max-old-space-size=${megabytes}`;
 }

@@ -44,7 +44,7 @@ export async function modelReports({ test, events, faults, limits, eventual }: M
     const found = model === 'eventual' ? (eventual ?? noPeeks(test)) : (decided.get(model) ?? undecided('not checked'));
     const obstacle =
       claim === undefined ? null : (obstacleTo(claim, test, faults) ?? stoppedWaiting(claim, found, events));
-    const summary = obstacle === null ? found.summary : `${found.summary}; not judged: ${obstacle}`;
+    const summary = obstacle === null ? found.summary : `${found.summary}; not enforced, because ${obstacle}`;
     return { model, claimed: claim !== undefined, judged: claim !== undefined && obstacle === null, ...found, summary };
   });
 }
@@ -52,8 +52,8 @@ export async function modelReports({ test, events, faults, limits, eventual }: M
 const noPeeks = ({ workload }: Test): Found =>
   undecided(
     workload.peeks === true
-      ? 'the run ended before the nodes were asked for their final values'
-      : `the workload ${workload.name} does not compare the final values of the nodes`,
+      ? 'the run ended before the final values of the nodes were read'
+      : `the ${workload.name} workload does not compare the final values of the nodes`,
   );
 
 /** Whether the system claims anything about this workload, and the workload can decide all of it. */
@@ -88,7 +88,7 @@ function stoppedWaiting(claim: Claim, { valid }: Found, events: readonly History
   for (const { key } of events) if (key !== undefined) keys.add(key);
   const within = convergesWithin([claim], keys.size);
   if (mustAgreeWithin(within)) return null;
-  return `with these options replicas may take ${inSeconds(within)} s to agree, which is longer than the harness waits`;
+  return `these options allow replicas ${Number(inSeconds(within).toPrecision(3))} s to converge, which is longer than the harness waits`;
 }
 
 /** Why a claim is reported and not judged. */

@@ -31,7 +31,7 @@ describe('the outcome', () => {
     expect(judge(evidence({}))).toMatchInlineSnapshot(`
       {
         "exitCode": 0,
-        "headline": "Raft kept its promise: linearizable.",
+        "headline": "Raft passed: the history is linearizable.",
         "kind": "valid",
         "reasons": [],
       }
@@ -45,7 +45,7 @@ describe('the outcome', () => {
         "headline": "The planted bug stale-read was not found.",
         "kind": "valid",
         "reasons": [
-          "Raft with the bug stale-read kept its promise: linearizable.",
+          "Raft with the bug stale-read passed: the history is linearizable.",
         ],
       }
     `);
@@ -58,23 +58,18 @@ describe('the outcome', () => {
     expect({ kind, exitCode, headline }).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
-        "headline": "Raft broke its promise: causal.",
+        "headline": "Raft violated causal consistency.",
         "kind": "violated",
       }
     `);
-  });
-
-  it('does not call a promise that the user gave that of the system', () => {
-    const { headline } = judge(evidence({ isGiven: true, models: [model(false)] }));
-    expect(headline).toMatchInlineSnapshot(`"Raft broke the given promise: linearizable."`);
   });
 
   it('is a finding, and exit 1, also when every model holds', () => {
     expect(judge(evidence({ findings: [finding] }))).toEqual({
       kind: 'finding',
       exitCode: 1,
-      headline: 'Raft misbehaved: one finding.',
-      reasons: ['crash of n1: boom'],
+      headline: 'Raft failed with 1 finding (crash).',
+      reasons: ['crash on n1: boom'],
     });
   });
 
@@ -82,7 +77,7 @@ describe('the outcome', () => {
     expect(judge(evidence({ models: [model('unknown')], coverage: [gap] }))).toMatchInlineSnapshot(`
       {
         "exitCode": 2,
-        "headline": "The checkers could not decide whether Raft kept its promise: linearizable.",
+        "headline": "Undecided: the checker could not determine whether Raft satisfies linearizability.",
         "kind": "unknown",
         "reasons": [
           "linearizable: 3 of 4 keys proven.",
@@ -99,7 +94,7 @@ describe('the outcome', () => {
         "exitCode": 2,
         "kind": "inconclusive",
         "reasons": [
-          "It was not decided whether linearizable holds: 3 of 4 keys proven.",
+          "Could not check linearizability: 3 of 4 keys proven.",
         ],
       }
     `);
@@ -119,11 +114,13 @@ describe('the outcome', () => {
     expect(judge(evidence({ models: [model(false, { judged: false })] }))).toMatchObject({
       kind: 'inconclusive',
       exitCode: 2,
-      reasons: ['No claim of Raft could be judged in this run. --promise MODEL judges it whatever its claims assume.'],
+      reasons: [
+        'No claim of Raft applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.',
+      ],
     });
     expect(judge(evidence({ models: [], unclaimed: ['txn'] })).reasons).toMatchInlineSnapshot(`
       [
-        "Raft promises nothing about txn, so there was nothing to judge.",
+        "Raft makes no claim about txn, so there was nothing to check.",
       ]
     `);
   });

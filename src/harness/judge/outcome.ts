@@ -1,11 +1,11 @@
 /** Combines all results into one outcome: a violation wins over a finding, a finding over unknown, unknown over inconclusive. */
+import { pluralize } from '../../core/format.ts';
+import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
 
 export interface Evidence {
   /** The name of the system, with its bug: `Raft with the bug stale-read`. */
   readonly subject: string;
-  /** Whether the user names the promise, and not the system itself. */
-  readonly isGiven?: boolean;
   /** The planted bug of the run, which it should have found. */
   readonly bug?: string | null;
   readonly models: readonly ModelReport[];
@@ -20,7 +20,6 @@ export interface Evidence {
 
 export function judge({
   subject,
-  isGiven = false,
   bug = null,
   models,
   findings,
@@ -29,44 +28,48 @@ export function judge({
   decidable,
   unclaimed = [],
 }: Evidence): RunOutcome {
-  const promise = isGiven ? 'the given promise' : 'its promise';
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
   const undecided = judged.filter(({ valid }) => valid === 'unknown');
   const unmet = coverage.filter(({ met }) => !met).map(({ text }) => text);
   const findingTexts = findings.map(
-    ({ kind, node, text }) => `${kind}${node === '' ? '' : ` of ${node}`}: ${text.split('\n', 1)[0]}`,
+    ({ kind, node, text }) => `${kind}${node === '' ? '' : ` on ${node}`}: ${text.split('\n', 1)[0]}`,
   );
   if (violated.length > 0) {
-    const headline = `${subject} broke ${promise}: ${named(violated)}.`;
+    const headline = `${subject} violated ${listModels(violated)}.`;
     return { kind: 'violated', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
   if (findings.length > 0) {
-    const headline = `${subject} misbehaved: ${findings.length === 1 ? 'one finding' : `${findings.length} findings`}.`;
+    const kinds = [...new Set(findings.map(({ kind }) => kind))].join(', ');
+    const headline = `${subject} failed with ${pluralize(findings.length, 'finding')} (${kinds}).`;
     return { kind: 'finding', exitCode: 1, headline, reasons: [...findingTexts, ...unmet, ...notes] };
   }
   if (undecided.some(({ model }) => decidable.includes(model))) {
-    const headline = `The checkers could not decide whether ${subject} kept ${promise}: ${named(undecided)}.`;
+    const headline = `Undecided: the checker could not determine whether ${subject} satisfies ${listModels(undecided)}.`;
     const reasons = [...undecided.map(({ model, summary }) => `${model}: ${summary}.`), ...unmet, ...notes];
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
-  const gaps = [
-    ...undecided.map(({ model, summary }) => `It was not decided whether ${model} holds: ${summary}.`),
-    ...unmet,
-  ];
+  const gaps = [...undecided.map(({ model, summary }) => `Could not check ${modelNoun(model)}: ${summary}.`), ...unmet];
   if (judged.length === 0)
     gaps.unshift(
       unclaimed.length === 0
-        ? `No claim of ${subject} could be judged in this run. --promise MODEL judges it whatever its claims assume.`
-        : `${subject} promises nothing about ${unclaimed.join(', ')}, so there was nothing to judge.`,
+        ? `No claim of ${subject} applies to this run. Use --claim MODEL to enforce a model regardless of its assumptions.`
+        : `${subject} makes no claim about ${unclaimed.join(', ')}, so there was nothing to check.`,
     );
   if (gaps.length > 0) {
-    const headline = `The run proved too little to say whether ${subject} keeps ${promise}.`;
+    const headline = `Inconclusive: this run did not test ${subject} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
-  const kept = `${subject} kept ${promise}: ${named(judged)}.`;
+  const kept = `${subject} passed: the history ${describePass(judged)}.`;
   if (bug === null) return { kind: 'valid', exitCode: 0, headline: kept, reasons: notes };
   return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [kept, ...notes] };
 }
 
-const named = (models: readonly ModelReport[]): string => models.map(({ model }) => model).join(', ');
+const listModels = (models: readonly ModelReport[]): string =>
+  models.map(({ model }) => modelNoun(model)).join(' and ');
+
+/** Returns `is linearizable` if the model names are adjectives, and otherwise `satisfies sequential consistency`. */
+const describePass = (models: readonly ModelReport[]): string =>
+  models.every(({ model }) => model.endsWith('izable'))
+    ? `is ${models.map(({ model }) => model.replaceAll('-', ' ')).join(' and ')}`
+    : `satisfies ${listModels(models)}`;

@@ -11,6 +11,7 @@ import {
   linearizability,
   stalenessOf,
 } from 'knossos-ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import { inMilliseconds, nanoseconds } from '../../core/time.ts';
 import type { ConvergenceReport, DeltaReport, StalenessReport } from '../../report/run-report.ts';
 import { type Found, undecided } from './model-finding.ts';
@@ -64,7 +65,7 @@ export function replicasOf(
   const empty = { keys: { proven: 0, violated: 0, undecided: 0 }, counterexamples: [] };
   if (!verdict.valid) {
     const refutation = { sentence: verdict.sentence, operations: [], cycle: [], verified: false };
-    const summary = `${report.agreed} of ${report.keys} keys are the same at all ${report.nodes} nodes`;
+    const summary = `the ${report.nodes} nodes agree on ${formatCount(report.agreed)} of ${pluralize(report.keys, 'key')}`;
     return { report, found: { valid: false, summary, ...empty, refutation }, apart: lastPeeks(peeks, verdict.peeks) };
   }
   return { report, found: { valid: true, summary: summaryOf(report), ...empty }, apart: [] };
@@ -78,12 +79,15 @@ const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Pee
 /** In a run that was cut short, replicas that differ prove nothing. A value that nobody wrote is still wrong. */
 const excused = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
   verdict.valid === false && verdict.peeks.length > 1
-    ? { valid: 'unknown', detail: 'the run was cut short before the replicas had their time to agree' }
+    ? {
+        valid: 'unknown',
+        detail: 'the run ended before the replicas had time to converge',
+      }
     : verdict;
 
 function summaryOf({ keys, nodes, after, lost }: ConvergenceReport): string {
-  const when = `${Math.ceil(inMilliseconds(nanoseconds(after ?? 0)))} ms after healing at the latest`;
-  return `all ${nodes} nodes agree on ${keys} keys, ${when}; ${lost} acknowledged writes lost`;
+  const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
+  return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing; ${pluralize(lost, 'acknowledged write')} lost`;
 }
 
 /** The limits for Delta-atomicity, which checks linearizability many times. */

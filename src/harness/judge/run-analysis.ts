@@ -124,7 +124,7 @@ function settled(
   finalFrom: number,
 ): { readonly eventual?: Found } {
   if (workload.settlement === undefined) return {};
-  if (!isWhole) return { eventual: undecided('the run was cut short before the final reads were done') };
+  if (!isWhole) return { eventual: undecided('the run ended before the final reads finished') };
   const { valid, summary } = workload.settlement(operations, finalFrom);
   if (valid !== false) return { eventual: { valid, summary, keys: noKeys, counterexamples: [] } };
   const refutation = { sentence: `${summary}.`, operations: [], cycle: [], verified: false };
@@ -166,16 +166,18 @@ function notesOf({ test, torn }: Recording, injected: FaultCoverageInput, finalF
   return [
     ...(early === undefined ? [] : [earlyEnd(early, marks, inSeconds(plan.timeLimit))]),
     ...(lacksMoves(plan, marks)
-      ? [`The time limit ended the shifts before their ${plan.shifts} moves were over. Raise --time-limit.`]
+      ? [`The time limit ended quorum churn before all ${plan.shifts} moves were made. Raise --time-limit.`]
       : []),
     ...(failover === null ? [] : [failover]),
     ...unservedRemarks(injected),
     ...(isLeaderless ? randomPrimaryRemarks(system.name, primaryTargets(test)) : []),
-    ...(missing.length === 0 ? [] : [`${missing.join(', ')} never happened. Select it alone, or run longer.`]),
+    ...(missing.length === 0
+      ? []
+      : [`No ${missing.join(' or ')} fault was injected. Run longer, or select fewer nemeses.`]),
     ...(torn ? ['The last line of the history is incomplete and was ignored.'] : []),
     ...(plan.promise === undefined
       ? []
-      : [`Judged by --promise ${plan.promise}, and not by what ${titleOf(system)} promises.`]),
+      : [`Checked against --claim ${plan.promise} instead of the claims of ${titleOf(system)}.`]),
     ...(system.remarks?.(systemOptionsOf(plan), plan.nodes) ?? []),
     ...(workload.remarks?.(operations, plan.workloadOptions, finalFrom) ?? []),
   ];
@@ -205,7 +207,7 @@ function mainPhase(marks: readonly MarkEvent[]): { readonly from: number; readon
 function earlyEnd({ at }: MarkEvent, marks: readonly MarkEvent[], planned: number): string {
   const begun = mainPhaseStart(marks) ?? 0;
   const took = inSeconds(nanoseconds(at - begun)).toFixed(1);
-  return `The main phase ended after ${took} of ${planned} s, at the first violation (--stop-early).`;
+  return `The main phase stopped at the first violation, after ${took} of ${planned} s (--stop-early).`;
 }
 
 /** Null if nobody ever led. */
@@ -218,10 +220,9 @@ const isEnd = (mark: MarkEvent['mark']): boolean => mark.mark === 'phase' && mar
 
 const titleOf = ({ name, title }: Test['system']): string => title ?? capitalize(name);
 
-const subjectOf = ({ system, plan: { bug, promise } }: Test): Pick<Evidence, 'subject' | 'bug' | 'isGiven'> => {
+const subjectOf = ({ system, plan: { bug } }: Test): Pick<Evidence, 'subject' | 'bug'> => {
   const title = titleOf(system);
-  const isGiven = promise !== undefined;
-  return { subject: bug === null ? title : `${title} with the bug ${bug}`, bug, isGiven };
+  return { subject: bug === null ? title : `${title} with the bug ${bug}`, bug };
 };
 
 const findingsOf = (marks: readonly MarkEvent[]): readonly FindingReport[] =>

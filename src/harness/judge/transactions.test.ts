@@ -33,7 +33,7 @@ test('a read that is behind breaks the strict model alone, with its operations a
 
   expect(reports.map(({ valid }) => valid)).toEqual([false, true, true]);
   expect(found.get('strict-serializable')).toMatchObject({
-    summary: 'broken by 2 operations (G-single-realtime)',
+    summary: 'G-single-realtime anomaly in 2 operations',
     refutation: {
       sentence:
         "Process 1's transaction #2 saw version 0 of alice, although process 0's transaction #0 (which writes alice) had " +
@@ -42,7 +42,7 @@ test('a read that is behind breaks the strict model alone, with its operations a
       verified: true,
     },
   });
-  expect(found.get('serializable')?.summary).toBe('no cycle in 2 transactions');
+  expect(found.get('serializable')?.summary).toBe('no cycles in 2 transactions');
   expect(extremes(reports)).toEqual({ holds: ['session-serializable'], breaks: ['strict-serializable'] });
 });
 
@@ -58,10 +58,10 @@ test('transactions over lists are judged, too, and the summary says what still h
   expect(found.get('strict-serializable')).toMatchObject({
     valid: false,
     summary:
-      'broken by 2 operations (G-single-realtime); what holds: strong-read-committed, strong-session-serializable',
+      'G-single-realtime anomaly in 2 operations; still holds: strong-read-committed, strong-session-serializable',
     refutation: { verified: true },
   });
-  expect(found.get('serializable')).toMatchObject({ valid: true, summary: 'no cycle in 2 transactions' });
+  expect(found.get('serializable')).toMatchObject({ valid: true, summary: 'no cycles in 2 transactions' });
 });
 
 test('transactions over lists decide every isolation level, and a broken one names its anomaly', async () => {
@@ -105,12 +105,12 @@ test('transactions over lists decide every isolation level, and a broken one nam
 
   const found = await decide(levels, lists, skew, means);
 
-  const rest = 'what holds: strong-read-committed, strong-session-snapshot-isolation';
+  const rest = 'still holds: strong-read-committed, strong-session-snapshot-isolation';
   expect([...found].map(([model, { valid, summary }]) => [model, valid, summary])).toEqual([
-    ['serializable', false, `broken by 2 operations (G2-item); ${rest}`],
-    ['strong-snapshot-isolation', false, `broken by 2 operations (G-single-realtime); ${rest}`],
-    ['snapshot-isolation', true, 'nothing that it forbids in 3 transactions'],
-    ['read-committed', true, 'nothing that it forbids in 3 transactions'],
+    ['serializable', false, `G2-item anomaly in 2 operations; ${rest}`],
+    ['strong-snapshot-isolation', false, `G-single-realtime anomaly in 2 operations; ${rest}`],
+    ['snapshot-isolation', true, 'no anomalies in 3 transactions'],
+    ['read-committed', true, 'no anomalies in 3 transactions'],
   ]);
   expect(found.get('strong-snapshot-isolation')?.refutation?.verified).toBe(true);
   const reports = [...found].map(([model, { valid }]) => ({ model, valid }));
@@ -154,7 +154,7 @@ test('so do transactions over registers without versions', async () => {
     ['snapshot-isolation', false],
     ['read-committed', true],
   ]);
-  expect(found.get('snapshot-isolation')?.summary).toMatch(/^broken by 2 operations \(lost-update\); what holds: /);
+  expect(found.get('snapshot-isolation')?.summary).toMatch(/^lost-update anomaly in 2 operations; still holds: /);
 });
 
 test('what the workload cannot decide is not decided', async () => {
@@ -162,8 +162,8 @@ test('what the workload cannot decide is not decided', async () => {
   const found = await decide(models, { ...bank, decides: [] }, stale, means);
 
   expect([...found].map(([model, { valid, summary }]) => [model, valid, summary])).toEqual([
-    ['strict-serializable', 'unknown', 'the workload scribble cannot decide it'],
-    ['linearizable', 'unknown', 'the workload scribble cannot decide it'],
+    ['strict-serializable', 'unknown', 'the scribble workload cannot check this model'],
+    ['linearizable', 'unknown', 'the scribble workload cannot check this model'],
   ]);
 });
 

@@ -1,6 +1,7 @@
 /** Checks the history of a run for the consistency models of transactions. */
 import { HistoryError, type HistoryEvent, type TransactionVerdict, checkTransactions } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, isOfTransactions } from '../../protocol/system.ts';
 import { brokenBy, deciderOf, isTransactionModel, leveled, levelFound, whatHolds } from './isolation.ts';
@@ -29,7 +30,7 @@ export function decideTransactions(
       milliseconds,
       ties: 'ordered',
     });
-    const held = `no cycle in ${transactions.toLocaleString('en')} transactions`;
+    const held = `no cycles in ${pluralize(transactions, 'transaction')}`;
     const rest = isolation === undefined ? '' : `; ${whatHolds(isolation.holds)}`;
     return new Map(
       decidable.map((model) => {
@@ -43,7 +44,7 @@ export function decideTransactions(
   }
 }
 
-const noLevels = undecided('these transactions show no isolation level');
+const noLevels = undecided('isolation levels cannot be checked for these transactions');
 
 /** The parts of a committed transaction over lists, which is what other tools record, too. */
 function withPlainResult(event: HistoryEvent): HistoryEvent {
@@ -57,7 +58,7 @@ function foundBy(
   verdict: TransactionVerdict | undefined,
   { held, rest }: { readonly held: string; readonly rest: string },
 ): Found {
-  if (verdict === undefined) return undecided('nothing decided it');
+  if (verdict === undefined) return undecided('the checker returned no verdict');
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
   if (verdict.valid) return { valid: true, summary: held, keys: noKeys, counterexamples: [] };
   const { anomaly, sentence, operations, cycle, verified } = verdict.counterexample;

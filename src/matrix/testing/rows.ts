@@ -15,7 +15,7 @@ export const rowOf = (title: string, more: Partial<RunSummary> = {}): RunSummary
   seconds: 400,
   kind: 'valid',
   exitCode: 0,
-  brief: 'linearizable held',
+  brief: 'linearizability holds',
   sentence: null,
   failures: 0,
   during: null,

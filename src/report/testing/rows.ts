@@ -18,7 +18,7 @@ export const rowOf = (row: Partial<RunSummary> = {}): RunSummary => ({
   seconds: 20,
   kind: (['valid', 'violated', 'inconclusive'] as const)[row.exitCode ?? 0],
   exitCode: 0,
-  brief: (['linearizable held', 'linearizable broken', 'proved too little'] as const)[row.exitCode ?? 0],
+  brief: (['linearizability holds', 'linearizability violated', 'inconclusive'] as const)[row.exitCode ?? 0],
   sentence: null,
   failures: row.exitCode === 1 ? 1 : 0,
   during: null,

@@ -1,0 +1,30 @@
+/** Display names for identifiers that are stored in reports. */
+
+const modelNouns: ReadonlyMap<string, string> = new Map([
+  ['sequential', 'sequential consistency'],
+  ['causal', 'causal consistency'],
+  ['pram', 'PRAM consistency'],
+  ['eventual', 'eventual consistency'],
+  ['causal-memory', 'causal memory'],
+  ['causal-convergence', 'causal convergence'],
+  ['snapshot-isolation', 'snapshot isolation'],
+]);
+
+/** Returns the name of a consistency model as a noun: `linearizability`, `sequential consistency`, `read-committed`. */
+export const modelNoun = (model: string): string =>
+  model.endsWith('izable')
+    ? model.replaceAll('-', ' ').replace(/izable$/, 'izability')
+    : (modelNouns.get(model) ?? model);
+
+const coverageLabels: ReadonlyMap<string, string> = new Map([
+  ['whole run', 'run completed'],
+  ['every phase', 'phases on time'],
+  ['inserts met', 'inserts conflicted'],
+  ['counts grew', 'increments observed'],
+  ['writes during shifts', 'writes during quorum churn'],
+  ['faults happened', 'faults injected'],
+  ['faults proven', 'faults confirmed'],
+]);
+
+/** Returns the label for a `CoverageItem.name`. */
+export const coverageLabel = (name: string): string => coverageLabels.get(name) ?? name;
