@@ -5,9 +5,10 @@ import { leader, type ViewOptions, makeView } from '../src/nemesis/testing/view.
 import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { clock } from './clock.ts';
 
-const plans = (name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault[] =>
+const plans = (name: string, nodeCount: number, options: ViewOptions = {}): PlannedFault[] =>
   Array.from({ length: 300 }, (_, seed) => {
-    const planned = clock.variants.find((it) => it.name === name)?.plan(makeView(nodeCount, { ...look, seed })) ?? null;
+    const planned =
+      clock.variants.find((it) => it.name === name)?.plan(makeView(nodeCount, { ...options, seed })) ?? null;
     if (planned === null) throw new Error(`${name} planned nothing with seed ${seed}`);
     return planned;
   });
@@ -17,7 +18,7 @@ const skewOf = ({ fault }: PlannedFault): ClockSkew => {
   return fault.skew;
 };
 
-/** Milliseconds. */
+/** Returns the step sizes in milliseconds. */
 const steps = (planned: readonly PlannedFault[]): number[] =>
   planned.flatMap((it) => {
     const skew = skewOf(it);
@@ -30,13 +31,13 @@ const rates = (planned: readonly PlannedFault[]): number[] =>
     return skew.type === 'drift' ? [skew.rate] : [];
   });
 
-const tiers = [100, 250, 500, 5_000, 3_600_000];
+const stepSizes = [100, 250, 500, 5_000, 3_600_000];
 
-test.for(['bump', 'strobe'])('%s steps by every tier, forward and back', (name) => {
+test.for(['bump', 'strobe'])('%s uses every step size, both forward and backward', (name) => {
   const seen = new Set(steps(plans(name, 3)));
   expect([...seen].toSorted((one, other) => one - other)).toEqual([
-    ...tiers.map((tier) => -tier).toReversed(),
-    ...tiers,
+    ...stepSizes.map((size) => -size).toReversed(),
+    ...stepSizes,
   ]);
 });
 
@@ -48,7 +49,7 @@ test('a strobe has a period of 20 to 200 ms', () => {
   expect(new Set(periods)).toEqual(new Set([20, 50, 100, 200]));
 });
 
-test('a rewind goes back by more than passes meanwhile, several times a second', () => {
+test('a rewind steps back by more than its period, several times a second', () => {
   for (const it of plans('rewind', 3)) {
     const skew = skewOf(it);
     if (skew.type !== 'rewind') throw new Error(`a rewind planned a ${skew.type}`);
@@ -58,14 +59,14 @@ test('a rewind goes back by more than passes meanwhile, several times a second',
 });
 
 describe('drift', () => {
-  test('stays within what the claim assumes, goes both ways, and often all the way', () => {
+  test("stays within the claim's limit, goes in both directions, and often reaches the limit", () => {
     const drawn = rates(plans('drift', 3, { assumes: { maxDrift: 0.02 } }));
     expect(Math.max(...drawn.map(Math.abs))).toBe(0.02);
     expect(Math.min(...drawn.map(Math.abs))).toBeGreaterThanOrEqual(0.002);
     for (const rate of [0.02, -0.02]) expect(drawn.filter((it) => it === rate).length).toBeGreaterThan(40);
   });
 
-  test('is up to a tenth where the claim assumes nothing, or no drift at all', () => {
+  test('is up to 10% if the claim assumes no limit or no drift at all', () => {
     for (const maxDrift of [null, 0]) {
       const drawn = rates(plans('drift', 3, { assumes: { maxDrift } }));
       expect(Math.max(...drawn)).toBe(0.1);
@@ -74,7 +75,7 @@ describe('drift', () => {
   });
 });
 
-test('the victims are the primary alone as often as any others together, from one node to all', () => {
+test('targets only the primary about half of the time, and otherwise any number of nodes', () => {
   const planned = plans('bump', 5, { inspections: { n2: leader(3) } });
   const alone = planned.filter(({ nodes }) => nodes.join() === 'n2').length;
   expect(alone).toBeGreaterThan(120);
@@ -83,7 +84,7 @@ test('the victims are the primary alone as often as any others together, from on
   for (const { nodes, fault } of planned) expect(fault).toMatchObject({ kind: 'clock', nodes });
 });
 
-test('one node is enough, and the targets say by how much', () => {
+test('works with a single node, and the targets describe the skew', () => {
   const texts = new Set(
     ['bump', 'strobe', 'rewind', 'drift'].flatMap((name) => plans(name, 1).map(({ targets }) => targets)),
   );

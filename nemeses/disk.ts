@@ -1,16 +1,19 @@
 /**
- * Disks that fail when something is written. Most of what an honest store gets wrong about its disk is how it deals
- * with such errors (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
+ * Disks that fail on writes. Most disk bugs in otherwise careful stores are in the handling of such errors (Rebello et
+ * al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
  */
 import { milliseconds } from '../src/core/time.ts';
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { choose, describeNodes, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
-type Trouble = Extract<PlannedFault['fault'], { kind: 'disk' }>['trouble'];
+type DiskFault = Extract<PlannedFault['fault'], { kind: 'disk' }>['trouble'];
 
-/** A node that is cut off, down or paused may write nothing for long, and then the fault would have no effect. */
-function writers(view: NemesisView): NemesisView['nodes'] {
+/**
+ * Returns the nodes that are likely to write soon. A node that is cut off, down or paused may not write for a long
+ * time, and the fault would have no effect on it.
+ */
+function likelyWriters(view: NemesisView): NemesisView['nodes'] {
   const group = largestConnectedGroup(
     view.active.map(({ fault }) => fault),
     view.nodes,
@@ -21,7 +24,7 @@ function writers(view: NemesisView): NemesisView['nodes'] {
 
 const sizes: readonly TargetName[] = ['one', 'one', 'minority', 'primary'];
 
-function plan(view: NemesisView, trouble: Trouble, available: NemesisView['nodes']): PlannedFault | null {
+function plan(view: NemesisView, trouble: DiskFault, available: NemesisView['nodes']): PlannedFault | null {
   const nodes = choose(view.random.pick(sizes), view, available) ?? choose('one', view, available);
   return nodes && { fault: { kind: 'disk', nodes, trouble }, targets: describeNodes(nodes, view), nodes };
 }
@@ -29,26 +32,26 @@ function plan(view: NemesisView, trouble: Trouble, available: NemesisView['nodes
 const torn: NemesisVariant = {
   name: 'torn',
   needs: 'disk:torn',
-  summary: 'Kills nodes in the midst of a write, whose last record is torn.',
+  summary: 'Kills nodes in the middle of a write, leaving a torn last record.',
   minimumNodes: 1,
   favoured: true,
-  plan: (view) => plan(view, { type: 'torn' }, writers(view)),
+  plan: (view) => plan(view, { type: 'torn' }, likelyWriters(view)),
 };
 
 const syncError: NemesisVariant = {
   name: 'sync-error',
   needs: 'disk:sync-error',
-  summary: 'The next sync fails, which is fatal to the node; it starts again later.',
+  summary: 'Fails the next sync, which crashes the node. The node is restarted later.',
   minimumNodes: 1,
-  plan: (view) => plan(view, { type: 'sync-error' }, writers(view)),
+  plan: (view) => plan(view, { type: 'sync-error' }, likelyWriters(view)),
 };
 
 const full: NemesisVariant = {
   name: 'full',
   needs: 'disk:full',
-  summary: 'The disk is full: writes fail, which is fatal to most nodes, however often they are started again.',
+  summary: 'Fills the disk so that writes fail. Most nodes crash, and crash again when restarted.',
   minimumNodes: 1,
-  plan: (view) => plan(view, { type: 'full' }, writers(view)),
+  plan: (view) => plan(view, { type: 'full' }, likelyWriters(view)),
 };
 
 const slow: NemesisVariant = {
@@ -59,7 +62,7 @@ const slow: NemesisVariant = {
   plan(view) {
     const sync = milliseconds(view.random.pick([20, 100, 500]));
     const planned = plan(view, { type: 'slow', sync }, untouchedBy(['kill', 'pause', 'disk'], view));
-    return planned && { ...planned, targets: `${planned.targets}: ${sync / 1e6} ms a sync` };
+    return planned && { ...planned, targets: `${planned.targets}: ${sync / 1e6} ms per sync` };
   },
 };
 

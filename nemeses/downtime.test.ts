@@ -7,15 +7,15 @@ import { nemeses } from './index.ts';
 import { pause } from './pause.ts';
 import { power } from './power.ts';
 
-const plan = (nemesis: Nemesis, name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault | null => {
+const plan = (nemesis: Nemesis, name: string, nodeCount: number, options: ViewOptions = {}): PlannedFault | null => {
   const variant = nemesis.variants.find((candidate) => candidate.name === name);
   if (variant === undefined) throw new Error(`${nemesis.name} has no variant ${name}`);
-  return variant.plan(makeView(nodeCount, look));
+  return variant.plan(makeView(nodeCount, options));
 };
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
-test('the registry names every nemesis as it names itself', () => {
+test('every registry key matches the name of its nemesis', () => {
   expect(Object.entries(nemeses).map(([key, { name }]) => `${key} ${name}`)).toEqual([
     'clock clock',
     'disk disk',
@@ -56,7 +56,7 @@ test.for([
   [kill, 'pause'],
   [pause, 'kill'],
   [pause, 'pause'],
-] as const)('%o leaves alone what a %s of somebody else holds', ([nemesis, kind]) => {
+] as const)('%o skips nodes that already have a %s fault', ([nemesis, kind]) => {
   for (let seed = 0; seed < 50; seed++)
     expect(plan(nemesis, 'one', 3, { seed, active: [{ kind, nodes: [n1, n2] }] })?.nodes).toEqual([n3]);
 });
@@ -69,7 +69,7 @@ test('when too few nodes are left, kill and pause plan nothing', () => {
   expect(plan(pause, 'one', 3, { active: [{ kind: 'kill', nodes: [n1, n2, n3] }] })).toBe(null);
 });
 
-test('no power fails where a disk is full or slow, because it could not be detached', () => {
+test('power skips nodes with a full or slow disk, because such a disk cannot be detached', () => {
   const active = [{ kind: 'disk' as const, nodes: [n1, n2], trouble: { type: 'full' as const } }];
 
   expect(plan(power, 'one', 3, { active })?.nodes).toEqual([n3]);

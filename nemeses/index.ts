@@ -1,4 +1,4 @@
-/** The registry of nemeses: the keys are what `--nemesis` takes. */
+/** The registry of nemeses, keyed by the names that `--nemesis` accepts. */
 import type { Nemesis } from '../src/nemesis/nemesis.ts';
 import { clock } from './clock.ts';
 import { disk } from './disk.ts';

@@ -8,7 +8,7 @@ import {
 } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
-const killing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
+const planKill = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
   fault: { kind: 'kill', nodes },
   targets: describeNodes(nodes, view),
   nodes,
@@ -21,7 +21,7 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
   targetsPrimary: name === 'primary',
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause'], view));
-    return nodes && killing(nodes, view);
+    return nodes && planKill(nodes, view);
   },
 });
 
@@ -37,22 +37,22 @@ const ofRole = (role: string): NemesisVariant => ({
 
 export const kill: Nemesis = {
   name: 'kill',
-  summary: 'Kills nodes with SIGKILL and starts them again: what was not synced may be lost.',
+  summary: 'Kills nodes with SIGKILL and restarts them. Unsynced data may be lost.',
   needs: ['kill'],
   variants: [
     variant('one', 'One node.'),
-    variant('minority', 'As many nodes as may fail while a majority is left.'),
-    variant('majority', 'A bare majority: the rest must not go on alone.'),
+    variant('minority', 'The largest minority.'),
+    variant('majority', 'A bare majority, so the remaining nodes must not make progress.'),
     variant('all', 'All nodes at once, as in a power failure.'),
-    { ...variant('primary', 'The node that leads, to force a failover. Only if it is named.'), byNameOnly: true },
+    { ...variant('primary', 'The leader, to force a failover. Used only if selected by name.'), byNameOnly: true },
   ],
   ofRole,
-  shifts: { sideline: killing, restart: killing },
-  /** Now and then several nodes at once, as when a rack loses power. */
+  shifts: { sideline: planKill, restart: planKill },
+  /** Occasionally kills several nodes at once, as when a rack loses power. */
   strike(node, view) {
-    const able = untouchedBy(['kill', 'pause'], view);
+    const available = untouchedBy(['kill', 'pause'], view);
     const size = view.random.chance(0.2) ? view.random.pick(['minority', 'majority', 'all'] as const) : 'one';
-    const nodes = size === 'one' && able.includes(node) ? [node] : choose(size, view, able);
-    return nodes && killing(nodes, view);
+    const nodes = size === 'one' && available.includes(node) ? [node] : choose(size, view, available);
+    return nodes && planKill(nodes, view);
   },
 };

@@ -1,7 +1,7 @@
 /**
- * Changes who belongs to the cluster, or who leads it, while it works. One node is taken out, and comes back when the
- * fault ends; or the leader is asked to hand over to another one, as before maintenance. Either needs a majority, so it
- * is planned only while one is well, and leaves one that is.
+ * Changes the membership or the leader of a running cluster. A fault either removes one node, which is added again when
+ * the fault ends, or asks the leader to transfer leadership, as before maintenance. Both need a majority, so a fault is
+ * planned only if a majority is healthy before and after it.
  */
 import { largestConnectedGroup } from '../src/nemesis/bounds.ts';
 import { describeNodes, chooseByRole, primary, untouchedBy } from '../src/nemesis/targets.ts';
@@ -11,22 +11,22 @@ type Nodes = NemesisView['nodes'];
 
 const majority = (count: number): number => Math.floor(count / 2) + 1;
 
-const removed = ({ active }: NemesisView): ReadonlySet<Nodes[number]> =>
+const removedNodes = ({ active }: NemesisView): ReadonlySet<Nodes[number]> =>
   new Set(active.flatMap(({ fault }) => (fault.kind === 'membership' && fault.leads !== true ? [fault.node] : [])));
 
-/** The nodes that may go: with each of them a majority of the members is well before and afterwards. */
-function mayGo(view: NemesisView): Nodes {
+/** Returns the members that can be removed while keeping a majority of the members healthy, both before and after. */
+function removableNodes(view: NemesisView): Nodes {
   const { nodes, active } = view;
   const faults = active.map(({ fault }) => fault);
-  const gone = removed(view);
-  const members = nodes.filter((node) => !gone.has(node));
-  const well = new Set(largestConnectedGroup(faults, nodes));
-  const wellMembers = members.filter((node) => well.has(node));
-  if (wellMembers.length < majority(members.length)) return [];
-  return members.filter((node) => wellMembers.length - (well.has(node) ? 1 : 0) >= majority(members.length - 1));
+  const removed = removedNodes(view);
+  const members = nodes.filter((node) => !removed.has(node));
+  const healthy = new Set(largestConnectedGroup(faults, nodes));
+  const healthyMembers = members.filter((node) => healthy.has(node));
+  if (healthyMembers.length < majority(members.length)) return [];
+  return members.filter((node) => healthyMembers.length - (healthy.has(node) ? 1 : 0) >= majority(members.length - 1));
 }
 
-function removal(view: NemesisView, candidates: Nodes): PlannedFault | null {
+function planRemoval(view: NemesisView, candidates: Nodes): PlannedFault | null {
   if (candidates.length === 0) return null;
   const node = view.random.pick(candidates);
   return { fault: { kind: 'membership', node }, targets: describeNodes([node], view), nodes: [node] };
@@ -34,73 +34,75 @@ function removal(view: NemesisView, candidates: Nodes): PlannedFault | null {
 
 const one: NemesisVariant = {
   name: 'one',
-  summary: 'Takes a node out of the configuration, and in again.',
+  summary: 'Removes a node from the configuration and adds it again.',
   minimumNodes: 3,
-  plan: (view) => removal(view, mayGo(view)),
+  plan: (view) => planRemoval(view, removableNodes(view)),
 };
 
 const leader: NemesisVariant = {
   name: 'primary',
-  summary: 'Takes the node that leads out of the configuration, and in again.',
+  summary: 'Removes the leader from the configuration and adds it again.',
   minimumNodes: 3,
   targetsPrimary: true,
   plan: (view) =>
-    removal(
+    planRemoval(
       view,
-      mayGo(view).filter((node) => node === primary(view)),
+      removableNodes(view).filter((node) => node === primary(view)),
     ),
 };
 
 const ofRole = (role: string): NemesisVariant => ({
   name: role,
-  summary: `Takes the ${role} out of the configuration, and in again.`,
+  summary: `Removes the ${role} from the configuration and adds it again.`,
   minimumNodes: 3,
-  plan: (view) => removal(view, chooseByRole(role, view, mayGo(view)) ?? []),
+  plan: (view) => planRemoval(view, chooseByRole(role, view, removableNodes(view)) ?? []),
 });
 
-/** Whoever takes over must be well and in touch with the leader, or it would never come to it. */
+/** The new leader must be healthy and reachable from the current one, or the transfer would never complete. */
 const transfer: NemesisVariant = {
   name: 'transfer',
-  summary: 'Asks the node that leads to hand over to another one.',
+  summary: 'Asks the leader to transfer leadership to another node.',
   minimumNodes: 2,
   needs: 'membership:transfer',
   plan(view) {
     const leads = primary(view);
-    const gone = removed(view);
+    const removed = removedNodes(view);
     const group = largestConnectedGroup(
       view.active.map(({ fault }) => fault),
       view.nodes,
     );
-    if (leads === null || !group.includes(leads) || group.length < majority(view.nodes.length - gone.size)) return null;
-    const heirs = untouchedBy(['disk'], view).filter((node) => node !== leads && group.includes(node));
-    if (heirs.length === 0) return null;
-    const node = view.random.pick(heirs);
+    if (leads === null || !group.includes(leads) || group.length < majority(view.nodes.length - removed.size))
+      return null;
+    const successors = untouchedBy(['disk'], view).filter((node) => node !== leads && group.includes(node));
+    if (successors.length === 0) return null;
+    const node = view.random.pick(successors);
     const targets = `${describeNodes([leads], view)} to ${node}`;
     return { fault: { kind: 'membership', node, leads: true }, targets, nodes: [leads, node] };
   },
 };
 
 /**
- * Asks whoever leads, also without a majority. The operator is hasty, so that a change that only a former leader knows of
- * meets the changes of the next one.
+ * Sends a membership change to the current leader, even if it has no majority. The request is `hasty`, so that a change
+ * known only to a deposed leader can conflict with the changes of the next one.
  */
 const request: ChurnHook = (free, view, { variants }) => {
   const { nodes, random, inspections, membership: able } = view;
   const faults = view.active.map(({ fault }) => fault);
-  const leading = primary(view);
-  const shown = leading === null ? undefined : inspections.get(leading);
-  const isHandingOver = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
-  if (shown === undefined || able === undefined || isHandingOver) return null;
-  // The same for all requests of a run, because a leader does not hand over while the members change.
+  const currentLeader = primary(view);
+  const inspection = currentLeader === null ? undefined : inspections.get(currentLeader);
+  const isTransferring = faults.some((fault) => fault.kind === 'membership' && fault.leads === true);
+  if (inspection === undefined || able === undefined || isTransferring) return null;
+  // This fork gives the same result throughout a run, because a leader cannot transfer leadership during a membership
+  // change.
   if (variants.includes(transfer) && random.fork('hands over').chance(0.25)) {
     const planned = transfer.plan(view);
     return planned?.fault.kind === 'membership' ? { ...planned, fault: { ...planned.fault, hasty: true } } : null;
   }
-  const members = able.members(shown);
+  const members = able.members(inspection);
   const others = faults.filter(({ kind }) => kind !== 'membership');
   const joining = largestConnectedGroup(others, nodes).filter((node) => free.includes(node) && !members.includes(node));
   const leaving = members.length > able.fewest ? members.filter((node) => free.includes(node)) : [];
-  // Members that are missing mostly come back first, because few members leave the shifts few majorities.
+  // Prefer adding missing members, because a small configuration leaves quorum churn few majorities to choose from.
   const adds = joining.length > 0 && random.chance(0.85);
   const removes = leaving.length > 0 && (members.length === nodes.length || random.chance(0.35));
   if (!adds && !removes) return null;
@@ -111,14 +113,14 @@ const request: ChurnHook = (free, view, { variants }) => {
 
 export const membership: Nemesis = {
   name: 'membership',
-  summary: 'Takes nodes out of the configuration and in again, or moves the leadership, by asking the system.',
+  summary: 'Asks the system to remove a node and add it again, or to transfer leadership.',
   needs: ['membership'],
   variants: [one, leader, transfer],
   ofRole,
   shifts: { request },
   strike(node, view, { variants }) {
     const isTransfer = variants.includes(transfer) && view.random.chance(0.25);
-    const able = mayGo(view);
-    return (isTransfer ? transfer.plan(view) : null) ?? removal(view, able.includes(node) ? [node] : able);
+    const able = removableNodes(view);
+    return (isTransfer ? transfer.plan(view) : null) ?? planRemoval(view, able.includes(node) ? [node] : able);
   },
 };

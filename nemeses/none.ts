@@ -2,7 +2,7 @@ import type { Nemesis } from '../src/nemesis/nemesis.ts';
 
 export const none: Nemesis = {
   name: 'none',
-  summary: 'Breaks nothing: shows how the system behaves without faults.',
+  summary: 'Injects no faults, to show how the system behaves without them.',
   variants: [],
   needs: [],
 };

@@ -5,10 +5,10 @@ import type { PlannedFault } from '../src/nemesis/nemesis.ts';
 import { partition } from './partition.ts';
 
 /** Plans the variant with many seeds. */
-const plans = (name: string, nodeCount: number, look: ViewOptions = {}): PlannedFault[] =>
+const plans = (name: string, nodeCount: number, options: ViewOptions = {}): PlannedFault[] =>
   Array.from({ length: 100 }, (_, seed) => {
     const variant = partition.variants.find((candidate) => candidate.name === name);
-    const planned = variant?.plan(makeView(nodeCount, { ...look, seed })) ?? null;
+    const planned = variant?.plan(makeView(nodeCount, { ...options, seed })) ?? null;
     if (planned === null) throw new Error(`${name} planned nothing with seed ${seed}`);
     return planned;
   });
@@ -17,7 +17,7 @@ const cutOf = (fault: Fault): readonly Link[] => (fault.kind === 'partition' ? f
 
 const primaryIsN2: ViewOptions = { inspections: { n2: leader(4), n1: leader(3) } };
 
-test('the variants are those that people expect', () => {
+test('has the expected variants', () => {
   expect(partition.variants.map(({ name, minimumNodes }) => `${name} ${minimumNodes}`)).toEqual([
     'one 2',
     'primary 2',
@@ -44,7 +44,7 @@ describe('every variant', () => {
   });
 });
 
-test('one cuts off any node, both ways', () => {
+test('one isolates any single node in both directions', () => {
   const planned = plans('one', 5);
 
   expect(new Set(planned.map(({ nodes }) => nodes.join()))).toEqual(new Set(['n1', 'n2', 'n3', 'n4', 'n5']));
@@ -54,7 +54,7 @@ test('one cuts off any node, both ways', () => {
   }
 });
 
-test('primary cuts off the leader of the highest term, and says so', () => {
+test('primary isolates the leader with the highest term and marks it in the targets', () => {
   for (const { fault, nodes, targets } of plans('primary', 3, primaryIsN2)) {
     expect(nodes).toEqual(['n2']);
     expect(targets).toBe('n2 (primary) | n1 n3');
@@ -76,29 +76,29 @@ test('minority-third cuts off fewer than a third', () => {
   expect(sizes).toEqual([new Set([1]), new Set([1]), new Set([1]), new Set([2])]);
 });
 
-test('one-way cuts half of the directions of a side: what it says, or what it hears', () => {
+test('one-way cuts either the outgoing or the incoming links of a side', () => {
   const shapes = new Set<string>();
   for (const { fault, nodes } of plans('one-way', 3, primaryIsN2)) {
     const cut = cutOf(fault);
     expect(nodes).toHaveLength(1);
     expect(cut).toHaveLength(2);
-    const says = cut.every(([from]) => from === nodes[0]);
-    const hears = cut.every(([, to]) => to === nodes[0]);
-    expect(says).not.toBe(hears);
-    shapes.add(`${nodes.join()} ${says ? 'is not heard' : 'does not hear'}`);
+    const outgoing = cut.every(([from]) => from === nodes[0]);
+    const incoming = cut.every(([, to]) => to === nodes[0]);
+    expect(outgoing).not.toBe(incoming);
+    shapes.add(`${nodes.join()} ${outgoing ? 'cannot send' : 'cannot receive'}`);
   }
 
   expect([...shapes].toSorted()).toEqual([
-    'n1 does not hear',
-    'n1 is not heard',
-    'n2 does not hear',
-    'n2 is not heard',
-    'n3 does not hear',
-    'n3 is not heard',
+    'n1 cannot receive',
+    'n1 cannot send',
+    'n2 cannot receive',
+    'n2 cannot send',
+    'n3 cannot receive',
+    'n3 cannot send',
   ]);
 });
 
-test('one-way takes the primary alone more often than any other node', () => {
+test('one-way isolates the primary more often than any other node', () => {
   const alone = plans('one-way', 5, primaryIsN2).filter(({ nodes }) => nodes.join() === 'n2');
 
   expect(alone.length).toBeGreaterThan(45);

@@ -1,7 +1,7 @@
 /**
- * Partitions in the shapes that broke real systems. Isolating a single node comes first, and the primary above all:
- * most of the partition failures that Alquaraan et al. studied ("An Analysis of Network-Partitioning Failures in Cloud
- * Systems", OSDI 2018, section 4) need no more than that.
+ * Partitions in the shapes that have broken real systems. Isolating a single node, especially the primary, is favored:
+ * that is enough to cause most of the partition failures that Alquraan et al. studied ("An Analysis of
+ * Network-Partitioning Failures in Cloud Systems", OSDI 2018, section 4).
  */
 import { between, bridge, bridgeNode, halves, majoritiesRing, oneWay, others } from '../src/nemesis/grudge.ts';
 import { anyNode, choose, describeNodes, chooseByRole } from '../src/nemesis/targets.ts';
@@ -11,7 +11,7 @@ type Nodes = NemesisView['nodes'];
 
 type Cut = PlannedFault & { readonly fault: { readonly kind: 'partition' } };
 
-const isolation = (view: NemesisView, side: Nodes): PlannedFault => {
+const isolate = (view: NemesisView, side: Nodes): PlannedFault => {
   const rest = others(view.nodes, side);
   const targets = `${describeNodes(side, view)} | ${describeNodes(rest, view)}`;
   return { fault: { kind: 'partition', cut: between([side, rest]) }, targets, nodes: side };
@@ -19,41 +19,41 @@ const isolation = (view: NemesisView, side: Nodes): PlannedFault => {
 
 const one: NemesisVariant = {
   name: 'one',
-  summary: 'Cuts one node off.',
+  summary: 'Isolates one node.',
   minimumNodes: 2,
   favoured: true,
-  plan: (view) => isolation(view, [anyNode(view)]),
+  plan: (view) => isolate(view, [anyNode(view)]),
 };
 
 const primary: NemesisVariant = {
   name: 'primary',
-  summary: 'Cuts off the node that leads.',
+  summary: 'Isolates the leader.',
   minimumNodes: 2,
   favoured: true,
   targetsPrimary: true,
-  plan: (view) => isolation(view, choose('primary', view, view.nodes) ?? []),
+  plan: (view) => isolate(view, choose('primary', view, view.nodes) ?? []),
 };
 
 const half: NemesisVariant = {
   name: 'halves',
   summary: 'Splits the cluster into a bare majority and the rest.',
   minimumNodes: 3,
-  plan: (view) => isolation(view, halves(view.random.shuffle(view.nodes))[0]),
+  plan: (view) => isolate(view, halves(view.random.shuffle(view.nodes))[0]),
 };
 
 const minorityThird: NemesisVariant = {
   name: 'minority-third',
-  summary: 'Cuts off as many nodes as are fewer than a third.',
+  summary: 'Cuts off the largest group that is less than a third of the nodes.',
   minimumNodes: 4,
   plan(view) {
     const size = Math.floor((view.nodes.length - 1) / 3);
-    return isolation(view, view.random.shuffle(view.nodes).slice(0, size));
+    return isolate(view, view.random.shuffle(view.nodes).slice(0, size));
   },
 };
 
 const ring: NemesisVariant = {
   name: 'ring',
-  summary: 'Everybody hears a majority, and no two hear the same one.',
+  summary: 'Every node sees a majority, but no two nodes see the same one.',
   minimumNodes: 3,
   plan(view) {
     const order = view.random.shuffle(view.nodes);
@@ -64,7 +64,7 @@ const ring: NemesisVariant = {
 
 const twoHalvesAndBridge: NemesisVariant = {
   name: 'bridge',
-  summary: 'Two halves that see each other through one node only.',
+  summary: 'Splits the cluster into two halves that are connected only through one node.',
   minimumNodes: 3,
   plan(view) {
     const order = view.random.shuffle(view.nodes);
@@ -81,7 +81,7 @@ const twoHalvesAndBridge: NemesisVariant = {
 
 const oneDirection: NemesisVariant = {
   name: 'one-way',
-  summary: 'Cuts one direction: a side, often the primary alone, is not heard, or does not hear.',
+  summary: 'Cuts links in one direction, so that a side (often just the primary) cannot send or cannot receive.',
   minimumNodes: 2,
   plan(view) {
     const { nodes, random } = view;
@@ -96,28 +96,31 @@ const oneDirection: NemesisVariant = {
 
 const ofRole = (role: string): NemesisVariant => ({
   name: role,
-  summary: `Cuts the ${role} off.`,
+  summary: `Isolates the ${role}.`,
   minimumNodes: 2,
   plan(view) {
     const side = chooseByRole(role, view, view.nodes);
-    return side && isolation(view, side);
+    return side && isolate(view, side);
   },
 });
 
-/** Cuts the node off, in both directions or in one: from all others or from a single one, alone or with half of the nodes. */
+/**
+ * Cuts the node off in one or both directions: from all other nodes, from a single node, or together with a group of up
+ * to half of the nodes.
+ */
 const strike: Nemesis['strike'] = (node, view) => {
   const { nodes, random } = view;
-  const away = others(nodes, [node]);
-  if (away.length === 0) return null;
+  const peers = others(nodes, [node]);
+  if (peers.length === 0) return null;
   const kind = random.unit();
-  const side = kind < 0.2 ? [node, ...random.shuffle(away).slice(0, Math.floor(nodes.length / 2) - 1)] : [node];
-  const rest = kind > 0.75 ? [random.pick(away)] : others(nodes, side);
+  const side = kind < 0.2 ? [node, ...random.shuffle(peers).slice(0, Math.floor(nodes.length / 2) - 1)] : [node];
+  const rest = kind > 0.75 ? [random.pick(peers)] : others(nodes, side);
   return cutOff(view, side, rest, random.pick(['|', '|', '-/->', '<-/-']));
 };
 
 /**
- * Mostly a clean cut. Otherwise one direction stays open, or one of the other nodes stays in touch with both sides. Some cuts
- * also lose the frames that are on their way, so that the last step of a node stays its secret.
+ * Usually a complete partition. Otherwise one direction stays open, or one node stays connected to both sides. Some
+ * partitions also drop the frames in flight, so that no peer learns of a node's last step.
  */
 const sideline: ChurnHook = (side, view) => {
   const { nodes, random } = view;

@@ -8,14 +8,14 @@ import {
 } from '../src/nemesis/targets.ts';
 import type { Nemesis, NemesisVariant, NemesisView, PlannedFault } from '../src/nemesis/nemesis.ts';
 
-const pausing = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
+const planPause = (nodes: NemesisView['nodes'], view: NemesisView): PlannedFault => ({
   fault: { kind: 'pause', nodes },
   targets: describeNodes(nodes, view),
   nodes,
 });
 
-const shuffling: typeof pausing = (nodes, view) => ({
-  ...pausing(nodes, view),
+const planShuffledPause: typeof planPause = (nodes, view) => ({
+  ...planPause(nodes, view),
   fault: { kind: 'pause', nodes, shuffles: true },
 });
 
@@ -26,13 +26,13 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
   targetsPrimary: name === 'primary',
   plan(view) {
     const nodes = choose(name, view, untouchedBy(['kill', 'pause', 'disk'], view));
-    return nodes && pausing(nodes, view);
+    return nodes && planPause(nodes, view);
   },
 });
 
 const ofRole = (role: string): NemesisVariant => ({
   name: role,
-  summary: `The ${role}: it wakes up and still believes that it is.`,
+  summary: `The ${role}, which resumes still believing that it has that role.`,
   minimumNodes: 1,
   plan(view) {
     const nodes = chooseByRole(role, view, untouchedBy(['kill', 'pause', 'disk'], view));
@@ -42,15 +42,16 @@ const ofRole = (role: string): NemesisVariant => ({
 
 export const pause: Nemesis = {
   name: 'pause',
-  summary: 'Stops nodes with SIGSTOP and lets them go on later, as if no time had passed.',
+  summary: 'Pauses nodes with SIGSTOP and resumes them later.',
   needs: ['pause'],
   variants: [
     variant('one', 'One node.'),
-    variant('minority', 'As many nodes as may fail while a majority is left.'),
-    variant('majority', 'A bare majority: the rest must not go on alone.'),
-    { ...variant('primary', 'The node that leads: it wakes up and still believes so.'), favoured: true },
+    variant('minority', 'The largest minority.'),
+    variant('majority', 'A bare majority, so the remaining nodes must not make progress.'),
+    { ...variant('primary', 'The leader, which resumes still believing that it leads.'), favoured: true },
   ],
   ofRole,
-  shifts: { sideline: shuffling, stall: shuffling, freeze: shuffling },
-  strike: (node, view) => (untouchedBy(['kill', 'pause', 'disk'], view).includes(node) ? pausing([node], view) : null),
+  shifts: { sideline: planShuffledPause, stall: planShuffledPause, freeze: planShuffledPause },
+  strike: (node, view) =>
+    untouchedBy(['kill', 'pause', 'disk'], view).includes(node) ? planPause([node], view) : null,
 };

@@ -1,4 +1,4 @@
-/** Power failures: what a store has not flushed is gone, and many acknowledge what they have not flushed. */
+/** Power failures. Unflushed data is lost, and many stores acknowledge writes before flushing them. */
 import type { Nemesis, NemesisVariant } from '../src/nemesis/nemesis.ts';
 import { choose, describeNodes, minClusterSize, untouchedBy, type TargetName } from '../src/nemesis/targets.ts';
 
@@ -16,10 +16,10 @@ const variant = (name: TargetName, summary: string): NemesisVariant => ({
 
 export const power: Nemesis = {
   name: 'power',
-  summary: 'Cuts the power of nodes: their disks lose what was not flushed.',
+  summary: 'Cuts the power to nodes, so that their disks lose all unflushed data.',
   needs: ['kill'],
   variants: [
-    variant('all', 'All nodes at once, as in a data centre.'),
+    variant('all', 'All nodes at once, as in a data center outage.'),
     variant('one', 'One node.'),
     variant('majority', 'A bare majority.'),
   ],

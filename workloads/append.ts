@@ -1,13 +1,13 @@
 /**
- * Transactions that append to lists and read them, as in Jepsen's tests with Elle. A read shows the order of all earlier
- * appends, so a search for cycles decides which isolation holds (Kingsbury & Alvaro, "Elle", VLDB 2020). No element is
- * appended twice to the same list.
+ * Transactions that append to lists and read them, as in Jepsen's tests with Elle. A read reveals the order of all
+ * earlier appends, so a cycle search determines which isolation levels hold (Kingsbury & Alvaro, "Elle", VLDB 2020). No
+ * element is appended to the same list twice.
  */
 import type { Workload } from '../src/generators/workload.ts';
-import { transactionsOver } from './transaction-calls.ts';
+import { transactionsOver } from './transactions.ts';
 
 export const append: Workload = {
   name: 'append',
   summary: 'Transactions that append to several lists and read them.',
-  ...transactionsOver({ thing: 'list', change: 'append', dataModel: 'list-append' }),
+  ...transactionsOver({ noun: 'list', change: 'append', dataModel: 'list-append' }),
 };

@@ -1,9 +1,9 @@
 /**
- * Checks that the replicas agree once writes and faults have stopped. Clients read and write a few registers during
- * faults. Then all faults are healed, every key is read once through every node, and in the end the nodes are asked for
- * their contents until all agree twice in a row or a deadline passes (Vogels, "Eventually consistent", 2009: if no new
- * updates are made, all accesses will return the last updated value). Values are unique for each key, so that a final
- * value names its write.
+ * Checks that the replicas converge once writes and faults have stopped. Clients read and write a few registers during
+ * faults. After all faults have healed, every key is read once at every node. Finally, the nodes' local contents are
+ * polled until they agree twice in a row or a deadline passes (Vogels, "Eventually consistent", 2009: if no new updates
+ * are made, all accesses will return the last updated value). Values are unique per key, so a final value identifies
+ * its write.
  */
 import { consistencyModels } from 'knossos-ts';
 import type { Generator, GeneratorStep, GeneratorContext } from '../src/generators/generator.ts';
@@ -13,10 +13,10 @@ import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of keys; all are in use all the time.', fallback: 10, range: [1, 200] },
+  { name: 'keys', summary: 'Number of keys. All are in use for the whole run.', fallback: 10, range: [1, 200] },
   {
     name: 'write-fraction',
-    summary: 'Share of the operations that write, from 0 to 1; the others read.',
+    summary: 'Fraction of the operations that are writes. The rest are reads.',
     fallback: 0.5,
     range: [0.01, 1],
     fractions: true,
@@ -27,31 +27,31 @@ const operations = ['read', 'write'];
 
 const keyCount = (values: OptionValues): number => Number(values['keys']);
 
-/** The n-th write of a key writes n; `issued` is by key. */
+/** The n-th write to a key writes n. `issued` counts the writes to each key. */
 class WritesAndReads implements Generator {
   readonly #issued: readonly number[];
-  readonly #writeShare: number;
+  readonly #writeFraction: number;
 
-  constructor(issued: readonly number[], writeShare: number) {
+  constructor(issued: readonly number[], writeFraction: number) {
     this.#issued = issued;
-    this.#writeShare = writeShare;
+    this.#writeFraction = writeFraction;
   }
 
   next({ free, random }: GeneratorContext): GeneratorStep {
     const { process } = random.pick(free);
-    const place = random.below(this.#issued.length);
-    const key = keyName(place + 1);
-    if (!random.chance(this.#writeShare))
+    const index = random.below(this.#issued.length);
+    const key = keyName(index + 1);
+    if (!random.chance(this.#writeFraction))
       return { kind: 'call', process, call: { f: 'read', key, value: null }, rest: this };
-    const value = (this.#issued[place] ?? 0) + 1;
-    const rest = new WritesAndReads(this.#issued.with(place, value), this.#writeShare);
+    const value = (this.#issued[index] ?? 0) + 1;
+    const rest = new WritesAndReads(this.#issued.with(index, value), this.#writeFraction);
     return { kind: 'call', process, call: { f: 'write', key, value }, rest };
   }
 }
 
 export const converge: Workload = {
   name: 'converge',
-  summary: 'Reads and writes of single keys; in the end every node is asked for its contents, until all agree.',
+  summary: 'Reads and writes of single keys. At the end, all nodes must converge on the same contents.',
   options,
   functions: (values) => (Number(values['write-fraction']) === 1 ? ['write'] : operations),
   decides: [

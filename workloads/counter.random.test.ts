@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { sampleSize } from '../knossos-ts/src/testing/sample-size.ts';
 import { counter } from './counter.ts';
-import { type Store, rehearse } from './testing/rehearsal.ts';
+import { type Store, runWorkload } from './testing/run-workload.ts';
 
 const seeds = Array.from({ length: sampleSize(5, 50, 200) }, (_, index) => index + 1);
 
-/** `change`: what an increment really adds. */
+/** `change` returns the amount that an increment actually adds. */
 function store(change: (by: number) => number = (by) => by): Store {
   const counts = new Map<string, number>();
   return ({ f, key, value }) => {
@@ -16,36 +16,44 @@ function store(change: (by: number) => number = (by) => by): Store {
   };
 }
 
-describe('the workload counter', () => {
-  it.each(seeds)('never blames a correct store, also if answers are lost (seed %i)', (seed) => {
-    const { valid, settlement, remarks } = rehearse(counter, store(), { seed, lost: 0.05 });
+describe('the counter workload', () => {
+  it.each(seeds)('accepts a correct store, even if responses are lost (seed %i)', (seed) => {
+    const { valid, settlement, remarks } = runWorkload(counter, store(), { seed, lost: 0.05 });
 
     expect({ valid, settled: settlement?.valid }).toEqual({ valid: true, settled: true });
     expect(remarks).toEqual([
-      expect.stringMatching(/^All \d+ reads were between what was acknowledged before them and what was asked for\.$/),
+      expect.stringMatching(
+        /^Every read was between the acknowledged and the attempted total of increments \(\d+ reads\)\.$/,
+      ),
     ]);
   });
 
-  it('finds increments that are lost', () => {
-    const { valid, settlement, remarks } = rehearse(
+  it('detects lost increments', () => {
+    const { valid, settlement, remarks } = runWorkload(
       counter,
       store((by) => (by === 5 ? 4 : by)),
       { seed: 1 },
     );
 
     expect(valid).toBe(false);
-    expect(settlement?.summary).toMatch(/^in the end, k\d+ was \d+ when increments of \d+ had been acknowledged$/);
-    expect(remarks).toEqual([expect.stringMatching(/^\d+ of \d+ reads were too low: k\d+ was \d+ when .+\.$/)]);
+    expect(settlement?.summary).toMatch(
+      /^in the final reads, k\d+ was \d+, but the acknowledged increments totaled \d+$/,
+    );
+    expect(remarks).toEqual([
+      expect.stringMatching(/^\d+ of \d+ reads returned too low a value: k\d+ was \d+, but .+\.$/),
+    ]);
   });
 
-  it('finds increments that count twice', () => {
-    const { valid, settlement } = rehearse(
+  it('detects increments that are applied twice', () => {
+    const { valid, settlement } = runWorkload(
       counter,
       store((by) => (by === 5 ? 10 : by)),
       { seed: 1 },
     );
 
     expect(valid).toBe(false);
-    expect(settlement?.summary).toMatch(/^in the end, k\d+ was \d+ when increments of at most \d+ had been asked for$/);
+    expect(settlement?.summary).toMatch(
+      /^in the final reads, k\d+ was \d+, but the attempted increments totaled only \d+$/,
+    );
   });
 });

@@ -1,60 +1,61 @@
 /**
- * Counters that only grow, as in Jepsen's counter test: clients add to counters and read them. A read must return at
- * least what was acknowledged before it began, and at most what was asked for before it ended. The report counts the
- * reads that did not.
+ * Grow-only counters, as in Jepsen's counter test: clients increment counters and read them. A read must return at
+ * least the sum of the increments acknowledged before it started, and at most the sum of those attempted before it
+ * ended. The report counts the reads outside these bounds.
  */
+import type { Operation, Value } from 'knossos-ts';
+import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { settledReads } from '../src/generators/settled-reads.ts';
-import type { Workload } from '../src/generators/workload.ts';
+import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
-import { countsIn, remarksOn, settlementOf } from './counter-reads.ts';
-import { readersFor } from './register.ts';
+import { countReaders } from './register.ts';
+import { formatRatio, groupByKey, formatValue } from './remarks.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of counters that are in use at once.', fallback: 5, range: [1, 1000] },
+  { name: 'keys', summary: 'Number of counters in use at a time.', fallback: 5, range: [1, 1000] },
   {
     name: 'operations-per-key',
-    summary: 'Operations on a counter before a new counter replaces it. More make checking slower.',
+    summary: 'Number of operations on a counter before it is replaced. Larger values make checking slower.',
     fallback: 100,
     range: [2, 1000],
   },
   {
     name: 'read-fraction',
-    summary:
-      'Share of the operations that read a counter, from 0 to 1; the others increment. Reserved readers come on top.',
+    summary: 'Fraction of the operations that are reads, not counting read-only clients. The rest are increments.',
     fallback: 0.3,
     range: [0, 0.95],
     fractions: true,
   },
   {
     name: 'max-increment',
-    summary: 'The largest amount of an increment; the smallest is 1.',
+    summary: 'Maximum amount of an increment. The minimum is 1.',
     fallback: 5,
     range: [1, 1000],
   },
 ];
 
-const operations = ['increment', 'count'];
+const functions = ['increment', 'count'];
 
 export const counter: Workload = {
   name: 'counter',
   summary: 'Increments and reads of counters; every acknowledged increment must count exactly once.',
   options,
-  functions: () => operations,
+  functions: () => functions,
   decides: [
-    { model: 'linearizable', dataModel: 'counter', operations },
-    { model: 'eventual', dataModel: 'counter', operations },
+    { model: 'linearizable', dataModel: 'counter', operations: functions },
+    { model: 'eventual', dataModel: 'counter', operations: functions },
   ],
-  remarks: (history) => remarksOn(countsIn(history)),
-  settlement: (history, finalFrom) => settlementOf(countsIn(history), finalFrom),
+  remarks: (history) => describeReads(collectReads(history)),
+  settlement: (history, finalFrom) => checkConvergence(collectReads(history), finalFrom),
   generator(plan) {
     const { values } = plan;
     return changesAndReads({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      readShare: Number(values['read-fraction']),
-      readers: values['read-fraction'] === 0 ? 0 : readersFor(plan),
+      readFraction: Number(values['read-fraction']),
+      readers: values['read-fraction'] === 0 ? 0 : countReaders(plan),
       read: 'count',
       change: { f: 'increment', input: (_count, random) => 1 + random.below(Number(values['max-increment'])) },
     });
@@ -70,3 +71,79 @@ export const counter: Workload = {
     });
   },
 };
+
+/** A successful read of a counter, with the bounds that its value must lie within. */
+interface CounterRead {
+  readonly key: Value;
+  readonly seen: number;
+  /** The sum of the increments that were acknowledged before the read started. */
+  readonly min: number;
+  /** The sum of the increments that started before the read ended, excluding those that definitely failed. */
+  readonly max: number;
+  /** The history index at which the read started. */
+  readonly called: number;
+  readonly node: string;
+}
+
+function collectReads(history: readonly Operation[]): readonly CounterRead[] {
+  const increments = groupByKey(history.filter(({ f, type }) => f === 'increment' && type !== 'fail'));
+  return history
+    .filter(({ f, type }) => f === 'count' && type === 'ok')
+    .map((read): CounterRead => {
+      const { key, called, returned, output, node, process } = read;
+      const own = increments.get(key) ?? [];
+      return {
+        key,
+        seen: Number(output),
+        min: sumInputs(own.filter((increment) => increment.type === 'ok' && increment.returned < called)),
+        max: sumInputs(own.filter((increment) => increment.called < returned)),
+        called,
+        node: node ?? `process ${process}`,
+      };
+    });
+}
+
+const sumInputs = (increments: readonly Operation[]): number =>
+  increments.reduce((sum, { input }) => sum + Number(input), 0);
+
+const isLow = ({ seen, min }: CounterRead): boolean => seen < min;
+const isHigh = ({ seen, max }: CounterRead): boolean => seen > max;
+
+function describeReads(counts: readonly CounterRead[]): readonly string[] {
+  if (counts.length === 0) return ['No counter was read.'];
+  const [low, high] = [counts.filter(isLow), counts.filter(isHigh)];
+  const sentences = [
+    ...low
+      .slice(0, 1)
+      .map(
+        (first) => `${formatRatio(low.length, counts.length, 'read')} returned too low a value: ${describeLow(first)}.`,
+      ),
+    ...high
+      .slice(0, 1)
+      .map(
+        (first) =>
+          `${formatRatio(high.length, counts.length, 'read')} returned too high a value: ${describeHigh(first)}.`,
+      ),
+  ];
+  if (sentences.length > 0) return sentences;
+  return [
+    `Every read was between the acknowledged and the attempted total of increments (${pluralize(counts.length, 'read')}).`,
+  ];
+}
+
+const describeLow = ({ key, seen, min }: CounterRead): string =>
+  `${formatValue(key)} was ${seen}, but the acknowledged increments totaled ${min}`;
+
+const describeHigh = ({ key, seen, max }: CounterRead): string =>
+  `${formatValue(key)} was ${seen}, but the attempted increments totaled only ${max}`;
+
+/** Checks convergence from the last read of each counter at each node. */
+function checkConvergence(counts: readonly CounterRead[], finalFrom: number): Settlement {
+  const final = counts.filter(({ called }) => called > finalFrom);
+  const last = [...new Map(final.map((count) => [JSON.stringify([count.key, count.node]), count])).values()];
+  if (last.length === 0) return { valid: 'unknown', summary: 'no counter was read in the final phase' };
+  const [low, high] = [last.find(isLow), last.find(isHigh)];
+  if (low !== undefined) return { valid: false, summary: `in the final reads, ${describeLow(low)}` };
+  if (high !== undefined) return { valid: false, summary: `in the final reads, ${describeHigh(high)}` };
+  return { valid: true, summary: 'every acknowledged increment reached all nodes' };
+}

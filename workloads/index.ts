@@ -1,4 +1,4 @@
-/** The registry of workloads: the keys are what `--workload` takes. */
+/** The registry of workloads, keyed by the names that `--workload` accepts. */
 import type { Workload } from '../src/generators/workload.ts';
 import { append } from './append.ts';
 import { converge } from './converge.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Json } from '../src/core/json.ts';
 import { nanoseconds } from '../src/core/time.ts';
 import { functionsOf, invoked, ok, play } from '../src/generators/testing/play.ts';
-import type { Played } from '../src/generators/testing/play.ts';
+import type { PlayedEvent } from '../src/generators/testing/play.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { Outcome } from '../src/protocol/outcomes.ts';
@@ -10,7 +10,7 @@ import { insert } from './insert.ts';
 
 const defaults: OptionValues = Object.fromEntries(insert.options.map(({ name, fallback }) => [name, fallback]));
 
-/** A store that answers as one copy would, at the end of each operation. */
+/** A single-copy store that applies each operation atomically. */
 function store(): (call: Call) => Outcome {
   const held = new Map<string, Json>();
   return ({ f, key, value }) => {
@@ -22,14 +22,14 @@ function store(): (call: Call) => Outcome {
   };
 }
 
-function run(values: OptionValues = {}, concurrency = 10): Played[] {
+function run(values: OptionValues = {}, concurrency = 10): PlayedEvent[] {
   const plan = { values: { ...defaults, ...values }, rate: 100, timeLimit: nanoseconds(1), nodeCount: 5, concurrency };
   const [main, final] = [insert.generator(plan), insert.final(plan)];
-  const takes = (): ReturnType<typeof nanoseconds> => nanoseconds(10);
-  return play({ main, final, nodeCount: 5, concurrency, most: 4000, seed: 1, answer: store(), takes });
+  const latency = (): ReturnType<typeof nanoseconds> => nanoseconds(10);
+  return play({ main, final, nodeCount: 5, concurrency, maxCalls: 4000, seed: 1, answer: store(), latency });
 }
 
-const main = (events: readonly Played[]): Played[] => invoked(events).filter(({ phase }) => phase === 'main');
+const main = (events: readonly PlayedEvent[]): PlayedEvent[] => invoked(events).filter(({ phase }) => phase === 'main');
 
 test('no value is issued twice for a key', () => {
   const values = main(run())
@@ -56,17 +56,17 @@ test('a key has at most its number of operations before the final reads', () => 
   expect(Math.max(...counts.values())).toBe(7);
 });
 
-test('shares decide the mix of the processes that do everything, and reserved readers only read', () => {
-  const share = (events: readonly Played[]): number =>
+test('the weights determine the operation mix, and read-only threads only read', () => {
+  const insertFraction = (events: readonly PlayedEvent[]): number =>
     functionsOf(main(events)).filter((f) => f === 'insert').length / main(events).length;
 
-  expect(share(run({ read: 20, insert: 80 }, 5))).toBeCloseTo(0.8, 1);
-  expect(share(run({ read: 0 }))).toBe(1);
+  expect(insertFraction(run({ read: 20, insert: 80 }, 5))).toBeCloseTo(0.8, 1);
+  expect(insertFraction(run({ read: 0 }))).toBe(1);
   const readers = main(run()).filter(({ process }) => process < 5);
   expect(new Set(functionsOf(readers))).toEqual(new Set(['read']));
 });
 
-test('it generates what it says', () => {
+test('functions lists exactly the functions that are generated', () => {
   expect(insert.functions(defaults)).toEqual(['read', 'insert']);
   expect(new Set(functionsOf(run()))).toEqual(new Set(['read', 'insert']));
 });

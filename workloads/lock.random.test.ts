@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { sampleSize } from '../knossos-ts/src/testing/sample-size.ts';
 import type { Json } from '../src/core/json.ts';
 import { lock } from './lock.ts';
-import { type Store, rehearse } from './testing/rehearsal.ts';
+import { type Store, runWorkload } from './testing/run-workload.ts';
 
 const seeds = Array.from({ length: sampleSize(5, 50, 200) }, (_, index) => index + 1);
 
@@ -19,7 +19,7 @@ function store(): Store {
   };
 }
 
-/** Answers some calls in its own way; undefined: like a correct store. */
+/** A store whose results `answer` can override. If `answer` returns undefined, the correct result is used. */
 function broken(answer: (f: string, correct: Json) => Json | undefined): Store {
   const correct = store();
   return (call, home, random) => {
@@ -28,7 +28,7 @@ function broken(answer: (f: string, correct: Json) => Json | undefined): Store {
   };
 }
 
-/** Keeps only whether a lock is held, so that anybody can release it. */
+/** A store that records only whether a lock is held, so that any client can release it. */
 function withoutOwners(): Store {
   const held = new Set<string>();
   return ({ f, key }) => {
@@ -39,27 +39,28 @@ function withoutOwners(): Store {
   };
 }
 
-describe('the workload lock', () => {
-  it.each(seeds)('never blames a correct store, also if answers are lost (seed %i)', (seed) => {
-    const { valid, remarks } = rehearse(lock, store(), { seed, lost: 0.03 });
+describe('the lock workload', () => {
+  it.each(seeds)('accepts a correct store, even if responses are lost (seed %i)', (seed) => {
+    const { valid, remarks } = runWorkload(lock, store(), { seed, lost: 0.03 });
 
-    // With many lost answers it may take too long to decide.
+    // With many lost responses, the checker may run out of budget and return `unknown`.
     expect(valid).not.toBe(false);
     expect(remarks).toEqual([
-      expect.stringMatching(/^No lock is known to have had two owners at once, in \d+ acquires/),
+      expect.stringMatching(/^No lock is known to have had two owners at once \(\d+ successful acquires\)\.$/),
     ]);
   });
 
-  it('does not blame a store that gives up although the lock is free, or has no tokens', () => {
+  it('accepts a store that sometimes refuses a free lock and returns no tokens', () => {
     const correct = store();
-    const shy: Store = (call, home, random) => (random.chance(0.3) ? false : correct(call, home, random) !== false);
+    const refusing: Store = (call, home, random) =>
+      random.chance(0.3) ? false : correct(call, home, random) !== false;
 
-    expect(rehearse(lock, shy, { seed: 1 }).valid).toBe(true);
+    expect(runWorkload(lock, refusing, { seed: 1 }).valid).toBe(true);
   });
 
-  it('finds two owners at once', () => {
+  it('detects two owners at once', () => {
     let refused = 0;
-    const { valid, remarks } = rehearse(
+    const { valid, remarks } = runWorkload(
       lock,
       broken((f, correct) => (f === 'acquire' && correct === false && ++refused === 20 ? true : undefined)),
       { seed: 1 },
@@ -68,23 +69,23 @@ describe('the workload lock', () => {
     expect(valid).toBe(false);
     expect(remarks).toEqual([
       expect.stringMatching(
-        /^\d+ of \d+ acquires got a lock that another owner held: o\d+ got k\d+ while o\d+ held it\.$/,
+        /^\d+ of \d+ acquires succeeded while another owner held the lock: o\d+ acquired k\d+ while o\d+ held it\.$/,
       ),
-      'If locks can expire, this may be correct: make them last longer than the run.',
+      'This may be correct if locks can expire. Make them last longer than the run.',
     ]);
   });
 
-  it('finds a lock that anybody can release', () => {
-    const { valid, remarks } = rehearse(lock, withoutOwners(), { seed: 1 });
+  it('detects a lock that any client can release', () => {
+    const { valid, remarks } = runWorkload(lock, withoutOwners(), { seed: 1 });
 
     expect(valid).toBe(false);
     expect(remarks).toContainEqual(
-      expect.stringMatching(/^\d+ of \d+ accepted releases came from others than the owner: o\d+ released k\d+\.$/),
+      expect.stringMatching(/^\d+ of \d+ accepted releases did not come from the lock's owner: o\d+ released k\d+\.$/),
     );
   });
 
-  it('finds fencing tokens that go backwards', () => {
-    const { valid, remarks } = rehearse(
+  it('detects fencing tokens that decrease', () => {
+    const { valid, remarks } = runWorkload(
       lock,
       broken((_f, correct) => (correct === 7 ? 2 : undefined)),
       { seed: 1 },
@@ -92,7 +93,9 @@ describe('the workload lock', () => {
 
     expect(valid).toBe(false);
     expect(remarks).toEqual([
-      expect.stringMatching(/^\d+ of \d+ fencing tokens did not exceed an earlier one: k\d+ had 2 after 6\.$/),
+      expect.stringMatching(
+        /^\d+ of \d+ fencing tokens did not exceed an earlier one: k\d+ returned token 2 after 6\.$/,
+      ),
     ]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { workloads } from './index.ts';
 
-test('every option takes its default and the ends of its range', () => {
+test('every option accepts its default and the bounds of its range', () => {
   const refused = Object.values(workloads).flatMap(({ name, options }) =>
     options
       .filter(({ fallback, range = [], fractions = false }) => {

@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { sampleSize } from '../knossos-ts/src/testing/sample-size.ts';
 import type { Json } from '../src/core/json.ts';
 import { queue } from './queue.ts';
-import { type Store, rehearse } from './testing/rehearsal.ts';
+import { type Store, runWorkload } from './testing/run-workload.ts';
 
 const seeds = Array.from({ length: sampleSize(5, 50, 200) }, (_, index) => index + 1);
 
-/** `keep`: what is left when a value was taken out. */
+/** `keep` returns the contents of the queue after a dequeue. */
 function store(keep: (rest: readonly Json[], taken: Json) => readonly Json[] = (rest) => rest): Store {
   const queues = new Map<string, readonly Json[]>();
   return ({ f, key, value }) => {
@@ -18,40 +18,46 @@ function store(keep: (rest: readonly Json[], taken: Json) => readonly Json[] = (
   };
 }
 
-describe('the workload queue', () => {
-  it.each(seeds)('never blames a correct store, also if answers are lost (seed %i)', (seed) => {
-    const { valid, remarks } = rehearse(queue, store(), { seed, lost: 0.03 });
+describe('the queue workload', () => {
+  it.each(seeds)('accepts a correct store, even if responses are lost (seed %i)', (seed) => {
+    const { valid, remarks } = runWorkload(queue, store(), { seed, lost: 0.03 });
 
-    // With many lost answers it may take too long to decide.
+    // With many lost responses, the checker may run out of budget and return `unknown`.
     expect(valid).not.toBe(false);
     expect(remarks).toEqual([
-      expect.stringMatching(/^None of the \d+ acknowledged values is known to be lost, and none came out twice\.$/),
+      expect.stringMatching(
+        /^No value is known to be lost, and none was dequeued twice \(\d+ acknowledged enqueues\)\.$/,
+      ),
     ]);
   });
 
-  it('proves a correct store that answers everything', () => {
-    expect(rehearse(queue, store(), { seed: 1 }).valid).toBe(true);
+  it('reaches a valid verdict for a correct store that loses no responses', () => {
+    expect(runWorkload(queue, store(), { seed: 1 }).valid).toBe(true);
   });
 
-  it('finds a value that is lost', () => {
-    const { valid, remarks } = rehearse(
+  it('detects a lost value', () => {
+    const { valid, remarks } = runWorkload(
       queue,
       store((rest, taken) => (taken === 3 ? rest.slice(1) : rest)),
       { seed: 1 },
     );
 
     expect(valid).toBe(false);
-    expect(remarks).toEqual([expect.stringMatching(/^\d+ acknowledged values were lost, for example \d+ of k\d+\.$/)]);
+    expect(remarks).toEqual([
+      expect.stringMatching(/^\d+ acknowledged (value was|values were) lost, for example \d+ in k\d+\.$/),
+    ]);
   });
 
-  it('finds a value that comes out twice', () => {
-    const { valid, remarks } = rehearse(
+  it('detects a value that is dequeued twice', () => {
+    const { valid, remarks } = runWorkload(
       queue,
       store((rest, taken) => (taken === 3 && rest.length > 0 && !rest.includes(3) ? [...rest, 3] : rest)),
       { seed: 1, calls: 100 },
     );
 
     expect(valid).toBe(false);
-    expect(remarks).toEqual([expect.stringMatching(/^\d+ values came out more than once, for example 3 of k\d+\.$/)]);
+    expect(remarks).toEqual([
+      expect.stringMatching(/^\d+ (value was|values were) dequeued more than once, for example 3 in k\d+\.$/),
+    ]);
   });
 });

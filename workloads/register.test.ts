@@ -4,15 +4,15 @@ import type { Json } from '../src/core/json.ts';
 import { nodeNames } from '../src/core/ids.ts';
 import { nanoseconds } from '../src/core/time.ts';
 import { homeOf } from '../src/generators/interpreter.ts';
-import { fail, functionsOf, info, invoked, ok, play, type Played } from '../src/generators/testing/play.ts';
+import { fail, functionsOf, info, invoked, ok, play, type PlayedEvent } from '../src/generators/testing/play.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { Outcome } from '../src/protocol/outcomes.ts';
-import { readersFor, register } from './register.ts';
+import { countReaders, register } from './register.ts';
 
 const defaults: OptionValues = Object.fromEntries(register.options.map(({ name, fallback }) => [name, fallback]));
 
-/** A store that answers as one copy would, at the end of each operation. */
+/** A single-copy store that applies each operation atomically. */
 function store(): (call: Call) => Outcome {
   const held = new Map<string, Json>();
   return ({ f, key, value }) => {
@@ -30,30 +30,38 @@ interface Run {
   readonly values?: OptionValues;
   readonly nodeCount?: number;
   readonly concurrency?: number;
-  readonly most?: number;
+  readonly maxCalls?: number;
   readonly seed?: number;
   readonly answer?: (call: Call) => Outcome;
 }
 
-function run({ values = {}, nodeCount = 5, concurrency = 10, most = 5000, seed = 1, answer = store() }: Run): Played[] {
+function run({
+  values = {},
+  nodeCount = 5,
+  concurrency = 10,
+  maxCalls = 5000,
+  seed = 1,
+  answer = store(),
+}: Run): PlayedEvent[] {
   const all = { ...defaults, ...values };
   const plan = { values: all, rate: 100, timeLimit: nanoseconds(1), nodeCount, concurrency };
   const main = register.generator(plan);
   const final = register.final(plan);
-  const takes = (): ReturnType<typeof nanoseconds> => nanoseconds(10);
-  return play({ main, final, nodeCount, concurrency, most, seed, answer, takes });
+  const latency = (): ReturnType<typeof nanoseconds> => nanoseconds(10);
+  return play({ main, final, nodeCount, concurrency, maxCalls, seed, answer, latency });
 }
 
-const mainCalls = (events: readonly Played[]): Played[] => invoked(events).filter(({ phase }) => phase === 'main');
+const mainCalls = (events: readonly PlayedEvent[]): PlayedEvent[] =>
+  invoked(events).filter(({ phase }) => phase === 'main');
 
-const share = (events: readonly Played[], f: string): number =>
+const fraction = (events: readonly PlayedEvent[], f: string): number =>
   functionsOf(events).filter((name) => name === f).length / invoked(events).length;
 
-const hasSwapped = ({ outcome }: Played): boolean =>
+const hasSwapped = ({ outcome }: PlayedEvent): boolean =>
   outcome?.type === 'ok' && (outcome.value as { readonly swapped: boolean }).swapped;
 
 /** The values that the calls would write, by key. */
-function issued(events: readonly Played[]): Map<string, number[]> {
+function issued(events: readonly PlayedEvent[]): Map<string, number[]> {
   const values = new Map<string, number[]>();
   for (const { call } of invoked(events)) {
     const value = call.f === 'write' ? call.value : call.f === 'cas' ? (call.value as Json[])[1] : null;
@@ -66,7 +74,7 @@ test('no value is issued twice for a key, not even after failures, and none is n
   let turn = 0;
   const honest = store();
   const events = run({
-    most: 8000,
+    maxCalls: 8000,
     answer: (call) => (turn++ % 7 === 0 ? info : turn % 5 === 0 ? fail : honest(call)),
   });
   const values = issued(events);
@@ -88,10 +96,10 @@ test('a key has at most its number of operations before the final reads', () => 
 });
 
 describe('cas', () => {
-  test.for([5, 200])('takes from what its key was last seen to hold, but for one in five; %i operations', (perKey) => {
-    // Given one client, so that what was last seen is what the key holds.
+  test.for([5, 200])('expects the last observed value four times out of five, with %i operations per key', (perKey) => {
+    // With one client, the last observed value is always the current value.
     const values = { 'operations-per-key': perKey };
-    const events = run({ concurrency: 1, most: 10_000, values });
+    const events = run({ concurrency: 1, maxCalls: 10_000, values });
     const outcomes = events.filter(({ kind, call }) => kind === 'complete' && call.f === 'cas');
     const swapped = outcomes.filter(hasSwapped);
 
@@ -100,21 +108,21 @@ describe('cas', () => {
     expect(swapped.length / outcomes.length).toBeLessThan(0.83);
   });
 
-  test('still swaps often when many clients work on the same key', () => {
-    const events = run({ values: { keys: 1 }, most: 4000 });
+  test('still succeeds often when many clients use the same key', () => {
+    const events = run({ values: { keys: 1 }, maxCalls: 4000 });
     const outcomes = events.filter(({ kind, call }) => kind === 'complete' && call.f === 'cas');
     const swapped = outcomes.filter(hasSwapped);
 
     expect(swapped.length / outcomes.length).toBeGreaterThan(0.1);
   });
 
-  test('learns from a refused cas what the key holds', () => {
-    // Given that 99 is what every read and every cas says, and that nothing else is ever seen.
+  test('learns the current value from a refused cas', () => {
+    // Every cas is refused with the current value 99.
     const events = mainCalls(
       run({
         values: { read: 0, write: 1, cas: 99 },
         concurrency: 1,
-        most: 3000,
+        maxCalls: 3000,
         answer: ({ f }) => (f === 'cas' ? ok({ swapped: false, current: 99 }) : ok()),
       }),
     );
@@ -124,7 +132,7 @@ describe('cas', () => {
     expect(from99.length / cas.length).toBeGreaterThan(0.75);
   });
 
-  test('never starts from null or from its own value', () => {
+  test('never expects null or the value that it writes', () => {
     for (const { call } of mainCalls(run({ answer: ({ f }) => (f === 'read' ? ok(null) : fail) })))
       expect(call.f).not.toBe('cas');
     for (const { call } of mainCalls(run({})).filter((event) => event.call.f === 'cas')) {
@@ -135,45 +143,45 @@ describe('cas', () => {
   });
 });
 
-describe('shares', () => {
-  test('decide the mix of the processes that do everything', () => {
-    const events = mainCalls(run({ concurrency: 5, values: { read: 10, write: 60, cas: 30 }, most: 10_000 }));
+describe('weights', () => {
+  test('determine the operation mix of the threads that are not read-only', () => {
+    const events = mainCalls(run({ concurrency: 5, values: { read: 10, write: 60, cas: 30 }, maxCalls: 10_000 }));
 
-    expect(share(events, 'read')).toBeCloseTo(0.1, 1);
-    expect(share(events, 'write')).toBeCloseTo(0.6, 1);
-    expect(share(events, 'cas')).toBeCloseTo(0.3, 1);
+    expect(fraction(events, 'read')).toBeCloseTo(0.1, 1);
+    expect(fraction(events, 'write')).toBeCloseTo(0.6, 1);
+    expect(fraction(events, 'cas')).toBeCloseTo(0.3, 1);
   });
 
-  test.for(['read', 'write', 'cas'])('of 0 switches %s off in the main phase', (f) => {
+  test.for(['read', 'write', 'cas'])('of 0 disable %s in the main phase', (f) => {
     const cas = f === 'write' ? { cas: 0 } : {};
 
     expect(new Set(functionsOf(mainCalls(run({ values: { [f]: 0, ...cas } }))))).not.toContain(f);
   });
 
-  test('that are all 0 are refused, and so is cas without write', () => {
+  test('are rejected if all are 0, or if cas is enabled without write', () => {
     expect(() => register.check?.({ ...defaults, read: 0, write: 0, cas: 0 })).toThrow(
-      'The shares of read, write and cas are all 0, so there is nothing to do: raise one of them.',
+      'The weights of read, write and cas are all 0, so there is nothing to run. Set at least one above 0.',
     );
     expect(() => register.check?.({ ...defaults, write: 0 })).toThrow(
-      'A cas has nothing to swap unless something was written: give write a share above 0.',
+      'cas needs a written value to compare against. Set the weight of write above 0.',
     );
     expect(register.check?.(defaults)).toBeUndefined();
   });
 
-  test('of 0 leave the function out of what it says it generates, but for the final reads', () => {
+  test('of 0 remove the function from the listed functions, except read, which the final phase uses', () => {
     expect(register.functions(defaults)).toEqual(['read', 'write', 'cas']);
     expect(register.functions({ ...defaults, read: 0, cas: 0 })).toEqual(['read', 'write']);
   });
 });
 
-describe('reserved readers', () => {
-  test('are one for each node when there are two threads for each, and fewer when there are fewer', () => {
-    const at = (concurrency: number): number => readersFor({ concurrency, nodeCount: 5 });
+describe('read-only threads', () => {
+  test('number one per node given two threads per node, and fewer with fewer threads', () => {
+    const at = (concurrency: number): number => countReaders({ concurrency, nodeCount: 5 });
 
     expect([1, 5, 6, 9, 10, 50].map(at)).toEqual([0, 0, 1, 4, 5, 5]);
   });
 
-  test('only read, one at each node, while the others do everything', () => {
+  test('only read, while the other threads use every function', () => {
     const events = mainCalls(run({ answer: store() }));
     const does = (process: number): Set<string> =>
       new Set(functionsOf(events.filter((event) => event.process === process)));
@@ -184,7 +192,7 @@ describe('reserved readers', () => {
 });
 
 test('the final phase reads the newest keys at every node and every key somewhere', () => {
-  const events = run({ most: 5000, answer: store() });
+  const events = run({ maxCalls: 5000, answer: store() });
   const nodes = nodeNames(5);
   const final = invoked(events).filter(({ phase }) => phase === 'final');
   const newest = `k${new Set(mainCalls(events).map(({ call }) => call.key)).size}`;

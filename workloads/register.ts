@@ -1,7 +1,7 @@
 /**
- * One register per key: read, write, and cas. It is Maelstrom's lin-kv (maelstrom.workload.lin-kv) with values that
- * are unique for each key, so that a read names the write that it saw. A cas takes `from` from what the key was last
- * seen to hold, or it would hardly ever swap; one in five is wrong on purpose.
+ * One register per key, with read, write and cas. This is Maelstrom's lin-kv (maelstrom.workload.lin-kv), except that
+ * values are unique per key, so a read identifies the write that it saw. A cas expects the last observed value of its
+ * key, because otherwise it would rarely succeed; one in five deliberately expects a wrong value.
  */
 import { consistencyModels } from 'knossos-ts';
 import { UsageError } from '../src/core/errors.ts';
@@ -14,35 +14,35 @@ import type { OptionValues, Workload, WorkloadPlan } from '../src/generators/wor
 import type { Call } from '../src/protocol/client.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
-const share = (f: string, fallback: number, more = ''): OptionDefinition => ({
+const weightOption = (f: string, fallback: number, more = ''): OptionDefinition => ({
   name: f,
-  summary: `Share of ${f} among the operations, against the other two${more}.`,
+  summary: `Relative weight of ${f} operations${more}.`,
   fallback,
   range: [0, 1000],
   shareOf: f,
 });
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Keys that are in use at once.', fallback: 5, range: [1, 1000] },
+  { name: 'keys', summary: 'Number of keys in use at a time.', fallback: 5, range: [1, 1000] },
   {
     name: 'operations-per-key',
-    summary: 'Operations on a key before a new key replaces it. More make checking slower.',
+    summary: 'Number of operations on a key before it is replaced. Larger values make checking slower.',
     fallback: 200,
     range: [2, 100_000],
   },
-  share('read', 50, '; reserved readers come on top. 0: only the final reads'),
-  share('write', 25),
-  share('cas', 25),
+  weightOption('read', 50, ', not counting read-only clients. With 0, only the final phase reads'),
+  weightOption('write', 25),
+  weightOption('cas', 25),
   {
     name: 'hot-key-fraction',
-    summary: 'Share of the operations that go to one of the keys, from 0 to 1, besides its equal part of the rest.',
+    summary: 'Fraction of the operations that go to one hot key. The rest are spread evenly over all keys.',
     fallback: 0,
     range: [0, 1],
     fractions: true,
   },
 ];
 
-interface Shares {
+interface Weights {
   readonly read: number;
   readonly write: number;
   readonly cas: number;
@@ -50,37 +50,37 @@ interface Shares {
 
 const number = (values: OptionValues, name: string): number => Number(values[name]);
 
-const sharesOf = (values: OptionValues): Shares => ({
+const parseWeights = (values: OptionValues): Weights => ({
   read: number(values, 'read'),
   write: number(values, 'write'),
   cas: number(values, 'cas'),
 });
 
 /**
- * How many threads only read. With two threads for each node or more it is one for each node, so that a node that
- * answers from an old state is caught even while writers there wait. With fewer it is what is left when each node has
- * one thread that does everything; with no more threads than nodes, none.
+ * Returns the number of read-only threads. With at least two threads per node, each node gets one, so that stale reads
+ * are caught even while the writers at that node are blocked. With fewer threads, each node first gets a thread that
+ * uses every function, and only the remaining threads are read-only.
  */
-export const readersFor = ({ concurrency, nodeCount }: Pick<WorkloadPlan, 'concurrency' | 'nodeCount'>): number =>
+export const countReaders = ({ concurrency, nodeCount }: Pick<WorkloadPlan, 'concurrency' | 'nodeCount'>): number =>
   Math.min(nodeCount, Math.max(0, concurrency - nodeCount));
 
-/** What the generator knows of a key. */
+/** The generator's state for one key. */
 interface Register {
-  /** The last value that was issued; they are 1, 2, ... */
+  /** The last value issued. Values count up from 1. */
   readonly issued: number;
-  /** What the key was last seen to hold; null before. */
+  /** The last observed value, or null if none has been observed. */
   readonly seen: number | null;
 }
 
 const unwritten: Register = { issued: 0, seen: null };
 
 interface Settings {
-  readonly shares: Shares;
+  readonly weights: Weights;
   readonly readers: number;
-  readonly hotShare: number;
+  readonly hotFraction: number;
 }
 
-/** Readers and the others share the keys and their budgets, which is why this is one generator and no `reserve`. */
+/** Read-only threads share the keys and their operation budgets with the other threads, so `reserve` cannot be used. */
 class RegisterCalls implements Generator {
   readonly #settings: Settings;
   readonly #keys: KeyRotation<Register>;
@@ -91,30 +91,30 @@ class RegisterCalls implements Generator {
   }
 
   next({ free, random }: GeneratorContext): GeneratorStep {
-    const { shares, readers, hotShare } = this.#settings;
+    const { weights, readers, hotFraction } = this.#settings;
     const thread = random.pick(free);
-    const { key, state } = this.#keys.draw(random, hotShare);
-    const f = thread.index < readers ? 'read' : drawFunction(shares, random);
-    const { call, state: next } = callOf(f, key, state, random);
+    const { key, state } = this.#keys.draw(random, hotFraction);
+    const f = thread.index < readers ? 'read' : drawFunction(weights, random);
+    const { call, state: next } = makeCall(f, key, state, random);
     const rest = new RegisterCalls(this.#settings, this.#keys.use(key, next));
     return { kind: 'call', process: thread.process, call, rest };
   }
 
   update(event: GeneratorEvent): Generator {
     if (event.kind !== 'complete' || event.outcome.type !== 'ok') return this;
-    const seen = seenIn(event.call, event.outcome.value);
+    const seen = observedValue(event.call, event.outcome.value);
     if (seen === null) return this;
     const keys = this.#keys.learn(event.call.key, (state) => (state.seen === seen ? state : { ...state, seen }));
     return keys === this.#keys ? this : new RegisterCalls(this.#settings, keys);
   }
 }
 
-function drawFunction({ read, write, cas }: Shares, random: Random): 'read' | 'write' | 'cas' {
+function drawFunction({ read, write, cas }: Weights, random: Random): 'read' | 'write' | 'cas' {
   const drawn = random.unit() * (read + write + cas);
   return drawn < read ? 'read' : drawn < read + write ? 'write' : 'cas';
 }
 
-function callOf(
+function makeCall(
   f: 'read' | 'write' | 'cas',
   key: string,
   state: Register,
@@ -123,20 +123,20 @@ function callOf(
   if (f === 'read') return { call: { f, key, value: null }, state };
   const value = state.issued + 1;
   const next = { ...state, issued: value };
-  // Before anybody has seen a value of the key there is nothing to swap, so a write takes the turn of the cas.
+  // Until a value has been observed, a cas has nothing to expect, so write instead.
   if (f === 'write' || state.seen === null) return { call: { f: 'write', key, value }, state: next };
-  const from = random.chance(0.2) ? wrong(state, state.seen, random) : state.seen;
+  const from = random.chance(0.2) ? drawWrongValue(state, state.seen, random) : state.seen;
   return { call: { f, key, value: [from, value] }, state: next };
 }
 
-/** An older value, one that is just being written, or 0, which no key ever holds. */
-function wrong({ issued }: Register, seen: number, random: Random): number {
+/** Draws a wrong expected value: an older value, a value still being written, or 0, which no key ever holds. */
+function drawWrongValue({ issued }: Register, seen: number, random: Random): number {
   const other = random.below(issued + 1);
   return other === seen ? 0 : other;
 }
 
-/** What an operation that succeeded says about the state of its key; null where it says nothing. */
-function seenIn({ f, value: input }: Call, output: Json): number | null {
+/** Returns the value of the key as revealed by a successful operation, or null if it reveals none. */
+function observedValue({ f, value: input }: Call, output: Json): number | null {
   if (f === 'write') return input as number;
   if (f === 'read') return output as number | null;
   const { swapped, current } = output as { readonly swapped: boolean; readonly current?: number | null };
@@ -145,17 +145,17 @@ function seenIn({ f, value: input }: Call, output: Json): number | null {
 
 export const register: Workload = {
   name: 'register',
-  summary: 'Reads, writes and compare-and-sets of single keys, which take turns.',
+  summary: 'Reads, writes and compare-and-sets of single keys. Keys are replaced as the run goes on.',
   options,
-  functions: (values) => ['read', ...(['write', 'cas'] as const).filter((f) => sharesOf(values)[f] > 0)],
+  functions: (values) => ['read', ...(['write', 'cas'] as const).filter((f) => parseWeights(values)[f] > 0)],
   check(values) {
-    const { read, write, cas } = sharesOf(values);
+    const { read, write, cas } = parseWeights(values);
     if (read + write + cas === 0)
       throw new UsageError(
-        'The shares of read, write and cas are all 0, so there is nothing to do: raise one of them.',
+        'The weights of read, write and cas are all 0, so there is nothing to run. Set at least one above 0.',
       );
     if (cas > 0 && write === 0)
-      throw new UsageError('A cas has nothing to swap unless something was written: give write a share above 0.');
+      throw new UsageError('cas needs a written value to compare against. Set the weight of write above 0.');
   },
   decides: consistencyModels.map((model) => ({
     model,
@@ -164,11 +164,11 @@ export const register: Workload = {
   })),
   generator(plan) {
     const { values } = plan;
-    const shares = sharesOf(values);
+    const weights = parseWeights(values);
     const settings = {
-      shares,
-      readers: shares.read === 0 ? 0 : readersFor(plan),
-      hotShare: number(values, 'hot-key-fraction'),
+      weights,
+      readers: weights.read === 0 ? 0 : countReaders(plan),
+      hotFraction: number(values, 'hot-key-fraction'),
     };
     const keys = KeyRotation.of(number(values, 'keys'), number(values, 'operations-per-key'), unwritten);
     return new RegisterCalls(settings, keys);

@@ -1,53 +1,55 @@
 /**
- * Sets that only grow, as in Jepsen's set-full test: clients add elements and read whole sets. Every acknowledged element
- * must be present at the end. Elements are unique for each key, so that a read shows exactly which adds it saw. The
- * report counts elements that were lost, that came late, and that disappeared and came back.
+ * Grow-only sets, as in Jepsen's set-full test: clients add elements and read whole sets. Every acknowledged element
+ * must be present at the end. Elements are unique per key, so a read shows exactly which adds it saw. The report counts
+ * the elements that were lost, became visible late, or disappeared and came back.
  */
+import type { Operation, Value } from 'knossos-ts';
+import { pluralize } from '../src/core/format.ts';
 import type { Json } from '../src/core/json.ts';
 import { changesAndReads } from '../src/generators/changes-and-reads.ts';
 import { settledReads } from '../src/generators/settled-reads.ts';
-import type { Workload } from '../src/generators/workload.ts';
+import type { Workload, Settlement } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
-import { readersFor } from './register.ts';
-import { elementsIn, remarksOn, settlementOf } from './set-elements.ts';
+import { countReaders } from './register.ts';
+import { formatRatio, groupByKey, formatValue } from './remarks.ts';
 
 const options: readonly OptionDefinition[] = [
-  { name: 'keys', summary: 'Number of sets that are in use at once.', fallback: 5, range: [1, 1000] },
+  { name: 'keys', summary: 'Number of sets in use at a time.', fallback: 5, range: [1, 1000] },
   {
     name: 'operations-per-key',
-    summary: 'Operations on a set before a new set replaces it. More make checking slower.',
+    summary: 'Number of operations on a set before it is replaced. Larger values make checking slower.',
     fallback: 100,
     range: [2, 1000],
   },
   {
     name: 'read-fraction',
-    summary: 'Share of the operations that read a set, from 0 to 1; the others add. Reserved readers come on top.',
+    summary: 'Fraction of the operations that are reads, not counting read-only clients. The rest are adds.',
     fallback: 0.3,
     range: [0, 0.95],
     fractions: true,
   },
 ];
 
-const operations = ['add', 'elements'];
+const functions = ['add', 'elements'];
 
 export const set: Workload = {
   name: 'set',
-  summary: 'Adds of elements to sets, and reads of whole sets; every acknowledged element must be present at the end.',
+  summary: 'Adds elements to sets and reads whole sets. Every acknowledged element must be present at the end.',
   options,
-  functions: () => operations,
+  functions: () => functions,
   decides: [
-    { model: 'linearizable', dataModel: 'set', operations },
-    { model: 'eventual', dataModel: 'set', operations },
+    { model: 'linearizable', dataModel: 'set', operations: functions },
+    { model: 'eventual', dataModel: 'set', operations: functions },
   ],
-  remarks: (history, _values, finalFrom = Infinity) => remarksOn(elementsIn(history, finalFrom)),
-  settlement: (history, finalFrom) => settlementOf(elementsIn(history, finalFrom)),
+  remarks: (history, _values, finalFrom = Infinity) => describeElements(classifyElements(history, finalFrom)),
+  settlement: (history, finalFrom) => checkConvergence(classifyElements(history, finalFrom)),
   generator(plan) {
     const { values } = plan;
     return changesAndReads({
       keys: Number(values['keys']),
       operationsPerKey: Number(values['operations-per-key']),
-      readShare: Number(values['read-fraction']),
-      readers: values['read-fraction'] === 0 ? 0 : readersFor(plan),
+      readFraction: Number(values['read-fraction']),
+      readers: values['read-fraction'] === 0 ? 0 : countReaders(plan),
       read: 'elements',
       change: { f: 'add', input: (count) => count },
     });
@@ -66,3 +68,116 @@ export const set: Workload = {
     });
   },
 };
+
+/**
+ * The outcome for one element. An element is known once its add has been acknowledged or a read has returned it, and
+ * every read that starts later should return it.
+ *
+ * - `lost`: missing from the final read of every node.
+ * - `missing`: missing from the final reads of some nodes.
+ * - `late`: present in the final reads, but missing from an earlier read that started after it was known.
+ * - `reappeared`: like `late`, but a read had already returned it before it went missing.
+ * - `invented`: returned by a read, although it cannot have been added.
+ * - `unread`: no read started after it was known.
+ */
+type ElementStatus = 'present' | 'lost' | 'missing' | 'late' | 'reappeared' | 'invented' | 'unread';
+
+interface Element {
+  readonly key: Value;
+  readonly value: Value;
+  readonly status: ElementStatus;
+}
+
+interface Read {
+  readonly called: number;
+  readonly returned: number;
+  readonly node: string;
+  readonly present: ReadonlySet<Value>;
+}
+
+/** Classifies every known element. `finalFrom` is the history index at which the final reads started. */
+function classifyElements(history: readonly Operation[], finalFrom: number): readonly Element[] {
+  const byKey = groupByKey(history);
+  return [...byKey].flatMap(([key, own]) =>
+    classifySet(own, finalFrom).map(([value, status]) => ({ key, value, status })),
+  );
+}
+
+function classifySet(
+  operations: readonly Operation[],
+  finalFrom: number,
+): readonly (readonly [Value, ElementStatus])[] {
+  const reads = operations.filter(({ f, type }) => f === 'elements' && type === 'ok').map(toRead);
+  const added = new Set<Value>();
+  /** The history index at which each element became known. */
+  const known = new Map<Value, number>();
+  for (const { f, type, input, returned } of operations) {
+    if (f !== 'add' || type === 'fail') continue;
+    added.add(input);
+    if (type === 'ok') known.set(input, returned);
+  }
+  for (const { present, returned } of reads)
+    for (const value of present) known.set(value, Math.min(returned, known.get(value) ?? Infinity));
+  return [...known].map(([value, since]) => {
+    const status = added.has(value) ? classify(value, since, reads, finalFrom) : 'invented';
+    return [value, status];
+  });
+}
+
+const toRead = ({ called, returned, process, node, output }: Operation): Read => ({
+  called,
+  returned,
+  node: node ?? `process ${process}`,
+  present: new Set(output as readonly Value[]),
+});
+
+/** `reads` must be ordered by their start. */
+function classify(value: Value, since: number, reads: readonly Read[], finalFrom: number): ElementStatus {
+  const later = reads.filter(({ called }) => called > since);
+  const lacking = later.filter(({ present }) => !present.has(value));
+  if (lacking.length === 0) return later.length === 0 ? 'unread' : 'present';
+  const final = later.filter(({ called }) => called > finalFrom);
+  const last = [...new Map(final.map((read) => [read.node, read.present.has(value)])).values()];
+  if (last.includes(false)) return last.includes(true) ? 'missing' : 'lost';
+  const shown = reads.find(({ present }) => present.has(value))?.returned ?? Infinity;
+  return lacking.some(({ called }) => called > shown) ? 'reappeared' : 'late';
+}
+
+function describeElements(elements: readonly Element[]): readonly string[] {
+  const read = elements.filter(({ status }) => status !== 'unread');
+  if (read.length === 0) return ['No set was read after an element had been added.'];
+  const sentences = (Object.keys(descriptions) as (keyof typeof descriptions)[]).flatMap((status) => {
+    const affected = read.filter((element) => element.status === status);
+    return affected.length === 0 ? [] : [`${describeAnomaly(status, affected, read.length)}.`];
+  });
+  return sentences.length > 0
+    ? sentences
+    : [`Every known element appeared in all later reads of its set (${pluralize(read.length, 'element')}).`];
+}
+
+const descriptions = {
+  lost: 'lost (absent from all final reads)',
+  missing: 'missing from the final reads of some nodes',
+  reappeared: 'read, then missing, then read again',
+  late: 'added but not visible until later',
+  invented: 'read but never added',
+} as const;
+
+function describeAnomaly(status: keyof typeof descriptions, affected: readonly Element[], total: number): string {
+  const [first] = affected;
+  const verb = affected.length === 1 ? 'was' : 'were';
+  const example = first === undefined ? '' : `, for example ${formatValue(first.value)} in ${formatValue(first.key)}`;
+  return `${formatRatio(affected.length, total, 'element')} ${verb} ${descriptions[status]}${example}`;
+}
+
+function checkConvergence(elements: readonly Element[]): Settlement {
+  const read = elements.filter(({ status }) => status !== 'unread');
+  if (read.length === 0) return { valid: 'unknown', summary: 'no set was read after an element had been added' };
+  const anomalies = (['lost', 'missing', 'invented'] as const).flatMap((status) => {
+    const affected = read.filter((element) => element.status === status);
+    return affected.length === 0 ? [] : [describeAnomaly(status, affected, read.length)];
+  });
+  const [first] = anomalies;
+  if (first !== undefined) return { valid: false, summary: first };
+  return { valid: true, summary: `every known element reached all nodes (${pluralize(read.length, 'element')})` };
+}

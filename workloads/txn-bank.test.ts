@@ -4,7 +4,7 @@ import type { Json } from '../src/core/json.ts';
 import { nodeNames } from '../src/core/ids.ts';
 import { milliseconds } from '../src/core/time.ts';
 import { homeOf } from '../src/generators/interpreter.ts';
-import { info, invoked, ok, play, type Played } from '../src/generators/testing/play.ts';
+import { info, invoked, ok, play, type PlayedEvent } from '../src/generators/testing/play.ts';
 import type { OptionValues } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { Outcome } from '../src/protocol/outcomes.ts';
@@ -14,7 +14,7 @@ const defaults: OptionValues = Object.fromEntries(txnBank.options.map(({ name, f
 
 type Part = readonly [f: 'r' | 'w' | 'c', key: string, value: Json];
 
-/** A store that carries out each operation at once. */
+/** A store that applies each operation atomically. */
 function store(): (call: Call) => Outcome {
   const held = new Map<string, { readonly value: Json; readonly version: number }>();
   const at = (key: string) => held.get(key) ?? { value: null, version: 0 };
@@ -30,7 +30,7 @@ function store(): (call: Call) => Outcome {
   };
 }
 
-function run(values: OptionValues = {}, answer: (call: Call) => Outcome = store()): Played[] {
+function run(values: OptionValues = {}, answer: (call: Call) => Outcome = store()): PlayedEvent[] {
   const plan = {
     values: { ...defaults, ...values },
     rate: 100,
@@ -39,18 +39,18 @@ function run(values: OptionValues = {}, answer: (call: Call) => Outcome = store(
     concurrency: 10,
   };
   const [main, final] = [txnBank.generator(plan), txnBank.final(plan)];
-  const takes = (_call: Call, random: { below(end: number): number }) => milliseconds(1 + random.below(20));
-  return play({ main, final, nodeCount: 5, concurrency: 10, most: 3000, seed: 1, answer, takes });
+  const latency = (_call: Call, random: { below(end: number): number }) => milliseconds(1 + random.below(20));
+  return play({ main, final, nodeCount: 5, concurrency: 10, maxCalls: 3000, seed: 1, answer, latency });
 }
 
-const partsOf = ({ call }: Played): readonly Part[] =>
+const partsOf = ({ call }: PlayedEvent): readonly Part[] =>
   call.f === 'txn' ? (call.value as unknown as readonly Part[]) : [];
-const writesOf = (event: Played): readonly Part[] => partsOf(event).filter(([f]) => f === 'w');
-const isSaid = ({ outcome }: Played, committed: boolean): boolean =>
+const writesOf = (event: PlayedEvent): readonly Part[] => partsOf(event).filter(([f]) => f === 'w');
+const hasOutcome = ({ outcome }: PlayedEvent, committed: boolean): boolean =>
   outcome?.type === 'ok' && JSON.stringify(outcome.value).includes(`"committed":${committed}`);
 
-/** As the harness records it. */
-const historyOf = (events: readonly Played[]): HistoryEvent[] =>
+/** Converts events to a history, as the harness would record it. */
+const historyOf = (events: readonly PlayedEvent[]): HistoryEvent[] =>
   events.map(({ at, kind, process, call, outcome }, index) => ({
     index,
     time: at,
@@ -73,32 +73,32 @@ test('every write names the version that it replaces, and no balance is written 
   }
 });
 
-test('most transfers are committed, some come too late, and nobody ever owes money', () => {
+test('most transfers commit, some conflict, and no balance is ever negative', () => {
   const ended = run().filter((event) => event.kind === 'complete' && writesOf(event).length > 0);
   const balances = ended.flatMap((event) =>
     writesOf(event).map(([, , value]) => (value as { balance: number }).balance),
   );
 
-  expect(ended.filter((event) => isSaid(event, true)).length / ended.length).toBeGreaterThan(0.5);
-  expect(ended.filter((event) => isSaid(event, false)).length).toBeGreaterThan(10);
+  expect(ended.filter((event) => hasOutcome(event, true)).length / ended.length).toBeGreaterThan(0.5);
+  expect(ended.filter((event) => hasOutcome(event, false)).length).toBeGreaterThan(10);
   expect(Math.min(...balances)).toBeGreaterThanOrEqual(0);
 });
 
-test('on a store of one copy its histories are strictly serializable, and the total never changes', () => {
+test('on a single-copy store, histories are strictly serializable and the total never changes', () => {
   const events = historyOf(run());
   const { verdicts } = checkTransactions(events);
 
   expect(transactionModels.map((model) => verdicts.get(model)?.valid)).toEqual([true, true, true]);
   expect(txnBank.remarks?.(pairOperations(events), defaults)).toEqual([
-    expect.stringMatching(/^The total of all accounts was 500 whenever it was read, \d+ times\.$/u),
+    expect.stringMatching(/^The total balance was 500 in all \d+ reads of all accounts\.$/u),
   ]);
 });
 
 test('a wrong total is reported, with the process that read it and the time', () => {
-  const sight = (balance: number): Json => ({ value: { balance, id: balance }, version: 1 });
+  const readResult = (balance: number): Json => ({ value: { balance, id: balance }, version: 1 });
   const parts: Json = [
-    ['r', 'alice', sight(100)],
-    ['r', 'bob', sight(70)],
+    ['r', 'alice', readResult(100)],
+    ['r', 'bob', readResult(70)],
   ];
   const call = { process: 3, f: 'txn', key: null } as const;
   const events: HistoryEvent[] = [
@@ -127,7 +127,7 @@ test('a wrong total is reported, with the process that read it and the time', ()
   `);
 });
 
-test('one process opens all accounts, and another one tries again when the outcome is unknown', () => {
+test('one process opens all accounts, and another retries if the outcome is unknown', () => {
   const openings = (answer?: (call: Call) => Outcome): number =>
     invoked(run({}, answer)).filter((event) => writesOf(event).length === 5).length;
   const real = store();
@@ -143,7 +143,7 @@ test('one process opens all accounts, and another one tries again when the outco
   expect(openings(lost)).toBeLessThanOrEqual(2);
 });
 
-test('in the end every account, and all of them at once, are read at every node, and nothing is written', () => {
+test('the final phase reads each account, and all accounts together, at every node and writes nothing', () => {
   const final = invoked(run()).filter(({ phase }) => phase === 'final');
   const places = new Set(final.map(({ call, process }) => `${call.f} ${call.key} ${homeOf(process, nodeNames(5))}`));
 
@@ -151,7 +151,7 @@ test('in the end every account, and all of them at once, are read at every node,
   expect(final.flatMap(writesOf)).toEqual([]);
 });
 
-test('it has as many accounts as are asked for, and readers only read', () => {
+test('uses the requested number of accounts, and read-only threads never write', () => {
   const events = invoked(run({ accounts: 3 }));
   const keys = new Set(events.flatMap((event) => [...partsOf(event).map(([, key]) => key), event.call.key]));
   expect([...keys].toSorted()).toEqual(['', 'alice', 'bob', 'carol']);

@@ -1,11 +1,13 @@
 /**
- * A bank, as in Jepsen's bank test: transfers between accounts, and reads of one account or of all. A transfer is one
- * transaction that compares the versions of both accounts and writes both balances. So every write names the version
- * that it replaces, and a search for cycles decides whether the history is strictly serializable (Kingsbury & Alvaro,
- * "Elle", VLDB 2020). The report also checks that the total never changes, which is easy to understand but not
- * sufficient: a history can be wrong with the right total. Balances carry ids, so that no two writes are equal.
+ * A bank, as in Jepsen's bank test: transfers between accounts, and reads of one account or all accounts. A transfer is
+ * one transaction that compares the versions of both accounts and writes both balances. Every write therefore names the
+ * version that it replaces, and a cycle search determines whether the history is strictly serializable (Kingsbury &
+ * Alvaro, "Elle", VLDB 2020). The report also checks that the total never changes. That check is easy to understand but
+ * not sufficient, because an invalid history can still have the right total. Balances carry ids, so that no two writes
+ * are equal.
  */
 import { type Operation, transactionModels } from 'knossos-ts';
+import { pluralize } from '../src/core/format.ts';
 import { type ProcessId, noKey } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
 import type { Random } from '../src/core/random.ts';
@@ -14,7 +16,8 @@ import type { Generator, GeneratorContext, GeneratorEvent, GeneratorStep } from 
 import type { OptionValues, Workload } from '../src/generators/workload.ts';
 import type { Call } from '../src/protocol/client.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
-import { readersFor } from './register.ts';
+import { countReaders } from './register.ts';
+import { formatRatio } from './remarks.ts';
 
 const owners = [
   'alice',
@@ -34,29 +37,26 @@ const owners = [
 const options: readonly OptionDefinition[] = [
   {
     name: 'accounts',
-    summary: 'Number of accounts; all are in use all the time.',
+    summary: 'Number of accounts. All are in use for the whole run.',
     fallback: 5,
     range: [2, owners.length],
   },
   { name: 'balance', summary: 'Initial balance of each account.', fallback: 100, range: [1, 1_000_000] },
   {
     name: 'read',
-    summary: 'Share of reads of one account among the operations; reserved readers come on top.',
+    summary: 'Relative weight of single-account reads, not counting read-only clients.',
     fallback: 20,
     range: [0, 1000],
   },
-  { name: 'audit', summary: 'Share of transactions that read all accounts.', fallback: 20, range: [0, 1000] },
-  { name: 'transfer', summary: 'Share of transfers between two accounts.', fallback: 60, range: [1, 1000] },
+  { name: 'audit', summary: 'Relative weight of transactions that read all accounts.', fallback: 20, range: [0, 1000] },
+  { name: 'transfer', summary: 'Relative weight of transfers between two accounts.', fallback: 60, range: [1, 1000] },
 ];
 
 const operations = ['read', 'txn'];
 
 const accountsOf = (values: OptionValues): readonly string[] => owners.slice(0, Number(values['accounts']));
 
-/**
- * What the generator knows of an account: the latest version that it has seen, and the balance of that version, or null
- * if unknown.
- */
+/** The latest version of an account that the generator has seen, and the balance at that version (null if unknown). */
 interface Account {
   readonly version: number;
   readonly balance: number | null;
@@ -64,17 +64,17 @@ interface Account {
 
 interface Settings {
   readonly accounts: readonly string[];
-  readonly first: number;
-  readonly shares: { readonly read: number; readonly audit: number; readonly transfer: number };
+  readonly initialBalance: number;
+  readonly weights: { readonly read: number; readonly audit: number; readonly transfer: number };
   readonly readers: number;
 }
 
 interface State {
-  /** By account. Accounts that no operation has seen open are missing. */
+  /** The state of each account. An account is missing until some operation has seen it open. */
   readonly known: ReadonlyMap<string, Account>;
   /** The process that is opening the accounts. */
   readonly opener: ProcessId | null;
-  /** The last id that was given to a balance. */
+  /** The last id issued for a balance. */
   readonly issued: number;
 }
 
@@ -94,7 +94,7 @@ class BankCalls implements Generator {
   }
 
   next({ free, random }: GeneratorContext): GeneratorStep {
-    const { accounts, readers, shares } = this.#settings;
+    const { accounts, readers, weights } = this.#settings;
     const { process, index } = random.pick(free);
     const call = (chosen: Call, state: State = this.#state): GeneratorStep => ({
       kind: 'call',
@@ -104,7 +104,7 @@ class BankCalls implements Generator {
     });
     if (this.#state.known.size === 0 && this.#state.opener === null && index >= readers)
       return call(...this.#open(process));
-    const { read: reading, audit, transfer } = shares;
+    const { read: reading, audit, transfer } = weights;
     const drawn = random.unit() * (reading + audit + (index < readers ? 0 : transfer));
     if (drawn >= reading + audit && this.#state.known.size > 0) return call(...this.#transfer(random));
     return call(drawn < reading ? read(random.pick(accounts)) : readAll(accounts));
@@ -114,59 +114,63 @@ class BankCalls implements Generator {
     if (event.kind !== 'complete') return this;
     const opener = event.process === this.#state.opener ? null : this.#state.opener;
     const known = new Map(this.#state.known);
-    for (const [key, account] of learned(event)) {
+    for (const [key, account] of observedAccounts(event)) {
       const before = known.get(key);
-      if (before === undefined || account.version > before.version || isMoreKnown(account, before))
+      if (before === undefined || account.version > before.version || addsBalance(account, before))
         known.set(key, account);
     }
     return new BankCalls(this.#settings, { ...this.#state, known, opener });
   }
 
-  /** Opens all accounts. A second attempt is refused, since the versions are not 0 any more. */
+  /** Opens all accounts. A second attempt does not commit, because the versions are no longer 0. */
   #open(process: ProcessId): [Call, State] {
-    const { accounts, first } = this.#settings;
+    const { accounts, initialBalance } = this.#settings;
     const { issued } = this.#state;
     const compares = accounts.map((key): Part => ['c', key, 0]);
-    const writes = accounts.map((key, place): Part => ['w', key, { balance: first, id: issued + place + 1 }]);
+    const writes = accounts.map((key, position): Part => [
+      'w',
+      key,
+      { balance: initialBalance, id: issued + position + 1 },
+    ]);
     return [txn([...compares, ...writes]), { ...this.#state, opener: process, issued: issued + accounts.length }];
   }
 
-  /** Transfers between two random accounts if both balances are known; otherwise reads the two. */
+  /** Transfers money between two random accounts. Reads both instead if a balance is unknown or the source is empty. */
   #transfer(random: Random): [Call, State] {
     const [from = '', to = ''] = random.shuffle(this.#settings.accounts);
-    const [giver, taker] = [from, to].map((key) => this.#state.known.get(key));
-    if (giver?.balance == null || taker?.balance == null || giver.balance === 0)
+    const [source, target] = [from, to].map((key) => this.#state.known.get(key));
+    if (source?.balance == null || target?.balance == null || source.balance === 0)
       return [readAll([from, to]), this.#state];
-    const amount = 1 + random.below(Math.min(giver.balance, 20));
+    const amount = 1 + random.below(Math.min(source.balance, 20));
     const { issued } = this.#state;
     const parts: readonly Part[] = [
-      ['c', from, giver.version],
-      ['c', to, taker.version],
-      ['w', from, { balance: giver.balance - amount, id: issued + 1 }],
-      ['w', to, { balance: taker.balance + amount, id: issued + 2 }],
+      ['c', from, source.version],
+      ['c', to, target.version],
+      ['w', from, { balance: source.balance - amount, id: issued + 1 }],
+      ['w', to, { balance: target.balance + amount, id: issued + 2 }],
     ];
     return [txn(parts), { ...this.#state, issued: issued + 2 }];
   }
 }
 
-const isMoreKnown = (one: Account, other: Account): boolean =>
+const addsBalance = (one: Account, other: Account): boolean =>
   one.version === other.version && one.balance !== null && other.balance === null;
 
 interface Balance {
   readonly balance: number;
 }
 
-/** What a successful transaction shows about the accounts. */
-function learned({ call, ...event }: GeneratorEvent): readonly (readonly [key: string, Account])[] {
+/** Returns the account states that a completed transaction reveals. */
+function observedAccounts({ call, ...event }: GeneratorEvent): readonly (readonly [key: string, Account])[] {
   if (event.kind !== 'complete' || event.outcome.type !== 'ok' || call.f !== 'txn') return [];
-  const said = event.outcome.value as {
+  const result = event.outcome.value as {
     readonly committed: boolean;
     readonly parts?: readonly Part[];
     readonly current?: readonly Part[];
   };
-  if (!said.committed)
-    return (said.current ?? []).map(([, key, version]) => [key, { version: Number(version), balance: null }]);
-  const parts = said.parts ?? [];
+  if (!result.committed)
+    return (result.current ?? []).map(([, key, version]) => [key, { version: Number(version), balance: null }]);
+  const parts = result.parts ?? [];
   return parts.flatMap(([f, key, value]): (readonly [string, Account])[] => {
     if (f === 'c') return [];
     if (f === 'w') {
@@ -180,20 +184,20 @@ function learned({ call, ...event }: GeneratorEvent): readonly (readonly [key: s
 
 export const txnBank: Workload = {
   name: 'txn-bank',
-  summary: 'Transfers between accounts, as transactions over two keys, and reads of one account or of all.',
+  summary: 'Transfers between accounts, as two-key transactions, and reads of one account or all accounts.',
   options,
   functions: () => operations,
   decides: transactionModels.map((model) => ({ model, dataModel: 'versioned-registers', operations })),
-  remarks: (history, values) => totals(history, accountsOf(values).length, Number(values['balance'])),
+  remarks: (history, values) => checkTotals(history, accountsOf(values).length, Number(values['balance'])),
   generator(plan) {
     const { values } = plan;
     const number = (name: string): number => Number(values[name]);
-    const shares = { read: number('read'), audit: number('audit'), transfer: number('transfer') };
+    const weights = { read: number('read'), audit: number('audit'), transfer: number('transfer') };
     const settings = {
       accounts: accountsOf(values),
-      first: number('balance'),
-      shares,
-      readers: shares.read + shares.audit === 0 ? 0 : readersFor(plan),
+      initialBalance: number('balance'),
+      weights,
+      readers: weights.read + weights.audit === 0 ? 0 : countReaders(plan),
     };
     return new BankCalls(settings, { known: new Map(), opener: null, issued: 0 });
   },
@@ -203,27 +207,29 @@ export const txnBank: Workload = {
   },
 };
 
-/** Every read of all accounts, once they are open, must find the same total. */
-function totals(history: readonly Operation[], accounts: number, first: number): readonly string[] {
-  const expected = accounts * first;
+/** Checks that every read of all accounts, once they are open, sees the same total. */
+function checkTotals(history: readonly Operation[], accounts: number, initialBalance: number): readonly string[] {
+  const expected = accounts * initialBalance;
   const sums = history.flatMap((operation) => {
-    const sum = operation.f === 'txn' && operation.type === 'ok' ? totalIn(operation, accounts) : null;
+    const sum = operation.f === 'txn' && operation.type === 'ok' ? sumBalances(operation, accounts) : null;
     return sum === null ? [] : [{ sum, operation }];
   });
-  if (sums.length === 0) return ['Nobody has read all accounts at once.'];
+  if (sums.length === 0) return ['No transaction read all accounts.'];
   const wrong = sums.filter(({ sum }) => sum !== expected);
-  const [worst] = wrong;
-  if (worst === undefined)
-    return [`The total of all accounts was ${expected} whenever it was read, ${sums.length} times.`];
-  const { process, invokedAt } = worst.operation;
+  const [example] = wrong;
+  if (example === undefined)
+    return [
+      `The total balance was ${expected} in ${sums.length === 1 ? 'the only read' : `all ${pluralize(sums.length, 'read')}`} of all accounts.`,
+    ];
+  const { process, invokedAt } = example.operation;
   return [
-    `The total of all accounts is ${expected}, but ${wrong.length} of ${sums.length} times that it was read it was not: ` +
-      `process ${process} found ${worst.sum} at ${(invokedAt / 1e9).toFixed(2)} s.`,
+    `The total balance should be ${expected}, but ${formatRatio(wrong.length, sums.length, 'read')} of all accounts saw a different total: ` +
+      `process ${process} read ${example.sum} at ${(invokedAt / 1e9).toFixed(2)} s.`,
   ];
 }
 
-/** Null if the operation did not read all accounts, or found none. */
-function totalIn({ output }: Operation, accounts: number): number | null {
+/** Returns the sum of the balances, or null if the operation did not read all accounts or none was open. */
+function sumBalances({ output }: Operation, accounts: number): number | null {
   const { parts = [] } = output as unknown as { readonly parts?: readonly Part[] };
   const balances = parts.flatMap(([f, , seen]) =>
     f === 'r' ? [(seen as { value: Balance | null } | null)?.value ?? null] : [],

@@ -1,6 +1,6 @@
 /**
- * Changes and reads of a few objects at a time, such as sets or counters. Each object has its own key, which a new one
- * replaces after a number of operations, so that histories stay short enough to check.
+ * Generates updates and reads of a few objects at a time, such as sets or counters. Each object has its own key and is
+ * replaced after a fixed number of operations, so that its history stays short enough to check.
  */
 import type { Json } from '../core/json.ts';
 import type { Random } from '../core/random.ts';
@@ -11,20 +11,20 @@ export interface ChangesAndReadsPlan {
   /** Number of objects that are in use at once. */
   readonly keys: number;
   readonly operationsPerKey: number;
-  /** From 0 to 1. */
-  readonly readShare: number;
+  /** Fraction of the operations that are reads, on threads that also update. */
+  readonly readFraction: number;
   /** Number of threads that only read. */
   readonly readers: number;
   /** The function that reads an object. */
   readonly read: string;
-  /** The function that changes an object, and the input of its n-th call for that object, counted from 1. */
+  /** The function that updates an object, and the input for its `count`-th update, starting at 1. */
   readonly change: { readonly f: string; readonly input: (count: number, random: Random) => Json };
 }
 
 export const changesAndReads = (plan: ChangesAndReadsPlan): Generator =>
   new ChangesAndReads(plan, KeyRotation.of(plan.keys, plan.operationsPerKey, 0));
 
-/** The state of a key is the number of changes that were issued for it. */
+/** The state of a key is the number of updates issued for it. */
 class ChangesAndReads implements Generator {
   readonly #plan: ChangesAndReadsPlan;
   readonly #keys: KeyRotation<number>;
@@ -35,10 +35,10 @@ class ChangesAndReads implements Generator {
   }
 
   next({ free, random }: GeneratorContext): GeneratorStep {
-    const { readShare, readers, read, change } = this.#plan;
+    const { readFraction, readers, read, change } = this.#plan;
     const { index, process } = random.pick(free);
     const { key, state: issued } = this.#keys.draw(random, 0);
-    const reads = index < readers || random.chance(readShare);
+    const reads = index < readers || random.chance(readFraction);
     const count = reads ? issued : issued + 1;
     const call = reads ? { f: read, key, value: null } : { f: change.f, key, value: change.input(count, random) };
     return { kind: 'call', process, call, rest: new ChangesAndReads(this.#plan, this.#keys.use(key, count)) };

@@ -1,15 +1,13 @@
 import { expect, test } from 'vitest';
-import type { NodeId } from '../core/ids.ts';
-import { nodeNames } from '../core/ids.ts';
+import { type NodeId, nodeNames } from '../core/ids.ts';
 import { nanoseconds } from '../core/time.ts';
-import type { Generator } from './generator.ts';
+import { calls } from './calls.ts';
+import { sequence, limit } from './combinators.ts';
 import { finalReads, type FinalReadsPlan } from './final-reads.ts';
+import type { Generator } from './generator.ts';
 import { homeOf } from './interpreter.ts';
 import { keyName } from './key-rotation.ts';
-import { sequence } from './sequence.ts';
-import { limit } from './limit.ts';
-import { calls } from './calls.ts';
-import { fail, invoked, ok, play, type Scene } from './testing/play.ts';
+import { fail, invoked, ok, play, type PlayOptions } from './testing/play.ts';
 
 /** Writes each of k1 to k`count` once. */
 const writes = (count: number): Generator =>
@@ -24,10 +22,10 @@ const writes = (count: number): Generator =>
 
 const nodes = nodeNames(3);
 
-/** The keys that each node was asked for, in order. */
-function readAt(keys: number, plan: FinalReadsPlan, scene: Partial<Scene> = {}): ReadonlyMap<NodeId, string[]> {
+/** Returns the keys read at each node, in order. */
+function readAt(keys: number, plan: FinalReadsPlan, options: Partial<PlayOptions> = {}): ReadonlyMap<NodeId, string[]> {
   const events = invoked(
-    play({ main: writes(keys), final: finalReads(plan), nodeCount: 3, concurrency: 6, ...scene }),
+    play({ main: writes(keys), final: finalReads(plan), nodeCount: 3, concurrency: 6, ...options }),
   ).filter(({ phase }) => phase === 'final');
   for (const { call } of events) expect(call).toEqual({ f: 'read', key: call.key, value: null });
   return new Map(
@@ -38,7 +36,7 @@ function readAt(keys: number, plan: FinalReadsPlan, scene: Partial<Scene> = {}):
   );
 }
 
-test('every node is asked for the newest keys and the same sample, and every key is read at least once', () => {
+test('the newest keys and the same sample are read at every node, and every key is read at least once', () => {
   const byNode = readAt(20, { newest: 4, sample: 3, repeats: 0 });
 
   const everywhere = (byNode.get(nodes[0] as NodeId) ?? []).filter((key) =>
@@ -51,7 +49,7 @@ test('every node is asked for the newest keys and the same sample, and every key
   expect(new Set(all).size).toBe(20);
 });
 
-test('with few keys, every node is asked for each of them once', () => {
+test('with few keys, each key is read once at every node', () => {
   const byNode = readAt(2, { newest: 4, sample: 3, repeats: 0 });
 
   for (const keys of byNode.values()) expect(keys).toEqual(['k1', 'k2']);
@@ -61,12 +59,12 @@ test('without keys there is nothing to read', () => {
   expect([...readAt(0, { newest: 4, sample: 3, repeats: 0 }).values()].flat()).toEqual([]);
 });
 
-test('a failed read is repeated at the same node, until the budget of that node is used up', () => {
+test("a failed read is retried at the same node until that node's retry budget is used up", () => {
   const byNode = readAt(
     2,
     { newest: 4, sample: 0, repeats: 3 },
     {
-      takes: (_, random) => nanoseconds(1 + random.below(9)),
+      latency: (_, random) => nanoseconds(1 + random.below(9)),
       answer: (call, process) => (call.f === 'read' && homeOf(process, nodes) === 'n2' ? fail : ok(1)),
     },
   );

@@ -1,8 +1,8 @@
 /**
- * Reads at the end of a run, after every fault has healed, to find acknowledged writes that were lost. Every node is
- * asked for the newest keys and for a sample of the older ones. Every other key is read once, at one of the nodes. A
- * failed read is repeated, within a budget. The keys are those of a key rotation, observed during the main phase. A
- * workload that knows its keys uses `readEverywhere` instead.
+ * Final reads run after every fault has healed, to find acknowledged writes that were lost. The newest keys and a
+ * sample of older keys are read at every node. Every other key is read once, at one node. Failed reads are retried, up
+ * to a budget. The keys come from a key rotation and are observed during the main phase; a workload with fixed keys
+ * uses `readEverywhere` instead.
  */
 import { type NodeId, noKey } from '../core/ids.ts';
 import type { Call } from '../protocol/client.ts';
@@ -14,9 +14,9 @@ export interface FinalReadsPlan {
   readonly newest: number;
   /** Number of older keys that are read at every node. */
   readonly sample: number;
-  /** Number of failed reads that are repeated, per node. */
+  /** Maximum number of retries of failed reads, per node. */
   readonly repeats: number;
-  /** The function that reads a key. Default: `read`. `txn`: a transaction that reads the list. */
+  /** The function that reads a key (default `read`). With `txn`, each key is read in a transaction of its own. */
   readonly f?: string;
 }
 
@@ -26,7 +26,7 @@ export const finalReads = (plan: FinalReadsPlan): Generator => new KeyTracker(pl
 export const readEverywhere = (calls: readonly Call[], repeats: number): Generator => ({
   next: (context) =>
     new KeyReader(
-      nodesOf(context).map((node) => ({ node, calls, next: 0, repeats })),
+      homeNodes(context).map((node) => ({ node, calls, next: 0, repeats })),
       new Map(),
     ).next(context),
 });
@@ -43,11 +43,11 @@ export const readAt = (reads: readonly { readonly node: NodeId; readonly call: C
     new Map(),
   );
 
-/** Its key, or those of the parts of a transaction. */
-const keysIn = ({ key, value }: Call): readonly string[] =>
+/** Returns the key of a call, or the keys of all parts of a transaction. */
+const keysOfCall = ({ key, value }: Call): readonly string[] =>
   key === noKey && Array.isArray(value) ? value.map((part) => (part as readonly [f: string, key: string])[1]) : [key];
 
-const nodesOf = ({ threads }: GeneratorContext): readonly NodeId[] => [
+const homeNodes = ({ threads }: GeneratorContext): readonly NodeId[] => [
   ...new Set(threads.map((thread) => thread.home)),
 ];
 
@@ -63,7 +63,7 @@ class KeyTracker implements Generator {
 
   update(event: GeneratorEvent): Generator {
     if (event.kind !== 'invoke') return this;
-    const number = Math.max(0, ...keysIn(event.call).map(keyNumber));
+    const number = Math.max(0, ...keysOfCall(event.call).map(keyNumber));
     return number > this.#newest ? new KeyTracker(this.#plan, number) : this;
   }
 
@@ -73,16 +73,16 @@ class KeyTracker implements Generator {
 
   #queues(context: GeneratorContext): readonly Queue[] {
     const { newest, sample, repeats, f = 'read' } = this.#plan;
-    const readOf = (key: string): Call =>
+    const makeRead = (key: string): Call =>
       f === 'txn' ? { f, key: noKey, value: [['read', key, null]] } : { f, key, value: null };
-    const nodes = nodesOf(context);
+    const nodes = homeNodes(context);
     const known = Array.from({ length: this.#newest }, (_, index) => keyName(index + 1));
     const older = context.random.shuffle(known.slice(0, Math.max(0, known.length - newest)));
     const forAll = [...known.slice(-newest), ...older.slice(0, sample)];
     const once = older.slice(sample);
-    return nodes.map((node, place) => ({
+    return nodes.map((node, position) => ({
       node,
-      calls: [...forAll, ...once.filter((_, index) => index % nodes.length === place)].map(readOf),
+      calls: [...forAll, ...once.filter((_, index) => index % nodes.length === position)].map(makeRead),
       next: 0,
       repeats,
     }));
@@ -99,7 +99,7 @@ interface Queue {
 
 class KeyReader implements Generator {
   readonly #queues: readonly Queue[];
-  /** By thread: the index of the queue of its current or last read. */
+  /** Maps each thread to the queue index of its current or last read. */
   readonly #source: ReadonlyMap<number, number>;
 
   constructor(queues: readonly Queue[], source: ReadonlyMap<number, number>) {
@@ -108,37 +108,37 @@ class KeyReader implements Generator {
   }
 
   next(context: GeneratorContext): GeneratorStep {
-    for (const [place, queue] of this.#queues.entries()) {
+    for (const [position, queue] of this.#queues.entries()) {
       const call = queue.calls[queue.next];
-      const thread = call === undefined ? null : reader(queue.node, context);
+      const thread = call === undefined ? null : pickThread(queue.node, context);
       if (call === undefined || thread === null) continue;
-      const queues = this.#queues.with(place, { ...queue, next: queue.next + 1 });
-      const rest = new KeyReader(queues, new Map(this.#source).set(thread.index, place));
+      const queues = this.#queues.with(position, { ...queue, next: queue.next + 1 });
+      const rest = new KeyReader(queues, new Map(this.#source).set(thread.index, position));
       return { kind: 'call', process: thread.process, call, rest };
     }
-    // Reads in flight may fail and then be repeated.
+    // Reads in flight may still fail and need a retry.
     if (context.free.length < context.threads.length) return { kind: 'wait', until: 'event', rest: this };
     return { kind: 'done' };
   }
 
   update(event: GeneratorEvent): Generator {
     if (event.kind !== 'complete' || event.outcome.type === 'ok') return this;
-    const place = this.#source.get(event.thread) ?? -1;
-    const queue = this.#queues[place];
+    const position = this.#source.get(event.thread) ?? -1;
+    const queue = this.#queues[position];
     if (queue === undefined || queue.repeats === 0) return this;
     const again = { ...queue, calls: [...queue.calls, event.call], repeats: queue.repeats - 1 };
-    return new KeyReader(this.#queues.with(place, again), this.#source);
+    return new KeyReader(this.#queues.with(position, again), this.#source);
   }
 }
 
 /**
- * The free thread with the lowest index whose home is that node. If no thread has its home there any more, any free
- * thread.
+ * Returns the free thread with the lowest index whose home is `node`. If no thread has that home anymore, any free
+ * thread qualifies.
  */
-function reader(node: NodeId, { free, threads }: GeneratorContext): Thread | null {
-  const lives = threads.some((thread) => thread.home === node);
+function pickThread(node: NodeId, { free, threads }: GeneratorContext): Thread | null {
+  const hasThread = threads.some((thread) => thread.home === node);
   let best: Thread | null = null;
   for (const thread of free)
-    if ((!lives || thread.home === node) && (best === null || thread.index < best.index)) best = thread;
+    if ((!hasThread || thread.home === node) && (best === null || thread.index < best.index)) best = thread;
   return best;
 }

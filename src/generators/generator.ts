@@ -10,14 +10,15 @@ import type { Outcome } from '../protocol/outcomes.ts';
 
 export interface Generator {
   next(context: GeneratorContext): GeneratorStep;
-  /** Called for every event of a process, in order. Optional: for generators that react to events. */
+  /** Called for every invocation and completion, in order. Only needed by generators that react to events. */
   update?(event: GeneratorEvent): Generator;
 }
 
 export type GeneratorStep =
   | { readonly kind: 'call'; readonly process: ProcessId; readonly call: Call; readonly rest: Generator }
   /**
-   * There is no call before `until` (`event`: before the next event). The generator is asked again then, or earlier.
+   * No call is ready before `until`, or before the next event if it is `event`. The generator is polled again at that
+   * time or earlier.
    */
   | { readonly kind: 'wait'; readonly until: Instant | 'event'; readonly rest: Generator }
   | { readonly kind: 'done' };
@@ -26,17 +27,17 @@ export interface GeneratorContext {
   readonly now: Instant;
   /** The idle threads, each with its current process. Never empty. */
   readonly free: readonly Thread[];
-  /** All threads. Their number never changes; their processes do. Both lists are only valid during the call. */
+  /** All threads. Their number is fixed, but their processes change. Both lists are valid only during `next`. */
   readonly threads: readonly Thread[];
   readonly random: Random;
-  /** Whether the call is wanted right now, whatever the rate. Default: it is not. */
+  /** Whether a call is needed immediately, regardless of the rate. Default: false. */
   readonly isUrgent?: true;
 }
 
 /**
- * A slot that runs one process at a time. A process that ended in `info` is replaced by the process with the number +
- * concurrency. The home of process p is node p mod n, so a thread keeps its home if the concurrency is a multiple of
- * the node count.
+ * A slot that runs one process at a time. If an operation of process p ends in `info`, process p + concurrency replaces
+ * it. The home of process p is node p mod n, so a thread keeps its home if the concurrency is a multiple of the node
+ * count.
  */
 export interface Thread {
   readonly index: number;

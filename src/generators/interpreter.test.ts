@@ -4,14 +4,13 @@ import { nodeId, nodeNames, processId, type ProcessId } from '../core/ids.ts';
 import { seeded } from '../core/random.ts';
 import { instant, milliseconds, nanoseconds, type Instant } from '../core/time.ts';
 import type { Call } from '../protocol/client.ts';
+import { limit, rate } from './combinators.ts';
 import type { Generator, GeneratorEvent } from './generator.ts';
 import { homeOf, Interpreter, type InterpreterEffects } from './interpreter.ts';
-import { limit } from './limit.ts';
-import { rate } from './rate.ts';
 import { named } from './testing/named.ts';
 import { fail, info, invoked, ok, play } from './testing/play.ts';
 
-/** Records what the interpreter asks for. */
+/** Records the effects that the interpreter requests. */
 function recorder(): InterpreterEffects & { readonly log: string[]; readonly wakes: Instant[] } {
   const log: string[] = [];
   const wakes: Instant[] = [];
@@ -47,8 +46,8 @@ test('no process acts again after an info, and none has two operations at once',
         main: named('a'),
         seed,
         concurrency,
-        most: 400,
-        takes: (_, random) => nanoseconds(1 + random.below(50)),
+        maxCalls: 400,
+        latency: (_, random) => nanoseconds(1 + random.below(50)),
         answer: (_, __, random) => (random.chance(0.3) ? info : random.chance(0.5) ? ok() : fail),
       });
       for (const { kind, process, outcome } of events) {
@@ -72,7 +71,7 @@ test('the home of process p is node p mod n', () => {
   );
 });
 
-test('stop lets no further call through, and done comes when the last operation has completed', () => {
+test('stop prevents further calls, and done follows the last completion', () => {
   const machine = interpreter(named('a'), 2);
   const effects = recorder();
   machine.step(instant(0), { kind: 'tick' }, effects);
@@ -85,7 +84,7 @@ test('stop lets no further call through, and done comes when the last operation 
   expect(effects.log.slice(2)).toEqual(['done']);
 });
 
-test('the final phase runs on the processes that the main phase left, and has seen all its events', () => {
+test('the final phase reuses the processes of the main phase and has seen all of its events', () => {
   const heard: string[] = [];
   const listening: Generator = {
     next: (context) => limit(1, named('final')).next(context),
@@ -105,7 +104,7 @@ test('the final phase runs on the processes that the main phase left, and has se
   expect(heard).toEqual(['invoke 0', 'complete 0']);
 });
 
-test('a tick that comes too early is requested again', () => {
+test('the timer is requested again if a tick arrives early', () => {
   const machine = interpreter(rate(1000, named('a')));
   const effects = recorder();
   machine.step(instant(0), { kind: 'tick' }, effects);
@@ -117,7 +116,7 @@ test('a tick that comes too early is requested again', () => {
   expect(effects.log).toEqual(['0 a']);
 });
 
-test('any number of clients may answer immediately, from within the step', () => {
+test('any number of operations may complete synchronously, from within the step', () => {
   const machine = interpreter(limit(10_000, named('a')), 3);
   let calls = 0;
   let done = 0;
@@ -136,9 +135,9 @@ test('any number of clients may answer immediately, from within the step', () =>
 
 test('the same seed gives the same calls', () => {
   const run = (seed: number): Call[] =>
-    invoked(play({ main: rate(1e5, named('a')), concurrency: 5, seed, most: 300, takes: () => milliseconds(1) })).map(
-      ({ at, process, call }) => ({ ...call, value: [at, process] }),
-    );
+    invoked(
+      play({ main: rate(1e5, named('a')), concurrency: 5, seed, maxCalls: 300, latency: () => milliseconds(1) }),
+    ).map(({ at, process, call }) => ({ ...call, value: [at, process] }));
 
   expect(run(7)).toEqual(run(7));
   expect(run(7)).not.toEqual(run(8));
@@ -150,11 +149,11 @@ test('a completion without an invocation is rejected', () => {
   machine.step(instant(0), { kind: 'tick' }, effects);
 
   expect(() => machine.step(instant(1), { kind: 'completed', process: processId(2), outcome: ok() }, effects)).toThrow(
-    'process 2 completed what it did not invoke',
+    'process 2 completed an operation that it did not invoke',
   );
 });
 
-test('a summons brings a call at its node in a lull and beyond the rate, and none if all threads there are busy', () => {
+test('sendRequest invokes a call at its node despite a pause and the rate, unless all threads there are busy', () => {
   const machine = interpreter(rate(0.001, named('a')), 4);
   const effects = recorder();
   machine.step(instant(0), { kind: 'pauseClients', until: instant(1e9) }, effects);
@@ -163,7 +162,7 @@ test('a summons brings a call at its node in a lull and beyond the rate, and non
   expect(effects.log).toEqual(['1 a', '3 a']);
 });
 
-test('calls that a summons does not accept use nothing up, and one is made even if none is accepted', () => {
+test('sendRequest discards calls that it does not accept, but invokes one if none is acceptable', () => {
   const byProcess: Generator = {
     next: ({ free: [thread] }) => ({
       kind: 'call',

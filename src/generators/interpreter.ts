@@ -1,8 +1,8 @@
 /**
- * Runs a generator: passes its calls to processes, and their results back to the generator. It is a synchronous machine
- * that only asks for effects, so the same code drives a simulation and real clients. The rules of processes are
- * Jepsen's (jepsen.generator.interpreter): a process whose operation ended in `info` never acts again, and its thread
- * continues with a new process number, the old one + concurrency.
+ * Runs a generator: dispatches its calls to processes and feeds their results back. The interpreter is a synchronous
+ * state machine that only requests effects, so the same code drives both simulated and real clients. Processes follow
+ * Jepsen's rules (jepsen.generator.interpreter): a process whose operation ended in `info` never acts again, and its
+ * thread continues with the old process number plus the concurrency.
  */
 import { invariant } from '../core/errors.ts';
 import { processId, type NodeId, type ProcessId } from '../core/ids.ts';
@@ -15,9 +15,7 @@ import type { Generator, GeneratorEvent, GeneratorStep, Thread } from './generat
 
 export interface InterpreterPlan {
   readonly main: Generator;
-  /**
-   * Sees every event of the main phase. It generates calls after that phase is over and the input `final` was given.
-   */
+  /** Sees every event of the main phase, and generates calls once the `final` input arrives. */
   readonly final: Generator;
   readonly nodes: readonly NodeId[];
   /** Number of threads, at least 1. */
@@ -26,27 +24,32 @@ export interface InterpreterPlan {
 }
 
 export type InterpreterInput =
-  /** The first tick starts the main phase; later ones answer `wakeAt`. Additional ticks are harmless. */
+  /** The first tick starts the main phase; later ticks respond to `wakeAt`. Extra ticks are harmless. */
   | { readonly kind: 'tick' }
   | { readonly kind: 'completed'; readonly process: ProcessId; readonly outcome: Outcome }
-  /** No calls before that instant. Replaces the previous lull. */
+  /** Suspends calls until the given instant. Replaces the previous pause. */
   | { readonly kind: 'pauseClients'; readonly until: Instant }
-  /** One call right now, also in a lull, by a process of this node, or any if it has none. Not if all are busy. */
+  /**
+   * Invokes one call now, even during a pause, on a thread whose home is `home`, or on any thread if none has that
+   * home. Does nothing if all such threads are busy.
+   */
   | { readonly kind: 'sendRequest'; readonly home: NodeId; readonly accepts: (call: Call) => boolean }
-  /** Ends the phase: no more calls, and `done` when the operations in flight have completed. */
+  /** Ends the phase. No more calls are invoked, and `done` follows when the operations in flight have completed. */
   | { readonly kind: 'stop' }
-  /** Begins the final phase. Only allowed after `done`. */
+  /** Starts the final phase. Only allowed after `done`. */
   | { readonly kind: 'final' }
-  /** Begins another phase after the final one. Only allowed after `done`. */
+  /** Starts another phase after the final one. Only allowed after `done`. */
   | { readonly kind: 'more'; readonly generator: Generator };
 
-/** Effects may be answered immediately, from within the step. */
+/** The host may respond to an effect synchronously, from within the step that requested it. */
 export interface InterpreterEffects {
-  /** For a new process number, a client has to be opened and the client of its predecessor closed. */
+  /**
+   * Starts an operation. For a new process number, the host must open a client and close that of the previous process.
+   */
   invoke(process: ProcessId, call: Call): void;
   /** Requests a tick at that instant. Replaces the previous request. */
   wakeAt(at: Instant): void;
-  /** Called once per phase, when it is over and nothing is in flight. */
+  /** Called once per phase, when the phase has ended and no operation is in flight. */
   done(): void;
 }
 
@@ -61,9 +64,9 @@ export class Interpreter {
   readonly #nodes: readonly NodeId[];
   readonly #random: Random;
   readonly #threads: Thread[];
-  /** In any order. `#place` has the index of each thread in this list, or -1 while it is busy. */
+  /** The free threads, in any order. `#freeIndex` holds each thread's index in this list, or -1 while it is busy. */
   readonly #free: Thread[];
-  readonly #place: number[];
+  readonly #freeIndex: number[];
   /** The call in progress of each busy thread. */
   readonly #calls: (Call | null)[];
   readonly #serial: Serial<InterpreterInput, InterpreterEffects>;
@@ -82,10 +85,10 @@ export class Interpreter {
     this.#final = final;
     this.#threads = Array.from({ length: concurrency }, (_, index) => this.#thread(index, index));
     this.#free = [...this.#threads];
-    this.#place = this.#threads.map((thread) => thread.index);
+    this.#freeIndex = this.#threads.map((thread) => thread.index);
     this.#calls = this.#threads.map(() => null);
     this.#serial = new Serial((now, input, effects) => {
-      this.#take(now, input, effects);
+      this.#handle(now, input, effects);
       this.#proceed(now, effects);
     });
   }
@@ -103,10 +106,10 @@ export class Interpreter {
     return { index, process: processId(process), home: homeOf(processId(process), this.#nodes) };
   }
 
-  #take(now: Instant, input: InterpreterInput, effects: InterpreterEffects): void {
+  #handle(now: Instant, input: InterpreterInput, effects: InterpreterEffects): void {
     switch (input.kind) {
       case 'tick':
-        // A real timer may fire slightly early. In that case it is requested again.
+        // A real timer may fire slightly early. Clearing the deadline makes #wakeAt request it again.
         this.#armed = null;
         break;
       case 'completed':
@@ -122,21 +125,21 @@ export class Interpreter {
         if (this.#phase === 'running') this.#phase = 'ending';
         break;
       case 'final':
-        invariant(this.#phase === 'done' && this.#final !== null, () => 'final was given before done, or twice');
-        this.#begin(this.#final);
+        invariant(this.#phase === 'done' && this.#final !== null, () => 'received final before done, or twice');
+        this.#startPhase(this.#final);
         this.#final = null;
         break;
       case 'more':
         invariant(
           this.#phase === 'done' && this.#final === null,
-          () => 'more was given before the final phase was done',
+          () => 'received more before the final phase was done',
         );
-        this.#begin(input.generator);
+        this.#startPhase(input.generator);
         break;
     }
   }
 
-  #begin(generator: Generator): void {
+  #startPhase(generator: Generator): void {
     this.#generator = generator;
     this.#phase = 'running';
     this.#armed = null;
@@ -146,11 +149,14 @@ export class Interpreter {
     const index = process % this.#threads.length;
     const thread = this.#threads[index] as Thread;
     const call = this.#calls[index] ?? null;
-    invariant(call !== null && thread.process === process, () => `process ${process} completed what it did not invoke`);
+    invariant(
+      call !== null && thread.process === process,
+      () => `process ${process} completed an operation that it did not invoke`,
+    );
     const next = outcome.type === 'info' ? this.#thread(index, process + this.#threads.length) : thread;
     this.#threads[index] = next;
     this.#calls[index] = null;
-    this.#place[index] = this.#free.length;
+    this.#freeIndex[index] = this.#free.length;
     this.#free.push(next);
     this.#notify({ kind: 'complete', at, thread: index, process, call, outcome });
   }
@@ -174,7 +180,8 @@ export class Interpreter {
         this.#invoke(now, step.process, step.call, effects);
         continue;
       }
-      if (step.until === 'event') invariant(this.inFlight > 0, () => 'a generator waits for an event that cannot come');
+      if (step.until === 'event')
+        invariant(this.inFlight > 0, () => 'a generator waits for an event, but no operation is in flight');
       else this.#wakeAt(now, step.until, effects);
       return;
     }
@@ -184,15 +191,16 @@ export class Interpreter {
   }
 
   /**
-   * Generators are values, so a call that is not accepted leaves no trace. The same few threads come first, because a client
-   * that has worked before is ready at once. If no call is accepted, the last one is taken.
+   * Draws calls until one is accepted, and falls back to the last one drawn. Generators are immutable, so a discarded
+   * call has no effect. Threads are tried in a fixed order, because a client that has been used before is ready
+   * immediately.
    */
   #sendRequest(now: Instant, { home, accepts }: RequestInput, effects: InterpreterEffects): void {
     let step: GeneratorStep | null = null;
     const local = this.#threads.filter((thread) => thread.home === home);
-    const able = (local.length > 0 ? local : this.#threads).filter(({ index }) => this.#place[index] !== -1);
-    for (let draw = 0; draw < drawsPerThread * able.length; draw++) {
-      const free = able.slice(Math.floor(draw / drawsPerThread)).slice(0, 1);
+    const idle = (local.length > 0 ? local : this.#threads).filter(({ index }) => this.#freeIndex[index] !== -1);
+    for (let draw = 0; draw < drawsPerThread * idle.length; draw++) {
+      const free = idle.slice(Math.floor(draw / drawsPerThread)).slice(0, 1);
       const drawn = this.#generator.next({ now, free, threads: this.#threads, random: this.#random, isUrgent: true });
       if (drawn.kind !== 'call') continue;
       step = drawn;
@@ -205,14 +213,14 @@ export class Interpreter {
 
   #invoke(at: Instant, process: ProcessId, call: Call, effects: InterpreterEffects): void {
     const index = process % this.#threads.length;
-    const place = this.#place[index] ?? -1;
-    invariant(place >= 0 && this.#free[place]?.process === process, () => `process ${process} is not free`);
+    const freeIndex = this.#freeIndex[index] ?? -1;
+    invariant(freeIndex >= 0 && this.#free[freeIndex]?.process === process, () => `process ${process} is not free`);
     const last = this.#free.pop() as Thread;
     if (last.index !== index) {
-      this.#free[place] = last;
-      this.#place[last.index] = place;
+      this.#free[freeIndex] = last;
+      this.#freeIndex[last.index] = freeIndex;
     }
-    this.#place[index] = -1;
+    this.#freeIndex[index] = -1;
     this.#calls[index] = call;
     this.#notify({ kind: 'invoke', at, thread: index, process, call });
     effects.invoke(process, call);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { seeded } from '../core/random.ts';
 import { KeyRotation } from './key-rotation.ts';
 
-test('a key that has had all its operations is replaced by a new one', () => {
+test('a key is replaced once it has reached its number of operations', () => {
   let rotation = KeyRotation.of(2, 3, 'fresh');
   const random = seeded(1);
   const used = new Map<string, number>();
@@ -13,7 +13,7 @@ test('a key that has had all its operations is replaced by a new one', () => {
     rotation = rotation.use(key, 'known');
   }
 
-  // Two keys are in use at the end; each before them had exactly three operations.
+  // Two keys are still active at the end, and every earlier key had exactly three operations.
   const counts = [...used.values()];
   expect(Math.max(...counts)).toBe(3);
   expect(counts.filter((count) => count < 3).length).toBeLessThanOrEqual(2);
@@ -31,7 +31,7 @@ test('keys are numbered in order of their first use', () => {
   expect(seen).toEqual(['k1', 'k1', 'k2', 'k2', 'k3', 'k3']);
 });
 
-test('a hot key gets its share, and an equal part of the remaining operations', () => {
+test('the hot key gets its fraction plus an equal part of the remaining operations', () => {
   const rotation = KeyRotation.of(5, 1000, 0);
   const random = seeded(1);
   const drawn = Array.from({ length: 10_000 }, () => rotation.draw(random, 0.5).key);

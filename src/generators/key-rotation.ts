@@ -1,7 +1,7 @@
 /**
- * Rotates keys (jepsen.independent/concurrent-generator): a fixed number of keys is active at a time. Each key gets a
- * limited number of operations and is then replaced by a new one, so that the history of every key stays short enough
- * to check. The rotation is immutable, for use inside a generator. `State` is what the generator remembers about a key.
+ * Rotates keys (jepsen.independent/concurrent-generator). A fixed number of keys is active at a time. Each key gets a
+ * limited number of operations and is then replaced, so that its history stays short enough to check. The rotation is
+ * immutable, for use inside a generator. `State` is the data that the generator keeps for each key.
  */
 import type { Random } from '../core/random.ts';
 
@@ -37,35 +37,35 @@ export class KeyRotation<State> {
     return new KeyRotation(fresh, operationsPerKey, active, count);
   }
 
-  /** Draws one of the active keys: the first with probability `hotShare`, otherwise any of them. */
-  draw(random: Random, hotShare: number): { readonly key: string; readonly state: State } {
-    const place = hotShare > 0 && random.chance(hotShare) ? 0 : random.below(this.#active.length);
-    return this.#active[place] as ActiveKey<State>;
+  /** Draws an active key: the first one with probability `hotFraction`, and otherwise any key uniformly. */
+  draw(random: Random, hotFraction: number): { readonly key: string; readonly state: State } {
+    const index = hotFraction > 0 && random.chance(hotFraction) ? 0 : random.below(this.#active.length);
+    return this.#active[index] as ActiveKey<State>;
   }
 
-  /** Counts an operation of an active key. The last one retires the key. */
+  /** Counts an operation on an active key and sets its state. Retires the key after its last operation. */
   use(key: string, state: State): KeyRotation<State> {
-    const place = this.#place(key);
-    const used = (this.#active[place]?.used ?? 0) + 1;
-    if (used < this.#operationsPerKey) return this.#with(place, { key, used, state }, this.#newest);
+    const index = this.#indexOf(key);
+    const used = (this.#active[index]?.used ?? 0) + 1;
+    if (used < this.#operationsPerKey) return this.#with(index, { key, used, state }, this.#newest);
     const newest = this.#newest + 1;
-    return this.#with(place, { key: keyName(newest), used: 0, state: this.#fresh }, newest);
+    return this.#with(index, { key: keyName(newest), used: 0, state: this.#fresh }, newest);
   }
 
   /** Updates the state of a key. Has no effect if the key has been retired. */
   learn(key: string, change: (state: State) => State): KeyRotation<State> {
-    const place = this.#place(key);
-    const entry = this.#active[place];
+    const index = this.#indexOf(key);
+    const entry = this.#active[index];
     if (entry === undefined) return this;
     const state = change(entry.state);
-    return state === entry.state ? this : this.#with(place, { ...entry, state }, this.#newest);
+    return state === entry.state ? this : this.#with(index, { ...entry, state }, this.#newest);
   }
 
-  #place(key: string): number {
+  #indexOf(key: string): number {
     return this.#active.findIndex((entry) => entry.key === key);
   }
 
-  #with(place: number, entry: ActiveKey<State>, newest: number): KeyRotation<State> {
-    return new KeyRotation(this.#fresh, this.#operationsPerKey, this.#active.with(place, entry), newest);
+  #with(index: number, entry: ActiveKey<State>, newest: number): KeyRotation<State> {
+    return new KeyRotation(this.#fresh, this.#operationsPerKey, this.#active.with(index, entry), newest);
   }
 }

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { calls } from './calls.ts';
-import { limit } from './limit.ts';
+import { limit } from './combinators.ts';
 import { settledReads } from './settled-reads.ts';
 import { fail, ok, play } from './testing/play.ts';
 
-test('a failed read does not end the wait for a replica that is behind', () => {
+test('a failed read does not end the wait for a lagging replica', () => {
   const answers = [ok([]), fail, ok([1])];
   const played = play({
     main: limit(

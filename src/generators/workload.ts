@@ -1,7 +1,4 @@
-/**
- * The interface of a workload: the operations that it generates, and the consistency models that its histories can
- * decide.
- */
+/** A workload defines the operations to generate and the consistency models that can be checked on its histories. */
 import type { Operation } from 'knossos-ts';
 import type { AnyConsistencyModel, OptionDefinition } from '../protocol/system.ts';
 import type { Generator } from './generator.ts';
@@ -11,40 +8,44 @@ export interface Workload {
   readonly name: string;
   readonly summary: string;
   readonly options: readonly OptionDefinition[];
-  /** Throws a UsageError if the values contradict each other. Each value is already in its range. */
+  /** Throws a UsageError if the option values conflict. Each value has already been checked against its range. */
   check?(values: OptionValues): void;
-  /** The functions that it generates with these options. */
+  /** Returns the functions that the workload generates with these options. */
   functions(values: OptionValues): readonly string[];
-  /** The consistency models that its histories can decide, each with the data type of knossos-ts that it requires. */
+  /** The consistency models that can be checked on its histories, each with the knossos-ts data type to use. */
   readonly decides: readonly {
     readonly model: AnyConsistencyModel;
     readonly dataModel: string;
     readonly operations: readonly string[];
   }[];
   /**
-   * At the end of every run, the nodes are asked for their values of all keys. With `peeks`, the run waits for them to agree
-   * as long as `eventual` allows, whatever the system claims.
+   * Every run ends by reading each node's local value of every key. If `peeks` is set, the run waits for the nodes to
+   * agree for as long as `eventual` allows, regardless of the system's claims.
    */
   readonly peeks?: true;
   /**
-   * Decides `eventual` from the final reads, which must go on until they show everything or nobody would wait longer.
-   * Optional: for workloads without `peeks`. `finalFrom`: the position in the history at which the final reads began.
+   * Checks `eventual` from the final reads, which must be repeated until they show every update or time out. For
+   * workloads without `peeks`. `finalFrom` is the history index at which the final reads started.
    */
   settlement?(operations: readonly Operation[], finalFrom: number): Settlement;
-  /** Remarks about the history that are shown beside the verdict, in whole sentences. */
+  /** Returns remarks about the history, in full sentences, to show next to the verdict. */
   remarks?(operations: readonly Operation[], values: OptionValues, finalFrom?: number): readonly string[];
-  /** The main phase. It has a call whenever it is asked, and never ends: the run adds the rate and the time limit. */
+  /**
+   * Returns the generator of the main phase. It must always have a call ready and never end, because the run adds the
+   * rate and the time limit.
+   */
   generator(plan: WorkloadPlan): Generator;
   /**
-   * The final phase, after every fault has healed. It must end. Before it starts, it sees all events of the main phase.
+   * Returns the generator of the final phase, which runs after every fault has healed. It must end. It receives all
+   * events of the main phase before it starts.
    */
   final(plan: WorkloadPlan): Generator;
 }
 
-/** Whether all nodes ended up with every acknowledged change. */
+/** Whether every acknowledged update eventually reached all nodes. */
 export interface Settlement {
   readonly valid: boolean | 'unknown';
-  /** Whole sentences without a full stop at the end. */
+  /** One or more sentences, without a final period. */
   readonly summary: string;
 }
 
@@ -52,7 +53,7 @@ export type OptionValues = { readonly [name: string]: string | number | boolean 
 
 export interface WorkloadPlan {
   readonly values: OptionValues;
-  /** Operations per second over all processes. */
+  /** Operations per second across all processes. */
   readonly rate: number;
   readonly timeLimit: Duration;
   readonly nodeCount: number;

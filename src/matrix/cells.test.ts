@@ -58,8 +58,8 @@ describe('the cells of a matrix', () => {
     const all = cells({ systems: ['ledger', 'chronicle'] }, { nodeCount: 1 });
     expect(lines(all)).toMatchInlineSnapshot(`
       [
-        "ledger cut: The nemesis cut needs at least 2 nodes; there are 1.",
-        "chronicle cut: The nemesis cut needs at least 2 nodes; there are 1.",
+        "ledger cut: The nemesis cut needs at least 2 nodes, but the cluster has 1.",
+        "chronicle cut: The nemesis cut needs at least 2 nodes, but the cluster has 1.",
       ]
     `);
   });

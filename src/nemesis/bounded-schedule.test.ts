@@ -28,8 +28,8 @@ const killer = (name: string): Nemesis => ({
   })),
 });
 
-/** The maximum number of nodes that were down together in a hundred intervals, and the number of faults. */
-function play(selections: readonly NemesisSelection[], assumes?: Assumptions): { worst: number; begun: number } {
+/** Runs a hundred intervals. Returns the maximum number of nodes that were down at once, and the number of faults. */
+function play(selections: readonly NemesisSelection[], assumes?: Assumptions): { worst: number; injected: number } {
   const schedule = new Schedule({
     selections,
     nodes,
@@ -41,7 +41,7 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
   const active = new Map<FaultId, Fault>();
   let now: Instant = instant(0);
   const alarm = { at: instant(0) };
-  let [worst, begun] = [0, 0];
+  let [worst, injected] = [0, 0];
   const effects: ScheduleEffects = {
     pauseClients: () => {},
     sendRequest: () => {},
@@ -50,7 +50,7 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
     finished: () => {},
     start(id, fault) {
       active.set(id, fault);
-      begun++;
+      injected++;
       worst = Math.max(worst, nodes.length - largestConnectedGroup([...active.values()], nodes).length);
       schedule.step(now, { kind: 'started', id, result: confirmation }, effects);
     },
@@ -69,16 +69,16 @@ function play(selections: readonly NemesisSelection[], assumes?: Assumptions): {
     now = alarm.at;
     schedule.step(now, { kind: 'tick' }, effects);
   }
-  return { worst, begun };
+  return { worst, injected };
 }
 
 const three = ['a', 'b', 'c'].map(killer).map((nemesis) => ({ nemesis, variants: nemesis.variants }));
 
-test('faults of several nemeses together stay within what the claims assume', () => {
+test('the combined faults of several nemeses stay within the assumptions', () => {
   for (const maxDown of [1, 2, 3]) {
-    const { worst, begun } = play(three, { ...noLimits, maxDown });
+    const { worst, injected } = play(three, { ...noLimits, maxDown });
     expect(worst).toBe(maxDown);
-    expect(begun).toBeGreaterThan(50);
+    expect(injected).toBeGreaterThan(50);
   }
 });
 
@@ -89,7 +89,7 @@ test('without assumptions the faults are not limited', () => {
 test('a nemesis may exceed the assumptions if all requested variants do', () => {
   const [first] = three;
   const majority = first === undefined ? [] : [{ ...first, variants: first.variants.slice(1) }];
-  expect(play(majority, { ...noLimits, maxDown: 1 }).begun).toBe(0);
+  expect(play(majority, { ...noLimits, maxDown: 1 }).injected).toBe(0);
   const beyond = majority.map((selection) => ({ ...selection, exceedsAssumptions: true as const }));
   expect(play(beyond, { ...noLimits, maxDown: 1 })).toMatchObject({ worst: 3 });
 });

@@ -12,7 +12,7 @@ const packets = (weather: PacketInterference): Fault => ({ kind: 'packets', link
 const drift = (rate: number, ...of: NodeId[]): Fault => ({ kind: 'clock', nodes: of, skew: { type: 'drift', rate } });
 const disk = (type: 'torn' | 'full'): Fault => ({ kind: 'disk', nodes: [n3], trouble: { type } });
 
-test('a node is unreachable if it is down, paused, torn, removed, cut off or if its frames are held', () => {
+test('a node is unreachable if it is killed, paused, removed or cut off, its disk fails, or its frames are held', () => {
   const away = (...active: Fault[]): number => nodes.length - largestConnectedGroup(active, nodes).length;
   expect(away()).toBe(0);
   expect(away(kill(n1, n2), { kind: 'pause', nodes: [n2, n3] })).toBe(3);
@@ -46,11 +46,11 @@ test('the combined effect of all active faults is compared with the assumptions 
 
 test('if no crash is assumed, only kills and failing disks exceed the assumptions', () => {
   const assumes = { ...noLimits, noCrash: true } as const;
-  const complaint = 'a node crashed, and the claim assumes that none does';
+  const message = 'a node crashed, and the claim assumes that none does';
   expect([kill(n1), disk('torn'), disk('full')].map((fault) => explainExcess(assumes, [fault], nodes))).toEqual([
-    complaint,
-    complaint,
-    complaint,
+    message,
+    message,
+    message,
   ]);
   const active: Fault[] = [
     { kind: 'pause', nodes: [n1] },
@@ -64,10 +64,10 @@ test('if no crash is assumed, only kills and failing disks exceed the assumption
 test('if no faults are assumed, every fault exceeds the assumptions', () => {
   const assumes = { ...noLimits, noFaults: true } as const;
   const slow: Fault = { kind: 'disk', nodes, trouble: { type: 'slow', sync: milliseconds(50) } };
-  const complaint = 'there was a fault, and the claim assumes that there is none';
-  expect([[slow], []].map((active) => explainExcess(assumes, active, nodes))).toEqual([complaint, null]);
+  const message = 'there was a fault, and the claim assumes that there is none';
+  expect([[slow], []].map((active) => explainExcess(assumes, active, nodes))).toEqual([message, null]);
 });
 
-test('without limits nothing exceeds them', () => {
+test('no fault exceeds noLimits', () => {
   expect(explainExcess(noLimits, [kill(...nodes), drift(5, n1)], nodes)).toBe(null);
 });

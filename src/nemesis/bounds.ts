@@ -1,6 +1,6 @@
 /**
- * The combined effect of active faults: how many nodes are unreachable, and how much clocks drift. A claim assumes
- * limits for both. The schedule stays within them, and harness does not judge a claim whose limits were exceeded.
+ * Computes the combined effect of the active faults: how many nodes are unreachable and how far clocks drift. A claim
+ * can assume limits for both. The schedule stays within those limits, and a claim is not judged if they were exceeded.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Fault } from '../environments/faults.ts';
@@ -8,7 +8,7 @@ import type { Assumptions } from './nemesis.ts';
 
 export const noLimits: Assumptions = { maxDrift: null, maxDown: null };
 
-/** Explains how faults that are active together exceed the assumptions. Null if they do not. */
+/** Explains how the active faults together exceed the assumptions. Returns null if they stay within them. */
 export function explainExcess(assumes: Assumptions, active: readonly Fault[], nodes: readonly NodeId[]): string | null {
   const { maxDown, maxDrift, noCrash = false, noFaults = false } = assumes;
   if (noFaults && active.length > 0) return 'there was a fault, and the claim assumes that there is none';
@@ -17,13 +17,13 @@ export function explainExcess(assumes: Assumptions, active: readonly Fault[], no
     return `${down} ${down === 1 ? 'node was' : 'nodes were'} down or cut off at once, and the claim assumes at most ${maxDown}`;
   if (noCrash && active.some(isCrash)) return 'a node crashed, and the claim assumes that none does';
   const drift = maxDrift === null ? 0 : largestDrift(active);
-  // Rates are multiplied as doubles. A drift of exactly the limit must be accepted in spite of rounding.
+  // Rates are multiplied in floating point, so allow for rounding when the drift is exactly at the limit.
   if (maxDrift !== null && drift > maxDrift + 1e-12)
     return `a clock drifted by ${formatFraction(drift)}, and the claim assumes at most ${formatFraction(maxDrift)}`;
   return null;
 }
 
-/** The largest group of nodes that are up and can all reach each other, directly or through others. */
+/** Returns the largest group of nodes that are up and can all reach each other, directly or through other nodes. */
 export function largestConnectedGroup(active: readonly Fault[], nodes: readonly NodeId[]): readonly NodeId[] {
   const unavailable = new Set(active.flatMap(unavailableNodes));
   const cut = new Set(active.flatMap(blockedLinks));
@@ -44,25 +44,25 @@ export function largestConnectedGroup(active: readonly Fault[], nodes: readonly 
   return largest;
 }
 
-/** The nodes that this fault alone makes unavailable. */
+/** Returns the nodes that this fault makes unavailable on its own. */
 function unavailableNodes(fault: Fault): readonly NodeId[] {
   if (fault.kind === 'kill' || fault.kind === 'pause') return fault.nodes;
   if (fault.kind === 'disk') return fault.trouble.type === 'slow' ? [] : fault.nodes;
   return fault.kind === 'membership' && fault.leads !== true ? [fault.node] : [];
 }
 
-/** Whether the fault loses what is in memory, or breaks the disk. */
+/** Whether the fault loses in-memory state or breaks the disk. */
 const isCrash = (fault: Fault): boolean =>
   fault.kind === 'kill' || (fault.kind === 'disk' && fault.trouble.type !== 'slow');
 
-/** Links that deliver nothing. */
+/** Returns the links on which the fault blocks all delivery, as `from to`. */
 function blockedLinks(fault: Fault): readonly string[] {
   const links = fault.kind === 'partition' ? fault.cut : [];
   const held = fault.kind === 'packets' && fault.weather.type === 'hold' ? fault.links : [];
   return [...links, ...held].map(([from, to]) => `${from} ${to}`);
 }
 
-/** The largest drift of any node's clocks, as a fraction. Several drifts of one node multiply. */
+/** Returns the largest clock drift of any node, as a fraction. Several drifts on the same node multiply. */
 function largestDrift(active: readonly Fault[]): number {
   const rates = new Map<NodeId, number>();
   for (const fault of active) {

@@ -5,25 +5,25 @@ import type { Nemesis } from './nemesis.ts';
 
 const pace = seconds(1);
 
-/** Strikes pause the node that they are aimed at. */
-const striking = (name: string): Nemesis => ({
+/** Returns a nemesis whose short faults pause their target node. */
+const pausing = (name: string): Nemesis => ({
   ...nemesis(name, ['only']),
   strike: (node) => ({ fault: { kind: 'pause', nodes: [node] }, targets: node, nodes: [node] }),
 });
 const seeds = Array.from({ length: 50 }, (_, seed) => seed);
-const struck = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
+const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) =>
   run({
-    nemeses: [striking('a'), striking('b')],
+    nemeses: [pausing('a'), pausing('b')],
     shortFaults: { pace, within: seconds(20) },
     stopAt: seconds(30),
     seed,
     ...more,
   });
 
-test('strikes are short, hit every node in the end, and stop in time for a quiet moment', () => {
+test('faults are short, eventually target every node, and stop in time for a fault-free period', () => {
   const hit = new Set<string>();
   for (const seed of seeds) {
-    const { faults, doneTimes } = struck(seed);
+    const { faults, doneTimes } = runBursts(seed);
     expect(faults.length).toBeGreaterThan(3);
     expect(doneTimes).toBe(1);
     for (const { nodes: some, startAt, endAt, healed, variant } of faults) {
@@ -37,16 +37,16 @@ test('strikes are short, hit every node in the end, and stop in time for a quiet
   expect([...hit].toSorted()).toEqual([...nodes]);
 });
 
-test('every nemesis has its turn, before one has it again', () => {
+test('every nemesis has a turn before any nemesis has a second one', () => {
   for (const seed of seeds) {
-    const names = struck(seed).faults.map(({ nemesis: name }) => name);
+    const names = runBursts(seed).faults.map(({ nemesis: name }) => name);
     expect(new Set(names.slice(0, 2))).toEqual(new Set(['a', 'b']));
   }
 });
 
-test('some runs have strikes that overlap, and others none', () => {
+test('faults overlap in some runs and not in others', () => {
   const overlaps = seeds.map((seed) => {
-    const { faults } = struck(seed);
+    const { faults } = runBursts(seed);
     return faults.some((one) =>
       faults.some((other) => other.startAt > one.startAt && other.startAt < (one.endAt ?? 0)),
     );
@@ -54,10 +54,10 @@ test('some runs have strikes that overlap, and others none', () => {
   expect(new Set(overlaps)).toEqual(new Set([true, false]));
 });
 
-test('together, strikes stay within what the claims assume', () => {
+test('overlapping faults stay within the assumptions', () => {
   const together: number[] = [];
   for (const seed of seeds) {
-    const { faults } = struck(seed, { assumes: { maxDown: 1, maxDrift: null } });
+    const { faults } = runBursts(seed, { assumes: { maxDown: 1, maxDrift: null } });
     for (const one of faults) {
       const active = faults.filter(({ startAt, endedAt }) => startAt <= one.startAt && one.startAt < (endedAt ?? 0));
       together.push(new Set(active.flatMap(({ nodes: some }) => some)).size);
@@ -66,24 +66,24 @@ test('together, strikes stay within what the claims assume', () => {
   expect(Math.max(...together)).toBe(1);
 });
 
-test('some strikes wait for a moment, come at once when it has come, and mostly hit its node', () => {
+test('some faults wait for a node input, start as soon as it occurs, and favor its node', () => {
   const counts = (inputDelay: Duration | null) => {
-    const faults = seeds.flatMap((seed) => struck(seed, { inputDelay }).faults);
+    const faults = seeds.flatMap((seed) => runBursts(seed, { inputDelay }).faults);
     const atFirst = faults.filter(({ targets }) => targets === nodes[0]).length;
-    return { all: faults.length, share: atFirst / faults.length };
+    return { all: faults.length, fraction: atFirst / faults.length };
   };
   const [never, soon] = [counts(null), counts(milliseconds(20))];
   expect(soon.all).toBeGreaterThan(1.2 * never.all);
-  expect(soon.share).toBeGreaterThan(never.share + 0.05);
+  expect(soon.fraction).toBeGreaterThan(never.fraction + 0.05);
 });
 
-test('some runs have a background, which ends before the strikes do', () => {
+test('some runs have a background fault, which ends before the bursts do', () => {
   const withBackground: Nemesis = {
-    ...striking('a'),
+    ...pausing('a'),
     background: ({ nodes: all }) => ({ fault: { kind: 'pause', nodes: all }, targets: 'all', nodes: all }),
   };
   const ends = seeds.map((seed) => {
-    const { faults } = struck(seed, { nemeses: [withBackground] });
+    const { faults } = runBursts(seed, { nemeses: [withBackground] });
     const background = faults.filter(({ variant }) => variant === 'background');
     expect(background.length).toBeLessThanOrEqual(1);
     return background[0]?.endAt ?? null;
@@ -94,8 +94,8 @@ test('some runs have a background, which ends before the strikes do', () => {
   for (const end of some) expect(Math.abs(end - seconds(16))).toBeLessThan(seconds(1));
 });
 
-test('a nemesis that cannot strike keeps its long faults', () => {
-  const { faults } = struck(1, { nemeses: [striking('a'), nemesis('slow', ['only'])], stopAt: seconds(60) });
+test('a nemesis without short faults keeps its periodic faults', () => {
+  const { faults } = runBursts(1, { nemeses: [pausing('a'), nemesis('slow', ['only'])], stopAt: seconds(60) });
   const long = faults.filter((fault) => fault.nemesis === 'slow');
   expect(long.length).toBeGreaterThan(0);
   for (const { variant, startedAt, endAt } of long.slice(0, -1)) {
@@ -104,7 +104,7 @@ test('a nemesis that cannot strike keeps its long faults', () => {
   }
 });
 
-test('a script gets exactly its faults, at its times, and nothing more after a stop', () => {
+test('a script injects exactly its faults at the scripted times, and none after a stop', () => {
   const [n1, n2] = nodes;
   if (n1 === undefined || n2 === undefined) throw new Error('no nodes');
   const fault = (node: typeof n1, at: number, until: number) => ({
@@ -117,7 +117,7 @@ test('a script gets exactly its faults, at its times, and nothing more after a s
     until: seconds(until),
   });
   const script = [fault(n2, 4, 8), fault(n1, 1, 5), fault(n1, 20, 40), fault(n2, 50, 60)];
-  const { faults } = run({ nemeses: [striking('a')], script: () => script as never, stopAt: seconds(30) });
+  const { faults } = run({ nemeses: [pausing('a')], script: () => script as never, stopAt: seconds(30) });
   expect(faults.map(({ targets, startAt, endAt }) => [targets, startAt, endAt])).toEqual([
     ['n1', seconds(1), seconds(5)],
     ['n2', seconds(4), seconds(8)],

@@ -1,7 +1,7 @@
 /**
- * Strikes: short faults in quick succession, one at a time or several in a burst, mostly at the leader. Faults that last as long as
- * people break things reach few of the states that exist only for a moment, such as a leader that is cut off just after
- * it has answered. All times are multiples of `pace`, the longest timeout of the system.
+ * Injects fault bursts: short faults in quick succession, singly or several at once, mostly aimed at the leader. Long
+ * faults rarely hit states that exist only briefly, such as a leader being cut off just after it has responded. All
+ * times are multiples of `pace`, the longest timeout of the system.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -9,20 +9,18 @@ import type { Random } from '../core/random.ts';
 import { type Duration, type Instant, nanoseconds, plus } from '../core/time.ts';
 import type { Result } from '../environments/faults.ts';
 import { explainExcess } from './bounds.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from './nemesis.ts';
+import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
 import type { NemesisSelection } from './selection.ts';
-import { type BurstProfile, drawBurstProfile } from './strike-style.ts';
-import type { SchedulerContext } from './schedule-state.ts';
 import { primary } from './targets.ts';
 
 export interface ShortFaultPlan {
   readonly selections: readonly NemesisSelection[];
   readonly pace: Duration;
   readonly first: Instant;
-  /** From then on, no strike begins. */
+  /** No fault is injected after this time. */
   readonly until: Instant;
 }
 
@@ -32,16 +30,40 @@ interface Stage {
   readonly burst: Burst;
 }
 
-/** Strikes that follow each other closely. */
+/** A group of faults that follow each other closely. */
 interface Burst {
-  /** The number of strikes that are still to come. */
+  /** Number of faults still to inject. */
   readonly remaining: number;
-  /** The nodes of the strike before; empty for the first. */
+  /**
+   * The nodes of the previous fault or of the awaited input, which the next fault is likely to target. May be empty.
+   */
   readonly relatedNodes: readonly NodeId[];
 }
 
-/** In multiples of the pace. */
+/** Minimum duration of a fault, as a multiple of the pace. */
 const minDuration = 0.05;
+
+/** The settings that a run uses for all of its bursts. They are drawn independently, because no value suits every bug. */
+interface BurstProfile {
+  /** Number of faults in a burst. */
+  readonly burst: number;
+  /** Maximum duration of a fault, as a multiple of the pace. */
+  readonly maxDuration: number;
+  /** Probability that a killed node restarts immediately. */
+  readonly quickRestarts: number;
+  /** Probability that a fault is triggered by a node input, such as the arrival of a vote, and not only by a timer. */
+  readonly onInput: number;
+  /** Whether a background fault degrades the network for most of the run. */
+  readonly background: boolean;
+}
+
+const drawBurstProfile = (random: Random): BurstProfile => ({
+  burst: random.pick([1, 1, 2, 2, 3, 4]),
+  maxDuration: random.pick([1, 2.5, 2.5, 5]),
+  quickRestarts: random.pick([0.2, 0.8]),
+  onInput: random.pick([0, 0.5, 1]),
+  background: random.chance(0.5),
+});
 
 export class BurstScheduler implements FaultScheduler {
   readonly tracker: FaultTracker;
@@ -49,13 +71,15 @@ export class BurstScheduler implements FaultScheduler {
   readonly #context: SchedulerContext;
   readonly #random: Random;
   readonly #profile: BurstProfile;
-  /** Whether every nemesis has had its turn. Until then, strikes are short, so that none is missing in the end. */
+  /**
+   * Whether every nemesis has injected a fault. Until then, faults are kept short so that the run covers all nemeses.
+   */
   #hasUsedAll = false;
-  /** Those that have not had their turn. */
+  /** The nemeses that have not had their turn in the current rotation. */
   #pendingTurns: readonly NemesisSelection[] = [];
   #next: Stage | null;
   #round = 0;
-  /** The last call for a moment. */
+  /** The round of the latest `awaitInput` request. */
   #inputRound = 0;
   #hasBackground = false;
   #inspections = new Map<NodeId, Inspection>();
@@ -90,13 +114,13 @@ export class BurstScheduler implements FaultScheduler {
     if (round === this.#round && result.ok) this.#inspections.set(node, result.value);
   }
 
-  /** Strikes as soon as the pause allows, at one of these nodes. */
+  /** Ends the current pause, so that the next fault starts now and is likely to target one of these nodes. */
   onInput(now: Instant, round: number, nodes: readonly NodeId[]): void {
     if (round !== this.#inputRound || this.#next?.stage !== 'pausing') return;
     this.#next = { stage: 'pausing', until: now, burst: { ...this.#next.burst, relatedNodes: nodes } };
   }
 
-  /** Nodes that are well answer at once; the others must not hold up the strike. */
+  /** Healthy nodes respond immediately. The short deadline keeps the others from delaying the fault. */
   #inspect(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
     this.#round = this.#context.nextRound();
     this.#inspections = new Map();
@@ -116,7 +140,7 @@ export class BurstScheduler implements FaultScheduler {
     const duration = isQuick ? minDuration : this.#drawDuration();
     const rest = this.#hasUsedAll ? 0.2 + 1.3 * random.unit() : 0.2;
     const remaining = burst.remaining - 1;
-    // Within a burst, short distances are as likely as long ones.
+    // Gaps within a burst are log-uniform, so that short and long gaps are equally likely.
     if (remaining > 0)
       this.#pause(now, 0.01 * 150 ** random.unit(), { remaining, relatedNodes: planned.nodes }, effects);
     else this.#pause(now, duration + rest, this.#newBurst(), effects);
@@ -124,13 +148,13 @@ export class BurstScheduler implements FaultScheduler {
     this.tracker.start(now, { nemesis, variant: 'strike', ...planned }, () => until, effects);
   }
 
-  /** Every nemesis has its turn, as long as the fault stays within the assumptions. */
+  /** Plans the next fault. The nemeses take turns, and faults that would exceed the assumptions are skipped. */
   #draw(
     view: NemesisView,
     relatedNodes: readonly NodeId[],
   ): { readonly nemesis: string; readonly planned: PlannedFault } | null {
     const { selections, pace } = this.#plan;
-    // Other strikes may be in the way of a nemesis that has not had its first turn. Then it waits for their end.
+    // Active faults may block a nemesis that has not had its first turn. In that case, wait for them to end.
     const mustWait = !this.#hasUsedAll && view.active.some(({ fault }) => fault.kind !== 'packets');
     const rest = mustWait ? [] : selections.filter((selection) => !this.#pendingTurns.includes(selection));
     for (const selection of [...this.#pendingTurns, ...view.random.shuffle(rest)]) {
@@ -153,7 +177,7 @@ export class BurstScheduler implements FaultScheduler {
     return { remaining: this.#profile.burst, relatedNodes: [] };
   }
 
-  /** Until then, or until the moment that the next strike waits for. */
+  /** Pauses before the next fault. Depending on the profile, a node input may end the pause early. */
   #pause(now: Instant, paces: number, burst: Burst, effects: ScheduleEffects): void {
     const until = plus(now, this.#paces(paces));
     this.#next = until < this.#plan.until ? { stage: 'pausing', until, burst } : null;
@@ -166,7 +190,7 @@ export class BurstScheduler implements FaultScheduler {
     this.#hasBackground = true;
     if (!this.#profile.background) return;
     const { selections, pace, until: last } = this.#plan;
-    // It ends early, so that operations succeed without a fault.
+    // End background faults early, so that some operations run without any fault.
     const until = plus(now, nanoseconds(Math.ceil(0.8 * (last - now))));
     for (const { nemesis, variants } of selections) {
       const planned = nemesis.background?.(view, { pace, variants });
@@ -175,7 +199,7 @@ export class BurstScheduler implements FaultScheduler {
     }
   }
 
-  /** Short ones are as likely as long ones. */
+  /** Draws a log-uniform duration, so that short and long faults are equally likely. */
   #drawDuration(): number {
     const maxDuration = this.#hasUsedAll ? this.#profile.maxDuration : Math.min(1, this.#profile.maxDuration);
     return minDuration * (maxDuration / minDuration) ** this.#random.unit();
@@ -186,7 +210,7 @@ export class BurstScheduler implements FaultScheduler {
   }
 }
 
-/** Mostly the leader, and often the same node twice. */
+/** Chooses the target of a fault, favoring the leader and the nodes of the previous fault. */
 function chooseTarget(view: NemesisView, relatedNodes: readonly NodeId[]): NodeId {
   const { nodes, random, inspections } = view;
   const kind = random.unit();

@@ -1,11 +1,14 @@
-/** Faults on their way: each is begun, held until its time, and ended, with a deadline for every answer. They may overlap. */
+/**
+ * Tracks faults through their life cycle: inject, hold until the planned end, heal. Every request to the environment
+ * has a timeout. Tracked faults may overlap.
+ */
 import { type Instant, inMilliseconds, plus } from '../core/time.ts';
 import type { Result, FaultId } from '../environments/faults.ts';
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import type { PlannedFault } from './nemesis.ts';
-import type { SchedulerContext } from './schedule-state.ts';
+import type { SchedulerContext } from './scheduler.ts';
 
-/** A fault from its request until the answer to its end. `until`: the deadline of the stage. */
+/** A fault that has been requested and has not ended yet. `until` is the deadline of its current stage. */
 type TrackedFault = { readonly fault: FaultRecord; readonly until: Instant } & (
   | { readonly stage: 'starting'; readonly endTime: (startedAt: Instant) => Instant }
   | { readonly stage: 'holding' }
@@ -18,42 +21,42 @@ export class FaultTracker {
   #tracked: readonly TrackedFault[] = [];
   #stopping = false;
 
-  /** `onEnded`: called when a fault has ended, or gave no answer to its end. */
+  /** `afterEnd` is called when the healing of a fault completes or times out. */
   constructor(context: SchedulerContext, afterEnd: (now: Instant) => void = () => {}) {
     this.#context = context;
     this.#afterEnd = afterEnd;
   }
 
-  /** The next deadline. Null if there is no fault. */
+  /** The next deadline, or null if no fault is tracked. */
   get until(): Instant | null {
     return this.#tracked.length === 0 ? null : (Math.min(...this.#tracked.map(({ until }) => until)) as Instant);
   }
 
-  /** A fault that is being held, and until when. Null if there is none. */
+  /** The first fault in the `holding` stage and its planned end, or null if there is none. */
   get held(): { readonly until: Instant; readonly fault: FaultRecord } | null {
     return this.#tracked.find(({ stage }) => stage === 'holding') ?? null;
   }
 
-  /** Whether some fault has waited for an answer for more than a quarter of the time that it may. */
+  /** Whether some request to the environment has been pending for more than a quarter of its timeout. */
   isResultLate(now: Instant): boolean {
     return this.#tracked.some(
       ({ stage, until }) => stage !== 'holding' && until - now < 0.75 * this.#context.resultTimeout,
     );
   }
 
-  /** Null if the fault is over, or belongs to another lane. */
+  /** Returns null if the fault has ended or belongs to another scheduler. */
   stageOf(id: FaultId | undefined): TrackedFault['stage'] | null {
     return this.#tracked.find(({ fault }) => fault.id === id)?.stage ?? null;
   }
 
-  /** Extends the hold of the faults that are being held to at least this instant. */
+  /** Extends every fault in the `holding` stage until at least `at`. */
   holdUntil(at: Instant): void {
     this.#tracked = this.#tracked.map((entry) =>
       entry.stage === 'holding' && entry.until < at ? { ...entry, until: at } : entry,
     );
   }
 
-  /** `endOf`: when the fault should end, from the instant at which it has begun. */
+  /** Requests the injection of a fault. `endTime` computes when to heal it from the time at which it took effect. */
   start(
     now: Instant,
     planned: PlannedFault & { readonly nemesis: string; readonly variant: string },
@@ -72,20 +75,20 @@ export class FaultTracker {
     return id;
   }
 
-  /** Ends a fault before its time. If it has not begun yet, it ends after the answer. */
+  /** Heals a fault early. If its injection is still pending, the fault is healed as soon as that completes. */
   release(now: Instant, id: FaultId, effects: ScheduleEffects): void {
     const entry = this.#tracked.find(({ fault }) => fault.id === id);
     if (entry?.stage === 'holding') this.#end(now, entry, effects);
     if (entry?.stage === 'starting') this.#replace(entry, { ...entry, endTime: (startedAt) => startedAt });
   }
 
-  /** Ends every fault. One that has not begun yet ends after the answer. */
+  /** Heals every fault. Faults whose injection is still pending are healed as soon as it completes. */
   stop(now: Instant, effects: ScheduleEffects): void {
     this.#stopping = true;
     for (const entry of this.#tracked) if (entry.stage === 'holding') this.#end(now, entry, effects);
   }
 
-  /** To be called when a deadline has passed. */
+  /** Advances every fault whose deadline has passed. */
   expire(now: Instant, effects: ScheduleEffects): void {
     for (const entry of this.#tracked.filter(({ until }) => until <= now)) {
       if (entry.stage === 'starting') this.onStarted(now, entry.fault.id, this.#timeoutError(), effects);

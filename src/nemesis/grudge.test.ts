@@ -6,10 +6,10 @@ import { between, bridge, halves, majoritiesRing, oneWay, others } from './grudg
 const three = nodeNames(3);
 const five = nodeNames(5);
 
-/** `n1>n2`, in the order of the names. */
+/** Formats links as `n1>n2`, sorted. */
 const written = (links: readonly Link[]): string[] => links.map(([from, to]) => `${from}>${to}`).toSorted();
 
-/** By node: the nodes that it hears, including itself. */
+/** Returns, for each node, the nodes that it can receive from, including itself. */
 const hearing = (nodes: readonly NodeId[], cut: readonly Link[]): string[] =>
   nodes.map((node) =>
     nodes.filter((from) => !cut.some(([sender, receiver]) => sender === from && receiver === node)).join(' '),
@@ -31,7 +31,7 @@ test('an isolated node loses its links in both directions, and the other nodes l
   ]);
 });
 
-test('halves of an odd number leave a bare majority together', () => {
+test('splitting an odd number of nodes leaves a bare majority on one side', () => {
   expect(halves(three)).toEqual([['n1'], ['n2', 'n3']]);
   expect(halves(five)).toEqual([
     ['n1', 'n2'],
@@ -46,7 +46,7 @@ test('three components are cut from each other', () => {
   expect(hearing(three, between([['n1'], ['n2'], ['n3']] as NodeId[][]))).toEqual(['n1', 'n2', 'n3']);
 });
 
-test('one way cuts what goes from the first side to the second and nothing else', () => {
+test('oneWay cuts only the links from the first side to the second', () => {
   expect(written(oneWay(three.slice(0, 1), three.slice(1)))).toEqual(['n1>n2', 'n1>n3']);
   expect(written(oneWay(five.slice(2), five.slice(0, 2)))).toEqual([
     'n3>n1',
@@ -58,22 +58,22 @@ test('one way cuts what goes from the first side to the second and nothing else'
   ]);
 });
 
-test('a bridge node hears all nodes, and the halves are only connected through it', () => {
+test('a bridge node sees all nodes, and the halves are connected only through it', () => {
   expect(written(bridge(three))).toEqual(['n1>n3', 'n3>n1']);
   expect(hearing(five, bridge(five))).toEqual(['n1 n2 n3', 'n1 n2 n3', 'n1 n2 n3 n4 n5', 'n3 n4 n5', 'n3 n4 n5']);
 });
 
 describe('a majorities ring', () => {
-  test('of three nodes lets each hear the one before it', () => {
+  test('of three nodes connects each node to its predecessor', () => {
     expect(written(majoritiesRing(three))).toEqual(['n1>n3', 'n2>n1', 'n3>n2']);
     expect(hearing(three, majoritiesRing(three))).toEqual(['n1 n3', 'n1 n2', 'n2 n3']);
   });
 
-  test('of five nodes lets each hear its two neighbours', () => {
+  test('of five nodes connects each node to its two neighbors', () => {
     expect(hearing(five, majoritiesRing(five))).toEqual(['n1 n2 n5', 'n1 n2 n3', 'n2 n3 n4', 'n3 n4 n5', 'n1 n4 n5']);
   });
 
-  test.for([3, 4, 5, 6, 7, 8, 9])('of %i nodes: each hears a bare majority, and no two hear the same one', (count) => {
+  test.for([3, 4, 5, 6, 7, 8, 9])('of %i nodes gives each node a different bare majority', (count) => {
     const nodes = nodeNames(count);
     const heard = hearing(nodes, majoritiesRing(nodes));
 

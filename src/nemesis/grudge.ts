@@ -1,6 +1,6 @@
 /**
- * Grudges: which links a partition cuts. A link is one direction, so shapes that no real switch could produce are
- * possible, too. The shapes are Jepsen's (jepsen.nemesis: complete-grudge, bridge, majorities-ring-perfect).
+ * Grudges: the sets of links that a partition cuts. Links are directed, so a grudge can have a shape that no real
+ * switch would produce. The shapes are Jepsen's (jepsen.nemesis: complete-grudge, bridge, majorities-ring-perfect).
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Link } from '../environments/faults.ts';
@@ -13,29 +13,29 @@ export const between = (components: readonly (readonly NodeId[])[]): readonly Li
 export const oneWay = (from: readonly NodeId[], to: readonly NodeId[]): readonly Link[] =>
   from.flatMap((sender) => to.map((receiver): Link => [sender, receiver]));
 
-/** The nodes that are not in `some`. */
+/** Returns the nodes that are not in `some`. */
 export const others = (nodes: readonly NodeId[], some: readonly NodeId[]): readonly NodeId[] =>
   nodes.filter((node) => !some.includes(node));
 
-/** Two halves. With an odd number of nodes, the second one is larger. */
+/** Splits the nodes in half. If their number is odd, the second half is larger. */
 export const halves = (nodes: readonly NodeId[]): readonly [readonly NodeId[], readonly NodeId[]] => {
   const middle = Math.floor(nodes.length / 2);
   return [nodes.slice(0, middle), nodes.slice(middle)];
 };
 
-/** Two halves that cannot reach each other, and the middle node, which can reach all nodes. */
+/** Cuts the links between two halves, leaving the middle node connected to every node. */
 export const bridge = (nodes: readonly NodeId[]): readonly Link[] => {
   const middle = bridgeNode(nodes);
   return between(halves(nodes).map((side) => others(side, [middle])));
 };
 
-/** The node of a bridge that can reach both halves. */
+/** Returns the node of a bridge that can reach both halves. */
 export const bridgeNode = (nodes: readonly NodeId[]): NodeId => nodes[Math.floor(nodes.length / 2)] as NodeId;
 
 /**
- * Arranges the nodes in a ring, in the given order. Each node hears itself and just enough neighbours for a majority,
- * so every node hears a majority and no two nodes hear the same one. Where the majority is even (3, 4 with 6 or 7
- * nodes), one neighbour more is heard on the side before, and some links are cut in one direction only.
+ * Arranges the nodes in a ring, in the given order. Each node receives from just enough neighbors to form a majority
+ * with them, so every node sees a majority and no two nodes see the same one. If the majority size is even (as with 3,
+ * 6 or 7 nodes), a node sees one more predecessor than successors, and some links are cut in one direction only.
  */
 export function majoritiesRing(ring: readonly NodeId[]): readonly Link[] {
   const majority = Math.floor(ring.length / 2) + 1;

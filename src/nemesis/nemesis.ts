@@ -1,6 +1,7 @@
 /**
- * A nemesis decides what to break next. The schedule decides when and for how long, and takes care of the proof and the
- * healing. So a new nemesis is a file of about thirty lines: a pure function from a view of the cluster to a fault.
+ * A nemesis decides which fault to inject next. The schedule decides when and for how long, and takes care of
+ * confirming and healing the fault. A new nemesis therefore takes about thirty lines: it is a pure function from a view
+ * of the cluster to a fault.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -12,27 +13,28 @@ export interface Nemesis {
   readonly name: string;
   readonly summary: string;
   /**
-   * Its variants, as in `partition:ring`. If the user names none, each fault uses a random variant that the cluster is
-   * large enough for.
+   * The variants, such as `ring` in `partition:ring`. If the user names none, each fault uses a random variant that the
+   * cluster is large enough for.
    */
   readonly variants: readonly NemesisVariant[];
   /**
-   * Returns the variant that targets the node with a role, as in `kill:tail`. Used for systems that name their roles.
+   * Returns the variant that targets the node with the given role, as in `kill:tail`. Used for systems that declare
+   * their roles.
    */
   readonly ofRole?: (role: string) => NemesisVariant;
   /**
-   * Returns a fault that hits this node, or null if that makes no sense now. Used for strikes: short faults in quick
-   * succession. Default: the nemesis has only its ordinary faults.
+   * Returns a short fault aimed at `node`, or null if none is possible now. Used by fault bursts and quorum churn. If
+   * omitted, the nemesis injects only its periodic faults.
    */
   readonly strike?: (node: NodeId, view: NemesisView, context: ShortFaultContext) => PlannedFault | null;
-  /** Returns a fault that lasts most of the time in which strikes begin. Default: the nemesis has none. */
+  /** Returns a long-running fault that stays active through most of a run with fault bursts. */
   readonly background?: (view: NemesisView, context: ShortFaultContext) => PlannedFault;
-  /** What it adds to shifts, if it has `strike`. Default: only its strikes. */
+  /** The hooks that this nemesis offers to quorum churn. Requires `strike`. If omitted, churn uses only `strike`. */
   readonly shifts?: ChurnHooks;
   readonly needs: readonly FaultKind[];
 }
 
-/** Returns a fault for these nodes, or null if that makes no sense now. Other faults may hit the same nodes. */
+/** Returns a fault for the given nodes, or null if none is possible now. The nodes may already have other faults. */
 export type ChurnHook = (
   nodes: readonly NodeId[],
   view: NemesisView,
@@ -40,17 +42,17 @@ export type ChurnHook = (
 ) => PlannedFault | null;
 
 export interface ChurnHooks {
-  /** Keeps the nodes from working with the others. */
+  /** Takes the nodes out of the working majority, for example by partitioning, killing or pausing them. */
   readonly sideline?: ChurnHook;
-  /** Makes the nodes lose their memory. The fault ends at once. */
+  /** Makes the nodes lose their in-memory state. The fault is healed immediately. */
   readonly restart?: ChurnHook;
-  /** Holds the nodes up for longer than their timeouts, so that all of them react together at the end. */
+  /** Stalls the nodes past their timeouts, so that they all react at once when the fault ends. */
   readonly stall?: ChurnHook;
-  /** Keeps nodes that are away as they are: they take no step, and what they were about to send waits. */
+  /** Freezes sidelined nodes: they take no steps, and their outgoing messages are held back. */
   readonly freeze?: ChurnHook;
-  /** Makes some messages between the nodes late. */
+  /** Delays some of the messages between the nodes. */
   readonly lag?: ChurnHook;
-  /** Asks the cluster for something, as an operator does. No request about these nodes is open. */
+  /** Sends an operator request, such as a membership change. None of the given nodes has a request pending. */
   readonly request?: ChurnHook;
 }
 
@@ -66,61 +68,68 @@ export interface NemesisVariant {
   readonly summary: string;
   /** The minimum size of the cluster. */
   readonly minimumNodes: number;
-  /** What the environment must support in addition to the fault kinds of the nemesis. */
+  /** The fault variant that the environment must support, in addition to the nemesis's fault kinds. */
   readonly needs?: FaultVariant;
   /**
-   * Whether the variant finds the most bugs for its cost. It is used twice in every round of variants, the first time
-   * at the start.
+   * Marks a variant that finds many bugs for its cost. It is used twice in every round of variants, including once at
+   * the start.
    */
   readonly favoured?: boolean;
-  /** Used only if it is named. A new variant is, so that the seeds of stored runs keep their faults. */
+  /**
+   * Whether the variant is used only when selected by name. Set this on new variants, so that the seeds of stored runs
+   * still produce the same faults.
+   */
   readonly byNameOnly?: boolean;
   /**
-   * Whether it targets the leader. If the user names such a variant, it waits for a leader, and is refused for a store that
-   * reports none.
+   * Whether the variant targets the leader. When selected by name, such a variant waits until there is a leader, and is
+   * rejected for a store that cannot report its leader.
    */
   readonly targetsPrimary?: boolean;
-  /** Returns the next fault, or null if there is nothing sensible to break now. */
+  /** Returns the next fault, or null if none is possible now. */
   plan(view: NemesisView): PlannedFault | null;
 }
 
 export interface NemesisView {
   readonly nodes: readonly NodeId[];
-  /** The inspections of the nodes that answered. */
+  /** The inspections of the nodes that responded. */
   readonly inspections: ReadonlyMap<NodeId, Inspection>;
-  /** All faults that have begun and not ended, of every nemesis. */
+  /** The active faults of all nemeses. */
   readonly active: readonly ActiveFault[];
   readonly random: Random;
   readonly assumes: Assumptions;
-  /** Only in shifts, and only if the system can change its members. */
+  /** Set only during quorum churn, and only if the system supports membership changes. */
   readonly membership?: ViewedMembership | undefined;
 }
 
 export interface ViewedMembership {
   members(inspection: Inspection): readonly NodeId[];
-  /** The system removes no member if it has only so many. */
+  /** The minimum number of members. The system refuses to shrink below it. */
   readonly fewest: number;
 }
 
-/** The limits that the claims of the system assume for faults. The strictest claim counts. Null: no limit. */
+/** The limits on faults that the system's claims assume. The strictest claim applies. Null means no limit. */
 export interface Assumptions {
-  /** The drift of any node's clock, as a fraction: 0.01 is 1%. The nemesis itself must stay within it. */
+  /** Maximum clock drift of any node, as a fraction: 0.01 is 1%. A nemesis must stay within it. */
   readonly maxDrift: number | null;
   /**
-   * Number of nodes that may be down or cut off together. The schedule skips faults that would exceed it (bounds.ts).
+   * Maximum number of nodes that are down or cut off at once. The schedule skips faults that would exceed it (see
+   * bounds.ts).
    */
   readonly maxDown: number | null;
   /** No node may be killed, and no disk may fail. Default: both are allowed. */
   readonly noCrash?: true;
-  /** Every fault goes beyond the assumptions. Default: not every one does. */
+  /** No fault of any kind is allowed. Default: false. */
   readonly noFaults?: true;
 }
 
 export interface PlannedFault {
   readonly fault: Fault;
-  /** For people: `n3 (primary) | n1 n2 n4 n5`. */
+  /** A human-readable description of the targets, such as `n3 (primary) | n1 n2 n4 n5`. */
   readonly targets: string;
-  /** The affected nodes: those that are down, or the smaller side of a cut (all nodes if no side is smaller). */
+  /**
+   * The affected nodes: the nodes that are down, or the smaller side of a partition (all nodes if neither side is
+   * smaller).
+   */
   readonly nodes: readonly NodeId[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Runs one nemesis of a schedule in a cycle: pause, inspect the cluster, plan a fault, and wait until it has ended. It has
- * at most one fault at a time. Every stage has a deadline, so it ends even without an answer.
+ * Runs one nemesis in a loop: pause, inspect the cluster, inject a fault, and wait for it to end. At most one fault is
+ * active at a time. Every stage has a deadline, so the loop makes progress even if the environment never responds.
  */
 import type { NodeId } from '../core/ids.ts';
 import { type Inspection, hasLeadership } from '../core/inspection.ts';
@@ -8,20 +8,21 @@ import type { Random } from '../core/random.ts';
 import { nanoseconds, plus, type Duration, type Instant } from '../core/time.ts';
 import { affectedNodes, type Result, type Fault } from '../environments/faults.ts';
 import { explainExcess } from './bounds.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from './nemesis.ts';
+import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
 import type { NemesisSelection } from './selection.ts';
-import type { SchedulerContext } from './schedule-state.ts';
 import { primary } from './targets.ts';
-import { VariantBag } from './variant-bag.ts';
 
 type Stage =
   | { readonly kind: 'pausing'; readonly until: Instant }
   | { readonly kind: 'inspecting'; readonly until: Instant; readonly round: number };
 
-/** Whether a fault of a running program meets a node that is taken out. If that is stopped, nobody can prove the fault. */
+/**
+ * Whether a fault that needs a running process targets a node that has been removed from the cluster. If removed nodes
+ * are stopped, such a fault cannot be confirmed.
+ */
 const targetsRemovedNode = (faults: readonly Fault[]): boolean =>
   faults.some(
     (removal) =>
@@ -40,12 +41,12 @@ export class PeriodicScheduler implements FaultScheduler {
   readonly #random: Random;
   readonly #bag: VariantBag;
   readonly #isBounded: boolean;
-  /** Null while there is a fault, and after `stop`. */
+  /** Null while a fault is active, and after `stop`. */
   #stage: Stage | null;
   #stopped = false;
-  /** The answers of nodes in the current round. */
+  /** The inspections received in the current round. */
   #inspections = new Map<NodeId, Inspection>();
-  /** Number of nodes that have not answered yet. */
+  /** Number of nodes that have not responded in the current round. */
   #missing = 0;
   /** Whether any inspection so far has shown that the system has leaders. */
   #hasLeaders = false;
@@ -107,7 +108,10 @@ export class PeriodicScheduler implements FaultScheduler {
     this.tracker.start(now, { nemesis: this.#name, variant: variant.name, ...planned }, endTime, effects);
   }
 
-  /** Returns null for a fault that would exceed the assumptions together with the active ones. It has to wait. */
+  /**
+   * Plans a fault. Returns null if it has to wait, for example because it would exceed the assumptions together with
+   * the active faults.
+   */
   #planWithin(variant: NemesisVariant, view: NemesisView): PlannedFault | null {
     if (this.#lacksLeader(variant, view)) return null;
     const planned = variant.plan(view);
@@ -117,7 +121,7 @@ export class PeriodicScheduler implements FaultScheduler {
     return !this.#isBounded || explainExcess(view.assumes, together, view.nodes) === null ? planned : null;
   }
 
-  /** Whether the variant has to wait for an election. In a system without leaders, it chooses a random node instead. */
+  /** Whether the variant has to wait for a leader election. In a leaderless system it picks a random node instead. */
   #lacksLeader({ name }: NemesisVariant, view: NemesisView): boolean {
     if (this.#context.awaitsLeader?.includes(`${this.#name}:${name}`) !== true) return false;
     return primary(view) === null && (this.#hasLeaders || view.inspections.size === 0);
@@ -127,8 +131,52 @@ export class PeriodicScheduler implements FaultScheduler {
     if (!this.#stopped) this.#stage = { kind: 'pausing', until: plus(now, duration) };
   }
 
-  /** Between 60% and 140% of the duration, so that faults of different nemeses overlap in varying ways. */
+  /** Returns 60% to 140% of the duration, so that the faults of different nemeses overlap in varying ways. */
   #jittered(duration: Duration): Duration {
     return nanoseconds(Math.ceil(duration * (0.6 + 0.8 * this.#random.unit())));
+  }
+}
+
+/**
+ * Deals variants in rounds, which guarantees that every variant is used; independent random choices would not. A round
+ * consists of the favored variants in random order, followed by all variants in random order. A variant that cannot be
+ * planned yet stays at the front.
+ */
+export class VariantBag {
+  readonly #variants: readonly NemesisVariant[];
+  readonly #random: Random;
+  #round: NemesisVariant[] = [];
+
+  constructor(variants: readonly NemesisVariant[], random: Random) {
+    this.#variants = variants;
+    this.#random = random;
+  }
+
+  /** Returns the first variant of the round for which `plan` succeeds, or null if it fails for all variants. */
+  deal<T>(
+    plan: (variant: NemesisVariant) => T | null,
+  ): { readonly variant: NemesisVariant; readonly planned: T } | null {
+    return this.#takeFirst(plan) ?? (this.#refill(), this.#takeFirst(plan));
+  }
+
+  #takeFirst<T>(plan: (variant: NemesisVariant) => T | null): { variant: NemesisVariant; planned: T } | null {
+    const refused = new Set<NemesisVariant>();
+    for (const [index, variant] of this.#round.entries()) {
+      if (refused.has(variant)) continue;
+      const planned = plan(variant);
+      if (planned !== null) {
+        this.#round.splice(index, 1);
+        return { variant, planned };
+      }
+      refused.add(variant);
+    }
+    return null;
+  }
+
+  /** Starts a new round. Leftover variants, which could not be planned, each keep one turn at the front. */
+  #refill(): void {
+    const favoured = this.#variants.filter((variant) => variant.favoured === true);
+    const fresh = [...this.#random.shuffle(favoured), ...this.#random.shuffle(this.#variants)];
+    this.#round = [...new Set(this.#round), ...fresh];
   }
 }

@@ -28,7 +28,7 @@ test('a nemesis that can target roles has a variant for each role that the syste
   expect(() => namesIn('blot:scrib', ['scribe'])).toThrow('Did you mean scribe? Known: one, scribe.');
 });
 
-test('`all` includes them, too', () => {
+test('`all` includes the role variants', () => {
   const context = {
     nodeCount: 3,
     environment: { name: 'sim', faults: new Set(['kill'] as const) },
@@ -58,7 +58,7 @@ test('a role belongs to the node that reports it in the highest known term', () 
   expect(chosen).toEqual(new Set(['n3', 'n4']));
   expect(chooseByRole('reader', view, view.nodes)).toEqual(['n2']);
   expect(chooseByRole('scribe', view, ['n1', 'n2', 'n4'] as NodeId[])).toEqual(['n4']);
-  // Neither a smaller fault nor another target under the same name.
+  // If no such node is available, there is no fallback to another target.
   expect(chooseByRole('scribe', view, ['n1'] as NodeId[])).toBeNull();
   expect(chooseByRole('binder', view, view.nodes)).toBeNull();
 });

@@ -8,7 +8,7 @@ import { interval, nemesis, nodes, paused, confirmation, run, type Environment }
 
 const one = nemesis('a', ['only']);
 
-test('the first fault begins a third of an interval after the start, and is held for about an interval', () => {
+test('the first fault starts after a third of an interval and lasts about one interval', () => {
   const { changes, doneAt } = run({ nemeses: [one], stopAt: seconds(25) });
   const at = (change: FaultChange): number => changes.find((entry) => entry.change === change)?.at ?? Number.NaN;
 
@@ -20,7 +20,7 @@ test('the first fault begins a third of an interval after the start, and is held
   expect(doneAt).toBeGreaterThanOrEqual(seconds(25));
 });
 
-test('a fault is recorded with its plan, its times and its proofs', () => {
+test('a fault is recorded with its plan, its times and its confirmations', () => {
   const { faults } = run({ nemeses: [one], stopAt: seconds(5), seed: 3 });
   const startAt = faults[0]?.startAt ?? instant(0);
 
@@ -40,21 +40,21 @@ test('a fault is recorded with its plan, its times and its proofs', () => {
   ]);
 });
 
-describe('on stop, every fault that was begun is ended before done', () => {
+describe('on stop, every injected fault is healed before done', () => {
   const nemeses = [one, nemesis('b', ['x', 'y']), nemesis('c', ['z'])];
   const never = null;
   const cases: readonly (readonly [string, Environment])[] = [
-    ['in good weather', {}],
-    ['when everything is answered at once', { start: 0 as Duration, end: 0 as Duration, inspect: 0 as Duration }],
-    ['when begin is slow', { start: seconds(9) }],
-    ['when begin is never answered', { start: never }],
-    ['when end is never answered', { end: never }],
+    ['when the environment responds normally', {}],
+    ['when every response is immediate', { start: 0 as Duration, end: 0 as Duration, inspect: 0 as Duration }],
+    ['when injection is slow', { start: seconds(9) }],
+    ['when injection never completes', { start: never }],
+    ['when healing never completes', { end: never }],
     ['when no node can be inspected', { inspect: never }],
-    ['when nothing is ever answered', { start: never, end: never, inspect: never }],
+    ['when the environment never responds', { start: never, end: never, inspect: never }],
     ['when everything fails', { result: { ok: false, error: 'no' } }],
   ];
 
-  test.for(cases)('%s, whenever stop comes', ([, environment]) => {
+  test.for(cases)('%s, at any stop time', ([, environment]) => {
     for (let seed = 0; seed < 60; seed++) {
       const stopAt = milliseconds(1 + seed * 1500);
       const { requests, doneAt, doneTimes, faults } = run({ nemeses, seed, stopAt, ...environment });
@@ -65,7 +65,7 @@ describe('on stop, every fault that was begun is ended before done', () => {
           requests.filter((what) => what === `end ${fault.id}`),
           `seed ${seed}`,
         ).toHaveLength(1);
-        expect(requests.indexOf(`end ${fault.id}`)).toBeGreaterThan(requests.indexOf(`begin ${fault.id}`));
+        expect(requests.indexOf(`end ${fault.id}`)).toBeGreaterThan(requests.indexOf(`start ${fault.id}`));
         expect(fault.endedAt, `seed ${seed}`).toBeLessThanOrEqual(doneAt ?? 0);
         expect(fault.healed, `seed ${seed}`).not.toBe(null);
       }
@@ -75,17 +75,17 @@ describe('on stop, every fault that was begun is ended before done', () => {
   });
 });
 
-test('a fault whose begin is still unanswered at stop is ended after the answer, not before', () => {
+test('a fault whose injection is pending at stop is healed only after the injection completes', () => {
   const { requests, changes, doneAt } = run({ nemeses: [one], stopAt: seconds(4), start: seconds(3) });
   const startedAt = changes.find(({ change }) => change === 'begun')?.at ?? instant(0);
 
-  expect(requests).toEqual(['begin 1', 'end 1']);
+  expect(requests).toEqual(['start 1', 'end 1']);
   expect(startedAt).toBeGreaterThan(seconds(4));
   expect(changes.at(-1)?.fault.endAt).toBe(startedAt);
   expect(doneAt).toBe(startedAt + milliseconds(5));
 });
 
-test('a missing answer is recorded as an error after the deadline', () => {
+test('a missing response is recorded as an error after the timeout', () => {
   const { faults, schedule } = run({ nemeses: [one], stopAt: seconds(4), start: null, end: null });
   const silence = { ok: false, error: 'no answer within 25000 ms' };
 
@@ -93,7 +93,7 @@ test('a missing answer is recorded as an error after the deadline', () => {
   expect(schedule.active).toBe(1);
 });
 
-test('a fault whose begin answers with an error is not proved, and is still ended', () => {
+test('a fault whose injection fails is recorded as unconfirmed and is still healed', () => {
   const { faults } = run({ nemeses: [one], stopAt: seconds(4), result: { ok: false, error: 'no such node' } });
 
   expect(faults.map(({ confirmation: result }) => result)).toEqual([{ ok: false, error: 'no such node' }]);
@@ -120,7 +120,7 @@ test('a nemesis never has more than one active fault, and nemeses overlap in dif
   expect([...together].toSorted()).toEqual(['', 'a', 'ab', 'abc', 'ac', 'b', 'bc', 'c']);
 });
 
-test('several nemeses begin one after the other, all within the first interval and a third', () => {
+test('nemeses start one after another, all within one and a third intervals', () => {
   const { changes } = run({ nemeses: [one, nemesis('b', ['x'])], stopAt: seconds(20) });
   const firsts = ['a', 'b'].map((name) => changes.find(({ fault }) => fault.nemesis === name)?.at ?? Number.NaN);
 
@@ -130,7 +130,7 @@ test('several nemeses begin one after the other, all within the first interval a
 describe('variants', () => {
   const names = ['one', 'primary', 'halves', 'ring', 'bridge', 'one-way', 'third'];
 
-  test('all come up within as many faults as there are variants and favoured ones, these first', () => {
+  test('are all used within one round, starting with the favored variants', () => {
     for (let seed = 0; seed < 30; seed++) {
       const many = nemesis('p', names, { favoured: ['one', 'primary'] });
       const { faults } = run({ nemeses: [many], stopAt: seconds(400), seed });
@@ -140,7 +140,7 @@ describe('variants', () => {
     }
   });
 
-  test('that cannot be planned give way to others and keep their turn', () => {
+  test('that cannot be planned are skipped but keep their turn', () => {
     let possible = false;
     const many = nemesis('p', names, {
       plan: (variant) => (variant !== 'ring' || possible ? paused : null),
@@ -162,7 +162,7 @@ describe('variants', () => {
     expect(times[20]).toBe('ring');
   });
 
-  test('that can none of them be planned are tried again soon', () => {
+  test('are retried soon if none of them can be planned', () => {
     const tries: number[] = [];
     let turn = 0;
     const barren = nemesis('p', ['x'], {
@@ -174,12 +174,12 @@ describe('variants', () => {
     const { faults } = run({ nemeses: [barren], stopAt: seconds(24) });
 
     expect(faults).toEqual([]);
-    // Every two seconds from the third on. Each time the bag is refilled and tried again.
+    // Planning is retried every 2 s after the first 3.3 s, and each retry also refills the bag.
     expect(tries.length).toBeGreaterThanOrEqual(10);
   });
 });
 
-test('a plan sees what nodes answered, and the active faults of the others', () => {
+test('a nemesis sees the inspections and the active faults of other nemeses', () => {
   const seen: string[] = [];
   const looking = nemesis('b', ['x'], {
     plan(_, view) {
@@ -193,7 +193,7 @@ test('a plan sees what nodes answered, and the active faults of the others', () 
   expect(seen).toEqual(['3 answered, active: a', '0 answered, active: a']);
 });
 
-test('an answer to an earlier inspection is not mistaken for one to the current inspection', () => {
+test('a late response to an earlier inspection is ignored', () => {
   const seen: number[] = [];
   const barren = nemesis('b', ['x'], {
     plan(_, view) {
@@ -201,14 +201,14 @@ test('an answer to an earlier inspection is not mistaken for one to the current 
       return null;
     },
   });
-  // Given inspections every 2.5 seconds, whose answers arrive during the next one.
+  // Inspections start every 2.5 s, and each response arrives during the next inspection.
   run({ nemeses: [barren], stopAt: seconds(30), inspect: milliseconds(2700) });
 
   expect(seen.length).toBeGreaterThan(5);
   expect(new Set(seen)).toEqual(new Set([0]));
 });
 
-test('a tick that comes too early is requested again', () => {
+test('the timer is requested again if a tick arrives early', () => {
   const schedule = new Schedule({
     selections: [{ nemesis: one, variants: one.variants }],
     nodes,
@@ -239,7 +239,7 @@ test('a tick that comes too early is requested again', () => {
   expect(inspected).toEqual([1, 1, 1]);
 });
 
-test('a fault whose end was not proved stays active in the view of other nemeses', () => {
+test('a fault whose healing was not confirmed stays active in the view of the nemeses', () => {
   const seen: string[] = [];
   const looking = nemesis('b', ['x'], {
     plan(_, view) {
@@ -252,7 +252,7 @@ test('a fault whose end was not proved stays active in the view of other nemeses
   expect(seen.slice(0, 3)).toEqual(['', '1', '1,2']);
 });
 
-test('without a nemesis that breaks something, stop is done at once', () => {
+test('without any faults, the schedule is done as soon as it is stopped', () => {
   const { doneAt, requests } = run({ nemeses: [nemesis('none', [])], stopAt: seconds(7) });
 
   expect({ doneAt, requests }).toEqual({ doneAt: seconds(7), requests: [] });

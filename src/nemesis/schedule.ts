@@ -1,10 +1,11 @@
 /**
- * Schedules faults: decides when each one begins and ends, and records the results. Each selected nemesis has its own
- * lane (lane.ts), except for strikes (strike-lane.ts, shift-lane.ts). The lanes start one after the other, so that
- * their faults overlap; faults that hit the same nodes are held together.
+ * Decides when each fault is injected and healed, and records the results. By default, each selected nemesis has its
+ * own scheduler (periodic-scheduler.ts). These start one after another so that their faults overlap, and faults on the
+ * same nodes are extended to end together. With fault bursts (burst-scheduler.ts) or quorum churn (churn/), the nemeses
+ * that support short faults share one scheduler instead.
  *
- * The schedule is a synchronous machine that only asks for effects, so the same code runs in a
- * simulation and against real processes. On `stop`, it ends every fault before it is done.
+ * The schedule is a synchronous state machine that only requests effects, so the same code runs in simulation and
+ * against real processes. After `stop`, it ends every fault before it reports `done`.
  */
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
@@ -14,50 +15,51 @@ import { Serial } from '../core/serial.ts';
 import { milliseconds, nanoseconds, plus, seconds, type Duration, type Instant } from '../core/time.ts';
 import type { Result, Trigger, FaultId } from '../environments/faults.ts';
 import { noLimits } from './bounds.ts';
-import { type FaultScheduler, type CompletedOperation, earlier } from './scheduler.ts';
-import { PeriodicScheduler } from './periodic-scheduler.ts';
-import type { Assumptions } from './nemesis.ts';
-import type { NemesisSelection } from './selection.ts';
-import type { SchedulerContext } from './schedule-state.ts';
-import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
-import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import { BurstScheduler } from './burst-scheduler.ts';
-import { overlap } from './targets.ts';
+import { ChurnScheduler, type ChurnOptions } from './churn/scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
+import type { Assumptions } from './nemesis.ts';
+import { PeriodicScheduler } from './periodic-scheduler.ts';
+import { type FaultScheduler, type CompletedOperation, earlier, type SchedulerContext } from './scheduler.ts';
+import { type ScriptedFault, ScriptedScheduler } from './scripted-scheduler.ts';
+import type { NemesisSelection } from './selection.ts';
+import { overlap } from './targets.ts';
 
 export interface SchedulePlan {
   readonly selections: readonly NemesisSelection[];
   readonly nodes: readonly NodeId[];
-  /** The average duration of a fault, and also of the pause before the next one. */
+  /** The mean duration of a fault, and of the pause between two faults. */
   readonly interval: Duration;
   readonly random: Random;
   /** Timeout for inspecting the nodes (default 500 ms). */
   readonly inspectTimeout?: Duration;
-  /** Timeout for `begin` and `end` in the environment (default 25 s). */
+  /** Timeout for injecting or healing a fault (default 25 s). */
   readonly resultTimeout?: Duration;
   /** Limits for the faults (default: none). */
   readonly assumes?: Assumptions;
-  /** Whether a node is stopped while it is no member, as those of existing stores are (default: it runs on). */
+  /** Whether a node is stopped while it is removed from the cluster, as with third-party stores (default: false). */
   readonly stopsRemoved?: boolean;
-  /** The variants that wait while no node leads, such as `kill:primary` (default: none). */
+  /** The variants that wait until there is a leader, such as `kill:primary` (default: none). */
   readonly awaitsLeader?: readonly string[];
-  /** Nemeses that support it inject short faults in quick succession (default: none does). */
+  /** If set, the nemeses that support short faults inject those instead of their periodic faults. */
   readonly shortFaults?: ShortFaultOptions | undefined;
-  /** Returns the exact faults for a schedule that starts at that instant (default: the selected nemeses decide). */
+  /**
+   * Returns the exact faults to inject, given the start time of the schedule. If set, the selected nemeses are ignored.
+   */
   readonly script?: ((start: Instant) => readonly ScriptedFault[]) | undefined;
 }
 
 export interface ShortFaultOptions {
   /** The longest timeout of the system. */
   readonly pace: Duration;
-  /** How long after the start strikes may begin. */
+  /** Short faults are injected only for this long after the schedule starts. */
   readonly within: Duration;
-  /** If set, they are shifts (shift-lane.ts). Default: they come in bursts. */
+  /** If set, short faults are injected as quorum churn. Otherwise they come in bursts. */
   readonly churn?: ChurnOptions;
 }
 
 export type ScheduleInput =
-  /** The first tick starts the schedule; later ones answer `wakeAt`. Additional ticks are harmless. */
+  /** The first tick starts the schedule; later ticks respond to `wakeAt`. Extra ticks are harmless. */
   | { readonly kind: 'tick' }
   | { readonly kind: 'inspected'; readonly round: number; readonly node: NodeId; readonly result: Result<Inspection> }
   | { readonly kind: 'nodeInput'; readonly round: number; readonly nodes: readonly NodeId[] }
@@ -65,7 +67,7 @@ export type ScheduleInput =
   | { readonly kind: 'started'; readonly id: FaultId; readonly result: Result<string> }
   | { readonly kind: 'ended'; readonly id: FaultId; readonly result: Result<string> }
   | ({ readonly kind: 'completed' } & CompletedOperation)
-  /** Ends every fault and begins no new ones. */
+  /** Ends every active fault and injects no more. */
   | { readonly kind: 'stop' };
 
 export class Schedule {
@@ -99,12 +101,12 @@ export class Schedule {
     this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
   }
 
-  /** Number of faults that were requested and are not proved to have ended. */
+  /** Number of faults that have been requested and not yet confirmed as healed. */
   get active(): number {
     return this.#context.active.size;
   }
 
-  /** Whether it needs the input `served`. */
+  /** Whether the schedule needs a `completed` input for every client operation. */
   get observesOperations(): boolean {
     return this.#plan.shortFaults?.churn !== undefined;
   }
@@ -120,14 +122,14 @@ export class Schedule {
       extendOverlapping(this.#schedulers.filter(isExtendable), input.id, this.#context.nodes.length);
     if (input.kind === 'ended' && input.result.ok) this.#context.active.delete(input.id);
     if (input.kind === 'stop' && this.#stage === 'running') this.#stage = 'stopping';
-    // A real timer may fire slightly early. In that case it is requested again.
+    // A real timer may fire slightly early. Clearing the deadline makes #arm request it again.
     if (input.kind === 'tick') this.#armed = null;
     for (const scheduler of this.#schedulers)
       if (scheduler.until !== null && scheduler.until <= now) scheduler.expire(now, effects);
     this.#arm(effects);
   }
 
-  /** The first fault begins a third of an interval after the start, so that short runs have faults, too. */
+  /** The first periodic fault starts a third of an interval into the run, so that short runs have faults too. */
   #createSchedulers(now: Instant): readonly FaultScheduler[] {
     const { selections, interval, random, shortFaults, script } = this.#plan;
     if (script !== undefined) return [new ScriptedScheduler(script(now), this.#context)];
@@ -167,8 +169,8 @@ export class Schedule {
 }
 
 /**
- * If a new fault hits the same nodes as a held one, extends the held one until the new one ends. Otherwise they would
- * only overlap by chance, and mostly for less time than a cluster needs to react: electing a new leader takes seconds.
+ * Extends active faults that share their targets with the new fault `id` until that fault ends. Otherwise they would
+ * overlap only by chance, and usually for less time than the cluster needs to react: a leader election takes seconds.
  */
 function extendOverlapping(schedulers: readonly FaultScheduler[], id: FaultId, count: number): void {
   const latest = schedulers.find(({ tracker }) => tracker.held?.fault.id === id)?.tracker.held ?? null;

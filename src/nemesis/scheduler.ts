@@ -1,41 +1,63 @@
-/** A part of a schedule that decides on its own when to break what. */
+/**
+ * The interface between a schedule and its fault schedulers. Each scheduler decides independently when to inject which
+ * faults.
+ */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
-import type { Instant } from '../core/time.ts';
-import type { Result, Trigger } from '../environments/faults.ts';
+import type { Instant, Duration } from '../core/time.ts';
+import type { Result, Trigger, FaultId } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { FaultTracker } from './fault-tracker.ts';
+import type { ActiveFault, Assumptions } from './nemesis.ts';
 
 export interface FaultScheduler {
-  /** The faults of the lane. The schedule passes on what the environment answers. */
+  /** Tracks this scheduler's faults. The schedule forwards the environment's results to it. */
   readonly tracker: FaultTracker;
-  /** Whether its faults may last longer than planned, so that faults of the same nodes overlap. Default: they may not. */
+  /**
+   * Whether the schedule may extend this scheduler's faults, so that faults on the same nodes overlap. Default: false.
+   */
   readonly isExtendable?: true;
-  /** When `expire` should be called. Null when the lane has stopped and its faults have ended. */
+  /** The time at which to call `expire`. Null once the scheduler has stopped and its faults have ended. */
   readonly until: Instant | null;
-  /** Begins no more faults, and ends the others. */
+  /** Stops injecting faults and ends the active ones. */
   stop(now: Instant, effects: ScheduleEffects): void;
   expire(now: Instant, effects: ScheduleEffects): void;
-  /** Optional: for lanes that look at the cluster before they break something. */
+  /** Receives a node's response to `ScheduleEffects.inspect`. */
   onInspection?(now: Instant, round: number, node: NodeId, result: Result<Inspection>, effects: ScheduleEffects): void;
-  /** Optional: for lanes that wait for moments. */
+  /** Called when the node input requested with `ScheduleEffects.awaitInput` occurs. */
   onInput?(now: Instant, round: number, nodes: readonly NodeId[], effects: ScheduleEffects): void;
-  /** Optional: for lanes that watch cues. */
+  /** Receives the triggers requested with `ScheduleEffects.watchTriggers` and `countSteps`. */
   onTrigger?(now: Instant, trigger: Trigger, effects: ScheduleEffects): void;
-  /** Optional: for lanes that follow the clients. */
+  /** Called when a client operation completes. */
   onOperation?(now: Instant, operation: CompletedOperation, effects: ScheduleEffects): void;
 }
 
-/** An operation of a client that has ended. */
+/** A completed client operation. */
 export interface CompletedOperation {
   readonly f: string;
   readonly key: string;
-  /** The node that has answered, if one has. */
+  /** The node that responded, if any. */
   readonly node?: NodeId | undefined;
-  /** `unwritten` and `unread`: it has failed, was refused, or its outcome is unknown. */
+  /** `not-ok` means that the operation failed, was refused or has an unknown outcome. */
   readonly result: 'write-ok' | 'write-not-ok' | 'read-ok' | 'read-not-ok';
 }
 
-/** The earlier one; null if there is neither. */
+/** Returns the earlier of two instants, ignoring null. */
 export const earlier = (one: Instant | null, other: Instant | null): Instant | null =>
   one === null || (other !== null && other < one) ? other : one;
+
+/** The settings and state shared by all fault schedulers of a schedule. */
+export interface SchedulerContext {
+  readonly nodes: readonly NodeId[];
+  readonly interval: Duration;
+  readonly inspectTimeout: Duration;
+  readonly resultTimeout: Duration;
+  readonly assumes: Assumptions;
+  readonly stopsRemoved?: boolean;
+  /** See `SchedulePlan`. */
+  readonly awaitsLeader?: readonly string[];
+  /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
+  readonly active: Map<FaultId, ActiveFault>;
+  nextRound(): number;
+  nextFault(): FaultId;
+}

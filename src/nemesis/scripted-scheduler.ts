@@ -1,22 +1,21 @@
-/** Injects exactly the faults of a list, at their times. */
+/** Injects exactly the faults of a script, at the scripted times. */
 import type { Instant } from '../core/time.ts';
-import { type FaultScheduler, earlier } from './scheduler.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { PlannedFault } from './nemesis.ts';
-import type { SchedulerContext } from './schedule-state.ts';
+import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
 
 export interface ScriptedFault extends PlannedFault {
   readonly nemesis: string;
   readonly variant: string;
-  /** Since the cluster was started. */
+  /** When to inject the fault, measured from the start of the cluster. */
   readonly at: Instant;
   readonly until: Instant;
 }
 
 export class ScriptedScheduler implements FaultScheduler {
   readonly tracker: FaultTracker;
-  /** By time. */
+  /** The faults still to inject, in time order. */
   #waiting: readonly ScriptedFault[];
 
   constructor(faults: readonly ScriptedFault[], context: SchedulerContext) {

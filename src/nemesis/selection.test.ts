@@ -24,7 +24,7 @@ const nemesis = (
   })),
 });
 
-/** Kills the number of nodes in its name. */
+/** Returns a nemesis whose variants each kill the number of nodes that they are named after. */
 const killing = (name: string, counts: readonly number[]): Nemesis => ({
   name,
   summary: '',
@@ -43,7 +43,7 @@ const known = {
   kill: nemesis('kill', { one: 1, minority: 3 }, ['kill']),
 };
 
-interface Look {
+interface Setup {
   readonly nodeCount?: number;
   readonly faults?: readonly FaultKind[];
   readonly hasMembership?: boolean;
@@ -56,22 +56,22 @@ const context = ({
   faults = ['partition', 'kill', 'membership'],
   hasMembership = true,
   assumes = {},
-}: Look = {}): NemesisContext => ({
+}: Setup = {}): NemesisContext => ({
   nodeCount,
   environment: { name: 'sim', faults: new Set(faults) },
   system: { name: 'raft', hasMembership },
   assumes: { ...noLimits, ...assumes },
 });
 
-const read = (text: string, look: Look = {}): string[] =>
-  parseSelection(text, look.nemeses ?? known, context(look)).map(
+const read = (text: string, setup: Setup = {}): string[] =>
+  parseSelection(text, setup.nemeses ?? known, context(setup)).map(
     ({ nemesis: { name }, variants, exceedsAssumptions }) =>
       `${name}: ${variants.map((variant) => variant.name).join(' ')}${exceedsAssumptions === true ? ' beyond' : ''}`,
   );
 
-const refusal = (text: string, look: Look = {}): string => {
+const refusal = (text: string, setup: Setup = {}): string => {
   try {
-    return `accepted: ${read(text, look).join(', ')}`;
+    return `accepted: ${read(text, setup).join(', ')}`;
   } catch (error) {
     return error instanceof UsageError ? error.message : `not a UsageError: ${String(error)}`;
   }
@@ -87,7 +87,7 @@ test('a variant can be selected alone, and several of one nemesis are combined',
   expect(read('partition:ring,kill,partition:one,kill:one')).toEqual(['partition: ring one', 'kill: one minority']);
 });
 
-test('none breaks nothing', () => {
+test('none selects no variants', () => {
   expect(read('none', { nodeCount: 1 })).toEqual(['none: ']);
 });
 
@@ -99,9 +99,9 @@ describe('refuses', () => {
     ['toString', 5, 'Unknown nemesis "toString". Known: all, kill, none, partition.'],
     ['partition:rign', 5, 'Unknown variant of partition "rign". Did you mean ring? Known: one, ring, third.'],
     ['none:one', 5, 'The nemesis none has no variants.'],
-    ['none,kill', 5, 'The nemesis none breaks nothing, so it cannot be combined with others.'],
-    ['partition', 1, 'The nemesis partition needs at least 2 nodes; there are 1.'],
-    ['partition:third', 3, 'The nemesis partition:third needs at least 4 nodes; there are 3.'],
+    ['none,kill', 5, 'The nemesis none injects no faults, so it cannot be combined with others.'],
+    ['partition', 1, 'The nemesis partition needs at least 2 nodes, but the cluster has 1.'],
+    ['partition:third', 3, 'The nemesis partition:third needs at least 4 nodes, but the cluster has 3.'],
   ] as const)('"%s" on %i nodes', ([text, nodeCount, message]) => {
     expect(refusal(text, { nodeCount })).toBe(message);
   });
@@ -112,14 +112,14 @@ describe('all', () => {
   const clock = nemesis('clock', { bump: 1 }, ['clock']);
   const nemeses = { clock, ...known, membership: members };
 
-  test('takes what the environment can do, the system is able to and the nodes can carry, and nothing idle', () => {
+  test('selects every nemesis with faults that the environment, the system and the cluster size support', () => {
     expect(read('all', { nemeses })).toEqual(['partition: one ring third', 'kill: one minority', 'membership: one']);
     expect(read(' all ', { nemeses, faults: ['kill', 'clock'] })).toEqual(['clock: bump', 'kill: one minority']);
     expect(read('all', { nemeses, hasMembership: false })).toEqual(['partition: one ring third', 'kill: one minority']);
     expect(read('all', { nemeses, nodeCount: 1 })).toEqual(['kill: one']);
   });
 
-  test('leaves out what cannot but go beyond what the claims assume', () => {
+  test('omits variants that always exceed the assumptions', () => {
     const killers = { few: killing('few', [1, 2, 3]), many: killing('many', [3, 4]) };
     expect(read('all', { nemeses: killers })).toEqual(['few: 1 2 3', 'many: 3 4']);
     expect(read('all', { nemeses: killers, assumes: { maxDown: 2 } })).toEqual(['few: 1 2']);
@@ -135,13 +135,13 @@ describe('all', () => {
     ['all,kill', {}],
     ['kill,all', {}],
     ['all:one', {}],
-  ] as const)('stands alone: "%s" is refused with advice', ([text, look]) => {
-    expect(refusal(text, look)).toBe(
-      '--nemesis all already includes every nemesis. Remove the other names, or list only those that you want, for example partition:ring,kill.',
+  ] as const)('cannot be combined or qualified: "%s" is rejected with advice', ([text, setup]) => {
+    expect(refusal(text, setup)).toBe(
+      '--nemesis all already includes every nemesis. Remove the other names, or list only the nemeses you want, for example partition:ring,kill.',
     );
   });
 
-  test('says so when there is nothing', () => {
+  test('is rejected if no nemesis is supported', () => {
     expect(refusal('all', { faults: [] })).toMatchInlineSnapshot(
       `"No nemesis is supported by sim and allowed by the claims of raft with 5 nodes. Select one by name, or omit --nemesis."`,
     );
@@ -157,17 +157,17 @@ test('a nemesis stays within the assumptions of the claims, unless all selected 
   expect(read('kill', { assumes: { noFaults: true } })).toEqual(['kill: one minority beyond']);
 });
 
-test('what the environment or the system does not support is rejected', () => {
+test('a nemesis that the environment or the system does not support is rejected', () => {
   expect(refusal('kill', { faults: ['partition'] })).toMatchInlineSnapshot(
     `"The environment sim does not support the nemesis kill, which needs: kill. It supports: partition."`,
   );
   const nemeses = { membership: nemesis('membership', { one: 3 }, ['membership']) };
   expect(refusal('membership', { nemeses, hasMembership: false })).toMatchInlineSnapshot(
-    `"The system raft cannot change its membership, which the nemesis membership needs. Remove membership."`,
+    `"The nemesis membership needs membership changes, which the system raft does not support. Remove membership."`,
   );
 });
 
-test('the reason why an environment does not support a kind is shown instead of a general one', () => {
+test("the environment's own reason for an unsupported fault replaces the generic one", () => {
   const { environment, ...rest } = context({ faults: [] });
   const lacking = {
     ...rest,
@@ -177,7 +177,7 @@ test('the reason why an environment does not support a kind is shown instead of 
     expect(() => parseSelection(text, known, lacking)).toThrow(new UnsupportedError('Add a script.'));
 });
 
-describe('what the environment lacks of a kind', () => {
+describe('a variant that the environment does not support', () => {
   const packets: Nemesis = {
     name: 'packets',
     summary: '',
@@ -198,28 +198,30 @@ describe('what the environment lacks of a kind', () => {
   const variantsOf = (text: string, ...names: readonly ('loss' | 'rate')[]): readonly string[] =>
     parseSelection(text, { packets }, lacking(...names)).flatMap(({ variants }) => variants.map(({ name }) => name));
 
-  test('is not the reason if other variants only need more nodes', () => {
+  test('is not blamed if other variants only need more nodes', () => {
     const larger = nemesis('packets', { mesh: 9 }, ['packets']).variants;
     const nemeses = { packets: { ...packets, variants: [...packets.variants, ...larger] } };
     const refused = (text: string) => () => parseSelection(text, nemeses, lacking('loss', 'rate'));
-    expect(refused('packets')).toThrow('The nemesis packets needs at least 9 nodes here; there are 5.');
+    expect(refused('packets')).toThrow(
+      'The nemesis packets needs at least 9 nodes in this environment, but the cluster has 5.',
+    );
     expect(refused('packets:rate')).toThrow('No rate here.');
   });
 
-  test('is left out where nobody named it', () => {
+  test('is omitted unless it was selected by name', () => {
     expect(variantsOf('packets', 'loss')).toEqual(['rate']);
     expect(variantsOf('all', 'rate')).toEqual(['loss']);
     expect(variantsOf('packets')).toEqual(['loss', 'rate']);
   });
 
-  test('is refused with the reason where it was named, or nothing else is left', () => {
+  test('is rejected with the reason if it was selected by name or no other variant is left', () => {
     expect(() => variantsOf('packets:rate,packets:loss', 'loss')).toThrow(new UnsupportedError('No loss here.'));
     expect(() => variantsOf('packets', 'loss', 'rate')).toThrow(new UnsupportedError('No loss here. No rate here.'));
     expect(() => variantsOf('all', 'loss', 'rate')).toThrow(/No nemesis is supported by sim/);
   });
 });
 
-describe('where links cannot be cut one way', () => {
+describe('if the environment cannot cut links in one direction', () => {
   const shape = (name: string, cut: (nodes: readonly NodeId[]) => readonly Link[]): NemesisVariant => ({
     name,
     summary: '',
@@ -239,14 +241,14 @@ describe('where links cannot be cut one way', () => {
     );
   };
 
-  test('shapes that do are left out with the numbers of nodes with which they do', () => {
+  test('variants are omitted for the cluster sizes at which they would need one-way cuts', () => {
     expect(chosen('partition', 5)).toEqual(['ring', 'half']);
     expect(chosen('partition', 3)).toEqual(['half']);
     expect(() => chosen('partition:ring', 3)).toThrow(new UnsupportedError('Not here.'));
   });
 });
 
-test('a variant that is only for those who name it is no part of its nemesis otherwise', () => {
+test('a byNameOnly variant is selected only by its name', () => {
   const { variants, ...rest } = nemesis('kill', { one: 1, primary: 1 });
   const kill = { ...rest, variants: variants.map((one) => ({ ...one, byNameOnly: one.name === 'primary' })) };
   const selected = (text: string): unknown => readSelection(text, { kill }, 3)[0]?.variants.map(({ name }) => name);

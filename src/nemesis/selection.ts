@@ -1,4 +1,4 @@
-/** Parses a selection such as `--nemesis partition:ring,kill`, and checks what is possible. */
+/** Parses a selection such as `--nemesis partition:ring,kill` and checks that the cluster supports it. */
 import { UnsupportedError, UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { seeded } from '../core/random.ts';
@@ -10,11 +10,11 @@ import type { Assumptions, Nemesis, NemesisVariant } from './nemesis.ts';
 
 export interface NemesisSelection {
   readonly nemesis: Nemesis;
-  /** The selected variants that the cluster is large enough for. Empty for a nemesis that breaks nothing. */
+  /** The selected variants that the cluster is large enough for. Empty for a nemesis that injects no faults. */
   readonly variants: readonly NemesisVariant[];
   /**
-   * Its faults may exceed the assumptions of the claims, because every selected variant does. This is taken as
-   * intended, and the claim is reported but not judged.
+   * Set if every selected variant exceeds the assumptions of the claims. The user is taken to have intended this, so
+   * the faults are injected anyway and the claim is reported but not judged.
    */
   readonly exceedsAssumptions?: true;
 }
@@ -25,7 +25,10 @@ export interface NemesisContext {
   readonly environment: {
     readonly name: string;
     readonly faults: ReadonlySet<FaultKind>;
-    /** What it does not support, with the reasons in whole sentences. Kinds without a reason get a general one. */
+    /**
+     * Maps each unsupported fault to a reason, in full sentences. Unsupported kinds without an entry get a generic
+     * reason.
+     */
     readonly limitations?: ReadonlyMap<FaultKind | FaultVariant, string>;
   };
   readonly system: {
@@ -39,7 +42,7 @@ export interface NemesisContext {
 
 type Registry = { readonly [name: string]: Nemesis };
 
-/** Adds the variants that target these roles to the nemeses. */
+/** Adds a variant for each role to every nemesis that can target roles. */
 export function withRoles(known: Registry, roles: readonly string[] = []): Registry {
   const extend = (nemesis: Nemesis): Nemesis => ({
     ...nemesis,
@@ -48,13 +51,13 @@ export function withRoles(known: Registry, roles: readonly string[] = []): Regis
   return Object.fromEntries(Object.entries(known).map(([name, nemesis]) => [name, extend(nemesis)]));
 }
 
-/** Selects every nemesis that the environment supports, the cluster is large enough for, and the claims allow. */
+/** The name that selects every nemesis that the environment, the cluster size and the claims allow. */
 const everything = 'all';
 
 /**
- * Reads a list such as `partition:ring,partition:bridge,kill`, or `all`. If a nemesis is named several times, its
- * variants are combined; it still has one fault at a time. Throws a UsageError if a name is unknown or if
- * there are too few nodes, and an UnsupportedError if the environment or the system does not support the selection.
+ * Parses a list such as `partition:ring,partition:bridge,kill`, or `all`. If a nemesis is named several times, its
+ * variants are combined, and it still injects one fault at a time. Throws a UsageError for an unknown name, and an
+ * UnsupportedError if the cluster size, the environment or the system does not support the selection.
  */
 export function parseSelection(text: string, known: Registry, context: NemesisContext): readonly NemesisSelection[] {
   const names = text.split(',').map((part) => part.trim());
@@ -77,7 +80,7 @@ export function parseSelection(text: string, known: Registry, context: NemesisCo
   );
 }
 
-/** Like `parseSelection`, but without checking what is supported. For the selection of a stored run. */
+/** Like `parseSelection`, but skips the checks of the environment and the system. Used for stored runs. */
 export function readSelection(text: string, known: Registry, nodeCount: number): readonly NemesisSelection[] {
   const wanted = new Map<Nemesis, NemesisVariant[]>();
   for (const entry of text.split(',').map((part) => part.trim())) {
@@ -89,18 +92,20 @@ export function readSelection(text: string, known: Registry, nodeCount: number):
   const selections = [...wanted].map(([nemesis, variants]) => ({ nemesis, variants: [...new Set(variants)] }));
   const faultless = selections.find(({ nemesis }) => nemesis.variants.length === 0);
   if (faultless !== undefined && selections.length > 1)
-    throw new UsageError(`The nemesis ${faultless.nemesis.name} breaks nothing, so it cannot be combined with others.`);
+    throw new UsageError(
+      `The nemesis ${faultless.nemesis.name} injects no faults, so it cannot be combined with others.`,
+    );
   return selections;
 }
 
-/** The names of the nemeses. Parsing them again gives the same selection. */
+/** Returns the names of the selected nemeses. For `all`, parsing these names gives the same selection. */
 export const nemesisNames = (selections: readonly NemesisSelection[]): readonly string[] =>
   selections.map(({ nemesis }) => nemesis.name);
 
 function selectAll(names: readonly string[], known: Registry, context: NemesisContext): readonly NemesisSelection[] {
   if (names.length > 1 || names[0] !== everything)
     throw new UsageError(
-      `--nemesis ${everything} already includes every nemesis. Remove the other names, or list only those that you ` +
+      `--nemesis ${everything} already includes every nemesis. Remove the other names, or list only the nemeses you ` +
         'want, for example partition:ring,kill.',
     );
   const supported = Object.keys(known).filter((name) => {
@@ -120,7 +125,7 @@ function selectAll(names: readonly string[], known: Registry, context: NemesisCo
   );
 }
 
-/** Removes the variants that always exceed the assumptions, unless no others are left. */
+/** Drops the variants that always exceed the assumptions, unless that would drop all of them. */
 function restrictToAssumptions({ nemesis, variants }: NemesisSelection, context: NemesisContext): NemesisSelection {
   const fitting = variants.filter((variant) => canStayWithin(variant, context));
   if (fitting.length > 0 || variants.length === 0) return { nemesis, variants: fitting };
@@ -129,7 +134,7 @@ function restrictToAssumptions({ nemesis, variants }: NemesisSelection, context:
 
 const trials = 8;
 
-/** Plans a few faults for a healthy cluster. A variant that plans nothing there counts as within the assumptions. */
+/** Tests a variant by planning a few faults for a healthy cluster. A variant that plans nothing passes. */
 function canStayWithin(variant: NemesisVariant, { nodeCount, assumes }: NemesisContext): boolean {
   if (assumes.noFaults === true) return false;
   const nodes = nodeNames(nodeCount);
@@ -140,10 +145,12 @@ function canStayWithin(variant: NemesisVariant, { nodeCount, assumes }: NemesisC
   return false;
 }
 
-/** Why the environment or the system does not support one of these variants. Null if all are supported. */
+/**
+ * Explains why the environment or the system does not support one of the variants. Returns null if all are supported.
+ */
 function checkVariants(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
   if (context.system.hidesLeader === true && variants.some(({ targetsPrimary }) => targetsPrimary === true))
-    return `The store ${context.system.name} has no field status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.`;
+    return `The store ${context.system.name} does not define status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.`;
   const { limitations } = context.environment;
   if (limitations === undefined) return null;
   const reasons = variants.flatMap(({ needs }) => (needs === undefined ? [] : (limitations.get(needs) ?? [])));
@@ -153,7 +160,7 @@ function checkVariants(variants: readonly NemesisVariant[], context: NemesisCont
   );
 }
 
-/** Some variants are one-way only with certain numbers of nodes, so a few faults are planned to find out. */
+/** Whether the variant cuts links in one direction. That can depend on the cluster size, so this plans a few faults. */
 function plansOneWay(variant: NemesisVariant, { nodeCount, assumes }: NemesisContext): boolean {
   const nodes = nodeNames(nodeCount);
   return Array.from({ length: trials }, (_, trial) =>
@@ -161,14 +168,16 @@ function plansOneWay(variant: NemesisVariant, { nodeCount, assumes }: NemesisCon
   ).some((planned) => planned !== null && isOneWay(planned.fault));
 }
 
-/** Why the environment supports none of these variants. Null if it supports any. */
+/** Explains why none of the variants is supported. Returns null if at least one is. */
 function checkAnyVariant(variants: readonly NemesisVariant[], context: NemesisContext): string | null {
   const reasons = variants.map((variant) => checkVariants([variant], context));
   const known = [...new Set(reasons.filter((reason) => reason !== null))];
   return reasons.length > 0 && !reasons.includes(null) ? known.join(' ') : null;
 }
 
-/** Whether the only variants that the environment supports need more nodes. */
+/**
+ * Returns an error message if every variant that the environment supports needs a larger cluster, and null otherwise.
+ */
 function checkNodeCount(
   { name, variants }: Nemesis,
   eligible: readonly NemesisVariant[],
@@ -180,10 +189,10 @@ function checkNodeCount(
   );
   if (larger.length === 0) return null;
   const minimum = Math.min(...larger.map(({ minimumNodes }) => minimumNodes));
-  return `The nemesis ${name} needs at least ${minimum} nodes here; there are ${context.nodeCount}.`;
+  return `The nemesis ${name} needs at least ${minimum} nodes in this environment, but the cluster has ${context.nodeCount}.`;
 }
 
-/** Losing power is a kind of kill, with a nemesis of its own. */
+/** Lists the supported faults. `power` is a variant of the `kill` fault but a separate nemesis, so it is listed too. */
 const supportedFaults = ({ faults, limitations }: NemesisContext['environment']): readonly string[] => [
   ...faults,
   ...(faults.has('kill') && limitations !== undefined && !limitations.has('kill:power') ? ['power'] : []),
@@ -199,7 +208,7 @@ function checkNemesis({ name, needs }: Nemesis, { environment, system }: Nemesis
       `It supports: ${supportedFaults(environment).join(', ') || 'none'}.`
     );
   if (needs.includes('membership') && !system.hasMembership)
-    return `The system ${system.name} cannot change its membership, which the nemesis ${name} needs. Remove ${name}.`;
+    return `The nemesis ${name} needs membership changes, which the system ${system.name} does not support. Remove ${name}.`;
   return null;
 }
 
@@ -216,5 +225,5 @@ function resolveVariants(nemesis: Nemesis, name: string | undefined, nodeCount: 
   if (eligible.length > 0 || named.length === 0) return eligible;
   const minimum = Math.min(...named.map((variant) => variant.minimumNodes));
   const title = name === undefined ? nemesis.name : `${nemesis.name}:${name}`;
-  throw new UnsupportedError(`The nemesis ${title} needs at least ${minimum} nodes; there are ${nodeCount}.`);
+  throw new UnsupportedError(`The nemesis ${title} needs at least ${minimum} nodes, but the cluster has ${nodeCount}.`);
 }

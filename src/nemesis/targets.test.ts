@@ -24,7 +24,7 @@ describe('the primary', () => {
     expect(primary(view)).toBe('n2');
   });
 
-  test('is nobody when nobody says that it leads, and a random node is chosen instead', () => {
+  test('is null if no node claims to lead, in which case choose picks a random node', () => {
     const chosen = Array.from({ length: 60 }, (_, seed) => {
       const view = makeView(3, { seed, inspections: { n1: follower } });
       expect(primary(view)).toBe(null);
@@ -34,7 +34,7 @@ describe('the primary', () => {
     expect(new Set(chosen)).toEqual(new Set(['n1', 'n2', 'n3']));
   });
 
-  test('is not replaced by another when it is not available', () => {
+  test('is not replaced by another node if it is unavailable', () => {
     const view = makeView(3, { inspections: { n1: leader(1) } });
 
     expect(choose('primary', view, ['n2', 'n3'] as NodeId[])).toBe(null);
@@ -46,13 +46,13 @@ test.for([
   ['minority', [null, null, 1, 1, 2]],
   ['majority', [1, 2, 2, 3, 3]],
   ['all', [1, 2, 3, 4, 5]],
-] as const)('%s of 1, 2, 3, 4 and 5 nodes are %o', ([name, sizes]) => {
+] as const)('%s selects these counts out of 1, 2, 3, 4 and 5 nodes: %o', ([name, sizes]) => {
   expect([1, 2, 3, 4, 5].map((count) => choose(name, makeView(count), nodeNames(count))?.length ?? null)).toEqual(
     sizes,
   );
 });
 
-test('too few available nodes give nothing rather than a smaller fault', () => {
+test('choose returns null rather than a smaller set if too few nodes are available', () => {
   const view = makeView(5);
   const two = view.nodes.slice(0, 2);
 
@@ -62,7 +62,7 @@ test('too few available nodes give nothing rather than a smaller fault', () => {
   expect(choose('one', view, [])).toBe(null);
 });
 
-test('only faults of the given kinds count', () => {
+test('untouchedBy considers only faults of the given kinds', () => {
   const [n1, n2, n3, n4] = nodeNames(4) as [NodeId, NodeId, NodeId, NodeId];
   const view = makeView(4, {
     active: [
@@ -76,7 +76,7 @@ test('only faults of the given kinds count', () => {
   expect(untouchedBy(['kill'], view)).toEqual([n2, n3, n4]);
 });
 
-describe('any node', () => {
+describe('anyNode', () => {
   const chosen = (active: readonly Fault[]): Record<string, number> => {
     const counts: Record<string, number> = {};
     for (let seed = 0; seed < 1000; seed++) {
@@ -86,14 +86,14 @@ describe('any node', () => {
     return counts;
   };
 
-  test('is any node with the same probability without faults, and when most nodes are affected', () => {
+  test('is uniform if there are no faults or most nodes are affected', () => {
     const most: Fault = { kind: 'pause', nodes: nodeNames(3) };
 
     for (const counts of [chosen([]), chosen([most])])
       expect(Object.values(counts).map((count) => Math.round(count / 100))).toEqual([2, 2, 2, 2, 2]);
   });
 
-  test('is more often one that faults hold which hold few', () => {
+  test('favors the nodes of a fault that affects a minority', () => {
     const { n2 = 0, ...rest } = chosen([{ kind: 'pause', nodes: nodeNames(2).slice(1) }]);
 
     expect(n2).toBeGreaterThan(500);
@@ -109,7 +109,7 @@ test.for([
   ['n1 n2', 'n2 n3', false],
   ['n1 n2 n3', 'n1 n2 n3', false],
   ['', 'n1', false],
-] as const)('faults of "%s" and of "%s" meet, out of five nodes: %s', ([one, other, expected]) => {
+] as const)('"%s" and "%s" overlap in a cluster of five: %s', ([one, other, expected]) => {
   const named = (text: string): NodeId[] => text.split(' ').filter((name) => name !== '') as NodeId[];
 
   expect([overlap(named(one), named(other), 5), overlap(named(other), named(one), 5)]).toEqual([expected, expected]);

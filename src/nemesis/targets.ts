@@ -1,6 +1,6 @@
 /**
- * Selects the nodes that a fault hits: one node, the largest minority, the smallest majority, all nodes, the primary,
- * or a node with a certain role.
+ * Selects the targets of a fault: one node, the largest minority, the smallest majority, all nodes, the primary, or a
+ * node with a given role.
  */
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
@@ -19,12 +19,12 @@ const sizes: { readonly [name in TargetName]: (count: number) => number } = {
   all: (count) => count,
 };
 
-/** The minimum size of a cluster in which the name selects any node. */
+/** Returns the smallest cluster size for which `name` selects at least one node. */
 export const minClusterSize = (name: TargetName): number => (name === 'minority' ? 3 : 1);
 
 /**
- * Selects random nodes from `available`, in the order of the cluster. Null if too few are available: a smaller fault
- * under the same name would make the coverage report wrong.
+ * Selects random nodes from `available` and returns them in cluster order. Returns null if too few are available,
+ * because a smaller fault under the same name would make the coverage report wrong.
  */
 export function choose(name: TargetName, view: NemesisView, available: readonly NodeId[]): readonly NodeId[] | null {
   if (name === 'primary') {
@@ -37,7 +37,7 @@ export function choose(name: TargetName, view: NemesisView, available: readonly 
   return view.nodes.filter((node) => chosen.has(node));
 }
 
-/** The node with the highest term among those that claim to lead, or null if none does. */
+/** Returns the self-declared leader with the highest term, or null if there is none. */
 export function primary(view: NemesisView): NodeId | null {
   let highest: NodeId | null = null;
   let term = -Infinity;
@@ -51,8 +51,8 @@ export function primary(view: NemesisView): NodeId | null {
 }
 
 /**
- * A random node among those that report the role in the highest term that any of them knows. Null if no node reports
- * it, or none of them is available.
+ * Selects a random node with the given role, considering only the highest term in which that role is reported. Returns
+ * null if no such node is available.
  */
 export function chooseByRole(role: string, view: NemesisView, available: readonly NodeId[]): readonly NodeId[] | null {
   const candidates = view.nodes.flatMap((node) => {
@@ -64,7 +64,7 @@ export function chooseByRole(role: string, view: NemesisView, available: readonl
   return free.length === 0 ? null : [view.random.pick(free).node];
 }
 
-/** The nodes that are not affected by an active fault of these kinds. */
+/** Returns the nodes that no active fault of these kinds affects. */
 export function untouchedBy(kinds: readonly FaultKind[], view: NemesisView): readonly NodeId[] {
   const affected = new Set<NodeId>();
   for (const { fault } of view.active) {
@@ -74,7 +74,7 @@ export function untouchedBy(kinds: readonly FaultKind[], view: NemesisView): rea
 }
 
 /**
- * A random node. If active faults affect fewer than half of the nodes, it is one of the affected nodes half of the
+ * Returns a random node. If an active fault affects fewer than half of the nodes, picks one of those nodes half of the
  * time, to find bugs that need two faults on the same node.
  */
 export function anyNode(view: NemesisView): NodeId {
@@ -83,7 +83,7 @@ export function anyNode(view: NemesisView): NodeId {
   return random.pick(few.length > 0 && random.chance(0.5) ? few : nodes);
 }
 
-/** Whether one of two faults hits fewer than half of the nodes, and the other one hits all of these, too. */
+/** Whether the smaller set is a nonempty minority of the `count` nodes and a subset of the larger one. */
 export function overlap(one: readonly NodeId[], other: readonly NodeId[], count: number): boolean {
   const [few, more] = one.length < other.length ? [one, other] : [other, one];
   return few.length > 0 && few.length * 2 < count && few.every((node) => more.includes(node));
@@ -96,7 +96,7 @@ export function describeNodes(nodes: readonly NodeId[], view: NemesisView): stri
 }
 
 /**
- * The name in version 0.1.0.
+ * The name of `describeNodes` in version 0.1.0.
  * @public
  * @alias
  */

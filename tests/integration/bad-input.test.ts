@@ -125,15 +125,15 @@ describe('bad arguments', () => {
     [test('--system raft --rate 1 --rate 2'), '--rate was given twice. Keep one.'],
     [
       test('--system raft --node-count 1 --nemesis partition'),
-      'The nemesis partition needs at least 2 nodes; there are 1.',
+      'The nemesis partition needs at least 2 nodes, but the cluster has 1.',
     ],
     [
       test('--system raft --node-count 3 --nemesis partition:minority-third'),
-      'The nemesis partition:minority-third needs at least 4 nodes; there are 3.',
+      'The nemesis partition:minority-third needs at least 4 nodes, but the cluster has 3.',
     ],
     [
       test('--system raft --nemesis all,kill'),
-      '--nemesis all already includes every nemesis. Remove the other names, or list only those that you want, for example partition:ring,kill.',
+      '--nemesis all already includes every nemesis. Remove the other names, or list only the nemeses you want, for example partition:ring,kill.',
     ],
     [
       ['test', '--env', 'local', '--system', 'raft', '--nemesis', 'clock'],
@@ -141,7 +141,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --nemesis none,kill'),
-      'The nemesis none breaks nothing, so it cannot be combined with others.',
+      'The nemesis none injects no faults, so it cannot be combined with others.',
     ],
     [
       test('--system raft --set keyz=3'),
@@ -154,7 +154,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --set write=0 --set read=0 --set cas=0'),
-      'The shares of read, write and cas are all 0, so there is nothing to do: raise one of them.',
+      'The weights of read, write and cas are all 0, so there is nothing to run. Set at least one above 0.',
     ],
     [
       test('--system raft --network storm=1'),

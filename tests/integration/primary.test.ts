@@ -16,7 +16,7 @@ describe('a store without status', () => {
 
   it.each(['kill:primary', 'pause:primary', 'partition:one,partition:primary'])('refuses %s', (nemesis) => {
     expect(() => variantsOf(nemesis)).toThrow(
-      'The store kv has no field status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.',
+      'The store kv does not define status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.',
     );
   });
 

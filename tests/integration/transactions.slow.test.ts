@@ -12,7 +12,7 @@ it('two-phase-commit keeps its promise of transactions, and the total is reporte
   const { code, out } = await place.harness('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
 
   expect(out).toContain('✓ Two-phase-commit passed: the history is strict serializable.');
-  expect(out).toMatch(/The total of all accounts was 500 whenever it was read, \d+ times\./u);
+  expect(out).toMatch(/The total balance was 500 in all [\d,]+ reads of all accounts\./u);
   expect(code).toBe(0);
 });
 

@@ -5,7 +5,7 @@ import { calls } from '../calls.ts';
 import type { Generator, GeneratorContext } from '../generator.ts';
 import { homeOf } from '../interpreter.ts';
 
-/** Calls of that function without end. */
+/** Returns an endless generator of calls to the function `f`. */
 export const named = (f: string): Generator => calls(() => ({ f, key: 'k1', value: null }));
 
 /** A context in which the threads with the given indexes are free. */

@@ -1,4 +1,4 @@
-/** Runs a generator to its end on virtual time against clients that answer as the test says. */
+/** Runs a generator to completion in virtual time, against scripted clients. */
 import { Heap } from '../../core/heap.ts';
 import { nodeNames, type ProcessId } from '../../core/ids.ts';
 import { seeded, type Random } from '../../core/random.ts';
@@ -7,29 +7,29 @@ import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Generator } from '../generator.ts';
 import { Interpreter, type InterpreterEffects, type InterpreterInput } from '../interpreter.ts';
-import { limit } from '../limit.ts';
+import { limit } from '../combinators.ts';
 
-export interface Scene {
+export interface PlayOptions {
   readonly main: Generator;
-  /** Played after the main phase; nothing without. */
+  /** The generator of the final phase (default: no calls). */
   readonly final?: Generator;
   readonly nodeCount?: number;
   readonly concurrency?: number;
   readonly seed?: number;
-  /** How long an operation takes. */
-  readonly takes?: (call: Call, random: Random) => Duration;
+  /** Returns the duration of an operation. */
+  readonly latency?: (call: Call, random: Random) => Duration;
   readonly answer?: (call: Call, process: ProcessId, random: Random) => Outcome;
   /** Ends the main phase after this many calls (default 10,000). */
-  readonly most?: number;
+  readonly maxCalls?: number;
 }
 
-export interface Played {
+export interface PlayedEvent {
   readonly at: Instant;
   readonly phase: 'main' | 'final';
   readonly kind: 'invoke' | 'complete';
   readonly process: ProcessId;
   readonly call: Call;
-  /** Null at an invocation. */
+  /** Null for an invocation. */
   readonly outcome: Outcome | null;
 }
 
@@ -37,28 +37,28 @@ export const ok = (value: Extract<Outcome, { type: 'ok' }>['value'] = null): Out
 export const fail: Outcome = { type: 'fail', error: { code: 11, text: 'not now' } };
 export const info: Outcome = { type: 'info', error: { code: 0, text: 'no answer' } };
 
-export function play(scene: Scene): Played[] {
-  const { nodeCount = 1, concurrency = 1, seed = 1, most = 10_000 } = scene;
+export function play(options: PlayOptions): PlayedEvent[] {
+  const { nodeCount = 1, concurrency = 1, seed = 1, maxCalls = 10_000 } = options;
   const random = seeded(seed);
   const interpreter = new Interpreter({
-    main: limit(most, scene.main),
-    final: scene.final ?? limit(0, scene.main),
+    main: limit(maxCalls, options.main),
+    final: options.final ?? limit(0, options.main),
     nodes: nodeNames(nodeCount),
     concurrency,
     random: random.fork('generator'),
   });
   const world = random.fork('world');
-  const events: Played[] = [];
+  const events: PlayedEvent[] = [];
   const queue = new Heap<() => unknown>();
   let now = instant(0);
   let wakes = 0;
-  let phase: Played['phase'] = 'main';
+  let phase: PlayedEvent['phase'] = 'main';
   const step = (input: InterpreterInput): void => interpreter.step(now, input, effects);
   const effects: InterpreterEffects = {
     invoke(process, call) {
       events.push({ at: now, phase, kind: 'invoke', process, call, outcome: null });
-      const outcome = scene.answer?.(call, process, world) ?? ok();
-      queue.push(plus(now, scene.takes?.(call, world) ?? (1000 as Duration)), () => {
+      const outcome = options.answer?.(call, process, world) ?? ok();
+      queue.push(plus(now, options.latency?.(call, world) ?? (1000 as Duration)), () => {
         events.push({ at: now, phase, kind: 'complete', process, call, outcome });
         step({ kind: 'completed', process, outcome });
       });
@@ -75,15 +75,16 @@ export function play(scene: Scene): Played[] {
   };
   step({ kind: 'tick' });
   for (let turn = 0; queue.size > 0; turn++) {
-    if (turn > 200_000) throw new Error('The generator never comes to an end');
+    if (turn > 200_000) throw new Error('The generator did not terminate');
     now = instant(queue.nextAt);
     queue.pop()?.();
   }
   return events;
 }
 
-/** The calls, in order. */
-export const invoked = (events: readonly Played[]): Played[] => events.filter(({ kind }) => kind === 'invoke');
+/** Returns the invocations, in order. */
+export const invoked = (events: readonly PlayedEvent[]): PlayedEvent[] =>
+  events.filter(({ kind }) => kind === 'invoke');
 
-/** Names of functions, in the order in which they were called. */
-export const functionsOf = (events: readonly Played[]): string[] => invoked(events).map(({ call }) => call.f);
+/** Returns the function name of each invocation, in order. */
+export const functionsOf = (events: readonly PlayedEvent[]): string[] => invoked(events).map(({ call }) => call.f);

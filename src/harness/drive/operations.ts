@@ -4,19 +4,18 @@
  * client that hangs must not hang the run.
  */
 import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
-import type { Cancel, Instant } from '../../core/time.ts';
-import { inMilliseconds, since } from '../../core/time.ts';
-import type { World } from '../../environments/environment.ts';
 import { seeded } from '../../core/random.ts';
-import { Interpreter, type InterpreterEffects, homeOf } from '../../generators/interpreter.ts';
+import { type Cancel, type Instant, inMilliseconds, since } from '../../core/time.ts';
+import type { World } from '../../environments/environment.ts';
+import { rate } from '../../generators/combinators.ts';
 import type { Generator } from '../../generators/generator.ts';
-import { rate } from '../../generators/rate.ts';
+import { Interpreter, type InterpreterEffects, homeOf } from '../../generators/interpreter.ts';
 import type { Call, ClientContext, ClientMachine } from '../../protocol/client.ts';
-import type { Outcome } from '../../protocol/outcomes.ts';
 import { changesNothing } from '../../protocol/key-value.ts';
-import { ClientProcess } from './client-process.ts';
-import type { JournalEntry } from '../results/journal.ts';
+import type { Outcome } from '../../protocol/outcomes.ts';
 import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
+import type { JournalEntry } from '../results/journal.ts';
+import { ClientProcess } from './client-process.ts';
 
 export interface OperationsPlan {
   readonly interpreter: Interpreter;

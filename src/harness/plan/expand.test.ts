@@ -129,8 +129,8 @@ describe('bad input', () => {
     [{ workload: 'scrible' }, 'Unknown workload "scrible". Did you mean scribble? Known: scribble.'],
     [{ nemesis: 'cat' }, 'Unknown nemesis "cat". Did you mean cut? Known: all, cut, none.'],
     [{ nemesis: 'cut:frist' }, 'Unknown variant of cut "frist". Did you mean first? Known: first, seventh.'],
-    [{ nemesis: 'cut:seventh' }, 'The nemesis cut:seventh needs at least 7 nodes; there are 3.'],
-    [{ nemesis: 'cut', nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes; there are 1.'],
+    [{ nemesis: 'cut:seventh' }, 'The nemesis cut:seventh needs at least 7 nodes, but the cluster has 3.'],
+    [{ nemesis: 'cut', nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes, but the cluster has 1.'],
     [
       { nemesis: 'cut', nemesisInterval: 5 },
       'With --nemesis-interval 5 and --time-limit 5 hardly any fault would begin in time. Make the interval shorter or the run longer.',

@@ -9,8 +9,11 @@ import { follower, leader } from '../testing/view.ts';
 const nodes = nodeNames(3);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
 
-/** The reads after a write at n2, which has replaced n1 as the leader. */
-function witnesses(sidelined: readonly NodeId[], then: (cluster: ClusterView) => void = () => {}): readonly string[] {
+/** Returns the reads that follow a write at n2, which has replaced n1 as the leader. */
+function readsAfterWrite(
+  sidelined: readonly NodeId[],
+  then: (cluster: ClusterView) => void = () => {},
+): readonly string[] {
   const cluster = new ClusterView(nodes);
   cluster.observe(n1, leader(1));
   cluster.observe(n2, leader(2));
@@ -25,13 +28,13 @@ function witnesses(sidelined: readonly NodeId[], then: (cluster: ClusterView) =>
   return calls;
 }
 
-test('a write is read at a leader that was replaced, for as long as it believes that it leads', () => {
-  expect(witnesses([n1])).toEqual(['n1 read k7']);
-  expect(witnesses([n1], (cluster) => cluster.observe(n1, follower))).toEqual([]);
-  expect(witnesses([n1], (cluster) => cluster.forget(n1))).toEqual([]);
+test('a write is read back at a deposed leader while that node still considers itself leader', () => {
+  expect(readsAfterWrite([n1])).toEqual(['n1 read k7']);
+  expect(readsAfterWrite([n1], (cluster) => cluster.observe(n1, follower))).toEqual([]);
+  expect(readsAfterWrite([n1], (cluster) => cluster.forget(n1))).toEqual([]);
 });
 
-test('a node that is away is asked only if its role has answered reads', () => {
-  expect(witnesses([n3])).toEqual(['n1 read k7']);
-  expect(witnesses([n3], (cluster) => cluster.recordRead(n3))).toEqual(['n1 read k7', 'n3 read k7']);
+test('a sidelined node receives a read only if nodes in its role have served reads', () => {
+  expect(readsAfterWrite([n3])).toEqual(['n1 read k7']);
+  expect(readsAfterWrite([n3], (cluster) => cluster.recordRead(n3))).toEqual(['n1 read k7', 'n3 read k7']);
 });

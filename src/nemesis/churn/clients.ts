@@ -1,6 +1,6 @@
 /**
- * The clients of the shifts. Operations take most of the processor time of a run, so clients are silent until they are
- * called, and are called where they can show something: at a new leader, at one that was replaced, at a node that is away.
+ * Directs the clients during quorum churn. Operations account for most of a run's CPU time, so clients stay paused and
+ * send requests only where those can expose a bug: at a new leader, a deposed leader or a sidelined node.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -17,7 +17,7 @@ export class ChurnClients {
   readonly #sidelined: () => readonly NodeId[];
   readonly #profile: ChurnProfile;
   readonly #random: Random;
-  /** How many operations must end before the next volley. */
+  /** Number of completions to wait for before the next batch. */
   #pending = 0;
 
   constructor(cluster: ClusterView, sidelined: () => readonly NodeId[], profile: ChurnProfile, random: Random) {
@@ -27,7 +27,7 @@ export class ChurnClients {
     this.#random = random;
   }
 
-  /** A write, and often some more operations at the same time. */
+  /** Sends a write to `first`, often together with a few concurrent operations. */
   sendBatch(effects: ClientEffects, first: NodeId = this.#pickTarget()): void {
     const random = this.#random;
     this.#pending = 1 + random.below(this.#profile.maxBatchSize);
@@ -41,20 +41,22 @@ export class ChurnClients {
     effects.sendRequest(this.#pickTarget(), 'read', key);
   }
 
-  /** Operations that reach a new leader before it has heard from anybody. */
+  /** Sends operations that reach a new leader before it has heard from any follower. */
   sendToNewLeader(effects: ClientEffects, leader: NodeId): void {
     this.sendBatch(effects, leader);
     if (this.#random.chance(this.#profile.readAfterWrite)) effects.sendRequest(leader, 'read');
   }
 
-  /** To be called from time to time. Without a leader, clients would mostly be sent from node to node. */
+  /**
+   * Called periodically. Rarely sends a batch while no leader is available, because clients would only be redirected.
+   */
   maybeSendBatch(effects: ClientEffects): void {
     const { hasLeaders, leaders } = this.#cluster;
     const mayServe = !hasLeaders || others(leaders, this.#sidelined()).length > 0;
     if (this.#random.chance(mayServe ? 0.8 : 0.03)) this.sendBatch(effects);
   }
 
-  /** Operations for nodes that have just lost their majority. */
+  /** Sends operations to nodes that have just been separated from the majority. */
   sendToMinority(effects: ClientEffects, nodes: readonly NodeId[]): void {
     const random = this.#random;
     const [first, { hasLeaders }] = [random.pick(nodes), this.#cluster];
@@ -65,7 +67,9 @@ export class ChurnClients {
       );
   }
 
-  /** Reads the key of a write that has succeeded. Returns whether some node was asked that may have missed it. */
+  /**
+   * Reads back the key of an acknowledged write. Returns whether a read went to a node that may have missed the write.
+   */
   readBack(effects: ClientEffects, { key, node }: CompletedOperation): boolean {
     const random = this.#random;
     const { nodes, hasLeaders, deposed } = this.#cluster;
@@ -80,12 +84,14 @@ export class ChurnClients {
     return readers.size > 0;
   }
 
-  /** Where any node coordinates, a second read may miss what the first one saw. */
+  /**
+   * In a leaderless system, sometimes reads the key again, because the second read may miss a value that the first saw.
+   */
   maybeReadAgain(effects: ClientEffects, { key }: CompletedOperation): void {
     if (!this.#cluster.hasLeaders && this.#random.chance(this.#profile.readAfterWrite / 2)) this.sendRead(effects, key);
   }
 
-  /** To be called for each write that has ended. Returns whether the volley is over. */
+  /** Records the completion of a write. Returns whether the current batch is finished. */
   recordCompletion(): boolean {
     return --this.#pending <= 0;
   }

@@ -1,15 +1,18 @@
-/** What the shifts have last seen of each node. A paused node still believes what it did; a killed one believes nothing. */
+/**
+ * The last observed state of each node during quorum churn. A paused node keeps its last state, while a killed node's
+ * state is discarded.
+ */
 import type { NodeId } from '../../core/ids.ts';
 import { type Inspection, isLeading } from '../../core/inspection.ts';
 
 export class ClusterView {
   readonly nodes: readonly NodeId[];
   readonly #inspections = new Map<NodeId, Inspection>();
-  /** The roles in which nodes have answered reads. */
+  /** The roles in which nodes have served reads. */
   readonly #readableRoles = new Set<string>();
-  /** By term: the first node that has led it. */
+  /** The first leader of each term. */
   readonly #firstLeaders = new Map<number, NodeId>();
-  /** The last node that has begun to lead. */
+  /** The node that most recently became leader. */
   #newestLeader: NodeId | null = null;
 
   constructor(nodes: readonly NodeId[]) {
@@ -20,17 +23,17 @@ export class ClusterView {
     return this.#inspections;
   }
 
-  /** Whether any node has ever led. */
+  /** Whether any node has ever been leader. */
   get hasLeaders(): boolean {
     return this.#newestLeader !== null;
   }
 
-  /** The nodes that believe that they lead. */
+  /** The nodes that consider themselves leader. */
   get leaders(): readonly NodeId[] {
     return this.nodes.filter((node) => this.#leads(node));
   }
 
-  /** Those of them that have a successor. */
+  /** The nodes that still consider themselves leader although a newer leader exists. */
   get deposed(): readonly NodeId[] {
     return this.leaders.filter((node) => node !== this.#newestLeader);
   }
@@ -48,7 +51,7 @@ export class ClusterView {
       this.#firstLeaders.set(term, node);
   }
 
-  /** Whether another node has led the same term. That alone breaks no promise to clients. */
+  /** Whether another node was leader in this node's term. That alone violates no guarantee to clients. */
   isSecondLeader(node: NodeId): boolean {
     const term = this.#inspections.get(node)?.term;
     return term !== undefined && (this.#firstLeaders.get(term) ?? node) !== node;

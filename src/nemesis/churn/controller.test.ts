@@ -6,7 +6,7 @@ import { type Instant, instant, milliseconds, plus, seconds } from '../../core/t
 import { noLimits } from '../bounds.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { Nemesis, ChurnHook } from '../nemesis.ts';
-import { ChurnFaults } from '../shift-faults.ts';
+import { ChurnFaults } from './transitions.ts';
 import { ChurnController } from './controller.ts';
 import { ClusterView } from './cluster-view.ts';
 import { nemesis } from '../testing/schedule-run.ts';
@@ -22,8 +22,10 @@ const able: Nemesis = {
 const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
 const ignore = (): void => {};
 
-/** A game whose leader is n1. Each action returns what the game has asked for meanwhile, such as `freeze n2`. */
-function gameOf(seed: number) {
+/**
+ * Creates a controller for a cluster led by n1. Each action returns the effects that it caused, such as `freeze n2`.
+ */
+function makeController(seed: number) {
   let [now, faults, requests] = [instant(0), 0, [] as string[]];
   const effects: ScheduleEffects = {
     start: ignore,
@@ -77,33 +79,33 @@ function gameOf(seed: number) {
   };
 }
 
-const share = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
+const fraction = <T>(items: readonly T[], holds: (item: T) => boolean): number =>
   items.filter(holds).length / items.length;
 
-test('a new leader nearly always gets a write at once', () => {
-  const games = seeds.map(gameOf);
-  for (const controller of games) controller.transition();
-  expect(share(games, (controller) => controller.turn(n2, leader(2))[0] === 'write n2')).toBeGreaterThan(0.85);
+test('a new leader almost always receives a write immediately', () => {
+  const controllers = seeds.map(makeController);
+  for (const controller of controllers) controller.transition();
+  expect(fraction(controllers, (controller) => controller.turn(n2, leader(2))[0] === 'write n2')).toBeGreaterThan(0.85);
 });
 
-test('a rematch freezes a candidate, and takes the winner of its term away before that has been heard', () => {
-  const rematches = seeds.map(gameOf).filter((controller) => {
+test('splitVote freezes a candidate, then sidelines the winner of its term before any node has heard from the winner', () => {
+  const splitVotes = seeds.map(makeController).filter((controller) => {
     controller.transition();
     controller.turn(n1, follower);
     controller.turn(n2, { role: 'candidate', term: 2 });
     return controller.isDue() && controller.transition().includes('freeze n2');
   });
-  expect(rematches.length).toBeGreaterThan(10);
-  const ended = (controller: (typeof rematches)[number]): boolean => {
+  expect(splitVotes.length).toBeGreaterThan(10);
+  const ended = (controller: (typeof splitVotes)[number]): boolean => {
     controller.turn(n3, leader(2));
     return controller.isDue() && controller.transition().includes('sideline n3');
   };
-  expect(share(rematches, ended)).toBeGreaterThan(0.6);
+  expect(fraction(splitVotes, ended)).toBeGreaterThan(0.6);
 });
 
-test('the second leader of a term is left alone, unlike the leader of a later one', () => {
+test('a second leader in the same term triggers no transition, but the leader of a later term does', () => {
   const interrupted = (term: number): number =>
-    share(seeds.map(gameOf), (controller) => {
+    fraction(seeds.map(makeController), (controller) => {
       controller.transition();
       controller.turn(n2, leader(term));
       return controller.isDue();
@@ -112,13 +114,13 @@ test('the second leader of a term is left alone, unlike the leader of a later on
   expect(interrupted(2)).toBeGreaterThan(0.1);
 });
 
-test('a coup freezes a follower while no client calls, and then takes the leader away', () => {
-  const coups = seeds.map(gameOf).filter((controller) => {
+test('deposeLeader freezes a follower while clients are idle, then sidelines the leader', () => {
+  const deposals = seeds.map(makeController).filter((controller) => {
     controller.transition();
     controller.write();
     const requests = controller.transition();
     return requests.join() === 'sideline n2,freeze n2' && controller.waitsOneTimeout();
   });
-  expect(coups.length).toBeGreaterThan(12);
-  expect(share(coups, (controller) => controller.transition().includes('sideline n1'))).toBeGreaterThan(0.9);
+  expect(deposals.length).toBeGreaterThan(12);
+  expect(fraction(deposals, (controller) => controller.transition().includes('sideline n1'))).toBeGreaterThan(0.9);
 });

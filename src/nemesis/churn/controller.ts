@@ -1,49 +1,59 @@
 /**
- * The moves of the shifts, and the reactions between them. The cluster sets the tempo: the next move comes when a few writes
- * have succeeded, or at a cue. Moves are timed in steps of the nodes, so that they fall between any two messages, however
- * fast the network is.
+ * Runs the transitions of quorum churn and reacts to the cluster between them. The cluster sets the speed: the next
+ * transition happens after a few acknowledged writes, or at a trigger. Delays are counted in node steps, so a
+ * transition can fall between any two messages, however fast the network is.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Duration, type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { Trigger } from '../../environments/faults.ts';
-import { TimerQueue } from '../agenda.ts';
-import { type CompletedOperation, earlier } from '../scheduler.ts';
+import type { ShortFaultPlan } from '../burst-scheduler.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { NemesisView } from '../nemesis.ts';
+import { type CompletedOperation, earlier } from '../scheduler.ts';
+import { primary } from '../targets.ts';
 import { ChurnClients } from './clients.ts';
-import type { ChurnFaults } from '../shift-faults.ts';
-import { type Scenario, deposeLeader, splitVote, restoreMembers, competingReconfigurations } from '../shift-gambits.ts';
+import type { ClusterView } from './cluster-view.ts';
 import {
+  type Scenario,
+  deposeLeader,
+  splitVote,
+  restoreMembers,
+  competingReconfigurations,
+  type ChurnProfile,
+  drawChurnProfile,
+} from './profile.ts';
+import {
+  type ChurnFaults,
+  type WaitPlan,
+  drawWaitPlan,
   type PlanningContext,
   type Transition,
   type ChurnState,
   drawTransition,
   planChurnFault,
   fullRecovery,
+  recoveryTime,
 } from './transitions.ts';
-import { ProgressMonitor } from '../shift-progress.ts';
-import type { ClusterView } from './cluster-view.ts';
-import { type ChurnProfile, drawChurnProfile } from './profile.ts';
-import { type WaitPlan, drawWaitPlan } from '../shift-tempo.ts';
-import type { ShortFaultPlan } from '../burst-scheduler.ts';
-import { primary } from '../targets.ts';
 
 type ControllerPlan = ShortFaultPlan & { readonly transitions: number };
 
-/** What brings the next move before `due`. `volleys`: how many more may be sent for the writes. */
+/**
+ * The condition that starts the next transition before `due`. `batches` is the number of further batches that may be
+ * sent to reach the required number of writes.
+ */
 type WaitCondition =
   | ({ readonly kind: 'progress'; readonly batches: number } & Pick<WaitPlan, 'writes' | 'onNewLeader' | 'onNewTerm'>)
   | { readonly kind: 'steps' | 'nothing' };
 
-/** How long things take in the simulation, at most. */
+/** Upper bounds on latencies in the simulation. */
 const maxLatency = {
-  /** Until a request of a client has arrived. */
+  /** Time for a client request to reach its node. */
   request: microseconds(300),
-  /** Until the faults that a move has ended are over, and the nodes that it has restarted are up. */
+  /** Time for a transition's old faults to be healed and its restarted nodes to come up. */
   transition: microseconds(700),
-  /** Until what a step has sent leaves its node. */
+  /** Time for the messages sent in a step to leave their node. */
   sync: microseconds(1000),
 };
 const noDelay = nanoseconds(0);
@@ -53,11 +63,11 @@ export class ChurnController {
   readonly #faults: ChurnFaults;
   readonly #cluster: ClusterView;
   readonly #random: Random;
-  /** Of the run. */
+  /** The profile drawn for this run. */
   readonly #baseProfile: ChurnProfile;
-  /** Until the next move. */
+  /** The base profile with the current scenario's overrides. Applies until the next transition. */
   #profile: ChurnProfile;
-  /** What is left of it for the next moves. */
+  /** The remaining entries of the current scenario. */
   #scenario: Scenario = [];
   readonly #clients: ChurnClients;
   readonly #progress: ProgressMonitor;
@@ -67,7 +77,7 @@ export class ChurnController {
   #triggerNodes: readonly NodeId[] = [];
   #nextBatchAt: Instant | null = null;
   #members: readonly NodeId[];
-  /** Whether the last move was only a request of an operator. */
+  /** Whether the last transition consisted only of an operator request. */
   #wasRequestOnly = false;
 
   constructor(now: Instant, plan: ControllerPlan, faults: ChurnFaults, cluster: ClusterView, random: Random) {
@@ -84,12 +94,11 @@ export class ChurnController {
     this.#members = cluster.nodes;
   }
 
-  /** The number of moves so far. */
   get transitionCount(): number {
     return this.#progress.transitionCount;
   }
 
-  /** When the next move is due. */
+  /** When the next transition is due. */
   get due(): Instant {
     return this.#due;
   }
@@ -110,7 +119,7 @@ export class ChurnController {
     this.#clients.maybeSendBatch(effects);
   }
 
-  /** `inspections`: of the nodes that have just answered. */
+  /** Performs the next transition. `inspections` covers the nodes that have just responded. */
   advance(now: Instant, inspections: NemesisView['inspections'], effects: ScheduleEffects): void {
     const [faults, random] = [this.#faults, this.#random];
     const isInScenario = this.#scenario.length > 0;
@@ -126,7 +135,7 @@ export class ChurnController {
       !isInScenario && !this.#wasRequestOnly && leader !== null && random.chance(0.7 * this.#profile.request);
     this.#wasRequestOnly = triesRequest && faults.request(now, effects) && random.chance(0.7);
     if (this.#wasRequestOnly) return this.#interruptRequest(now, effects);
-    // A fault that needs a working cluster, such as a change of members, gets one before its time is over.
+    // Some faults, such as membership changes, need a working cluster. Let it recover before they time out.
     const transition = faults.tracker.isResultLate(now) ? fullRecovery : drawTransition(state);
     this.#apply(now, transition, leader !== null && state.triggerNodes.includes(leader), effects);
     this.#exerciseMinority(now, transition.leader === 'sidelined' ? leader : null, isInScenario, effects);
@@ -172,7 +181,7 @@ export class ChurnController {
     if (operation.result === 'read-ok' || operation.result === 'read-not-ok') return;
     if (operation.result === 'write-ok') {
       this.#progress.recordWrite(now);
-      // A frozen node wakes up with the read waiting, and before it can hear of the write.
+      // Unfreeze once the read has arrived, so that the node sees the read before it can learn of the write.
       if (clients.readBack(effects, operation))
         this.#timers.add(plus(now, maxLatency.request), (at, next) => this.#faults.replace(at, 'freeze', null, next));
     }
@@ -204,14 +213,17 @@ export class ChurnController {
     };
   }
 
-  /** As the leader shows them, or else the last one did. */
+  /** Returns the members that the leader reports, or the last known members if there is no leader. */
   #currentMembers({ view }: PlanningContext): readonly NodeId[] {
     const leader = primary(view);
     const inspection = leader === null ? undefined : view.inspections.get(leader);
     return (inspection && view.membership?.members(inspection)) ?? this.#members;
   }
 
-  /** `isGreeted`: a request may be on its way to the leader, which should take it before it freezes. */
+  /**
+   * Injects a transition's faults. `hasPendingRequest` means that a request may be in flight to the leader, which
+   * should receive it before being frozen.
+   */
   #apply(now: Instant, transition: Transition, hasPendingRequest: boolean, effects: ScheduleEffects): void {
     const faults = this.#faults;
     for (const slot of ['sideline', 'lag'] as const)
@@ -223,7 +235,7 @@ export class ChurnController {
       this.#timers.add(at, (then, next) => faults.replace(then, 'freeze', transition.freeze, next));
   }
 
-  /** Gives nodes without a majority something to do. `deposed`: the leader, if it has just gone away. */
+  /** Sends requests to nodes that have no majority. `deposed` is the leader if it has just been sidelined. */
   #exerciseMinority(now: Instant, deposed: NodeId | null, isInScenario: boolean, effects: ScheduleEffects): void {
     const [{ sidelined }, random] = [this.#faults, this.#random];
     const minority = deposed === null ? (this.#cluster.hasLeaders ? [] : sidelined) : [deposed];
@@ -233,7 +245,7 @@ export class ChurnController {
     if (mayRequest && random.chance(this.#profile.request)) this.#faults.request(now, effects);
   }
 
-  /** The next move comes while the request of an operator spreads. */
+  /** Schedules the next transition to happen while an operator request is still being replicated. */
   #interruptRequest(now: Instant, effects: ScheduleEffects): void {
     this.#due = this.#after(now, 0.5);
     this.#nextBatchAt = this.#after(now, 0.02 + 0.1 * this.#random.unit());
@@ -245,7 +257,7 @@ export class ChurnController {
     if (random.chance(profile.writeToNewLeader)) this.#clients.sendToNewLeader(effects, leader);
     else this.#nextBatchAt = this.#after(now, 0.05 + 0.2 * random.unit());
     if (random.chance(profile.request)) this.#faults.request(now, effects);
-    // A second leader of a term is left to write, so that clients can see what comes of it.
+    // If this term already had another leader, let the new one accept writes, so that clients can observe the damage.
     if (awaited.kind !== 'progress' || !awaited.onNewLeader || this.#cluster.isSecondLeader(leader)) return;
     if (random.chance(profile.immediate)) return this.#scheduleTransition(now, noDelay, [leader]);
     if (random.chance(0.6)) return this.#countSteps(3, effects);
@@ -253,7 +265,9 @@ export class ChurnController {
     effects.countSteps({ steps: 1 + random.below(2), changesOf: leader });
   }
 
-  /** The move comes in a calm moment, or in the middle of a heartbeat, a read or more writes. */
+  /**
+   * Schedules the next transition either for a quiet moment, or in the middle of a heartbeat, a read or further writes.
+   */
   #onWritesDone(now: Instant, effects: ScheduleEffects): void {
     const random = this.#random;
     if (random.chance(this.#profile.quiescent)) {
@@ -279,7 +293,10 @@ export class ChurnController {
     return random.chance(this.#profile.deposeLeader) ? deposeLeader : [];
   }
 
-  /** Mostly after the node has sent what the step caused, so that it forgets what others rely on. */
+  /**
+   * Restarts the nodes, usually after the step's messages have left, so that they forget state that their peers rely
+   * on.
+   */
   #restart(now: Instant, nodes: readonly NodeId[]): void {
     this.#timers.add(plus(now, this.#random.chance(0.8) ? maxLatency.sync : noDelay), (at, effects) => {
       const fault = planChurnFault('restart', nodes, this.#faults.planningContext());
@@ -287,7 +304,7 @@ export class ChurnController {
     });
   }
 
-  /** The next move comes within so many steps for each node. */
+  /** Schedules the next transition after a random number of steps, at most `perNode` times the number of nodes. */
   #countSteps(perNode: number, effects: ScheduleEffects): void {
     this.#awaited = { kind: 'steps' };
     effects.countSteps({ steps: 1 + this.#random.below(perNode * this.#cluster.nodes.length), changesOf: null });
@@ -306,5 +323,66 @@ export class ChurnController {
 
   #paces(paces: number): Duration {
     return nanoseconds(Math.ceil(paces * this.#plan.pace));
+  }
+}
+
+/** The cluster is given time to recover if no write has succeeded for this many paces or transitions. */
+const stuckAfter = { paces: 8, transitions: 6 };
+
+/** Counts transitions and detects when no writes succeed between them. */
+class ProgressMonitor {
+  readonly #pace: Duration;
+  #transitionCount = 0;
+  #lastTransitionAt: Instant;
+  /** The time of the last successful write, and the number of transitions before it. */
+  #lastWrite: { readonly at: Instant; readonly transitionCount: number };
+
+  constructor(now: Instant, pace: Duration) {
+    this.#pace = pace;
+    this.#lastTransitionAt = now;
+    this.#lastWrite = { at: now, transitionCount: 0 };
+  }
+
+  get transitionCount(): number {
+    return this.#transitionCount;
+  }
+
+  recordTransition(now: Instant): void {
+    this.#transitionCount++;
+    this.#lastTransitionAt = now;
+  }
+
+  recordWrite(now: Instant): void {
+    this.#lastWrite = { at: now, transitionCount: this.#transitionCount };
+  }
+
+  at(now: Instant): ChurnState['progress'] {
+    const idleTransitions = this.#transitionCount - this.#lastWrite.transitionCount;
+    if (now - this.#lastWrite.at > stuckAfter.paces * this.#pace || idleTransitions > stuckAfter.transitions)
+      return 'stuck';
+    return idleTransitions > 0 && now - this.#lastTransitionAt >= recoveryTime * this.#pace ? 'noWrites' : 'ok';
+  }
+}
+
+type Action = (now: Instant, effects: ScheduleEffects) => void;
+
+/** A queue of delayed actions. */
+class TimerQueue {
+  #items: readonly { readonly at: Instant; readonly act: Action }[] = [];
+
+  /** The time at which the next action is due, or null if the queue is empty. */
+  get until(): Instant | null {
+    return this.#items.reduce<Instant | null>((first, { at }) => earlier(first, at), null);
+  }
+
+  add(at: Instant, act: Action): void {
+    this.#items = [...this.#items, { at, act }];
+  }
+
+  /** Runs the actions that are due, in insertion order. */
+  expire(now: Instant, effects: ScheduleEffects): void {
+    const due = this.#items.filter(({ at }) => at <= now);
+    this.#items = this.#items.filter(({ at }) => at > now);
+    for (const { act } of due) act(now, effects);
   }
 }

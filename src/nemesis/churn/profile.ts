@@ -1,59 +1,62 @@
 /**
- * What a run draws for all of its shifts. A bug needs several things at once, which independent draws rarely bring together.
- * So each run has a theme, whose parts belong together, and draws only the details.
+ * The churn profile holds the probabilities that a run uses for all of its transitions. A bug usually needs several
+ * conditions at once, which independent draws rarely produce. Each run therefore picks a preset of settings that work
+ * together, and randomizes only the details.
  */
 import type { Random } from '../../core/random.ts';
 
-/** Unless they say otherwise, the fields are shares of the moves. */
+/** Unless noted otherwise, each field is a probability per transition. */
 export interface ChurnProfile {
-  /** Moves that change who is away. */
+  /** Probability of changing the set of sidelined nodes. */
   readonly sideline: number;
-  /** The share of these changes after which nobody is away. */
+  /** Probability that such a change brings all nodes back. */
   readonly healAll: number;
-  /** The share of the other changes that take the leader away. */
+  /** Probability that a new set of sidelined nodes includes the leader. */
   readonly targetLeader: number;
-  /** The share of them that take half of an even number of nodes away. */
+  /** Probability that a new set of sidelined nodes is exactly half of an even number of nodes. */
   readonly evenSplit: number;
   readonly freeze: number;
   readonly restart: number;
   readonly stall: number;
   readonly strike: number;
-  /** Moves and takeovers that bring a request of an operator. */
+  /** Probability of an operator request at a transition or a leader change. */
   readonly request: number;
-  /** Whether some messages are late all the time. */
+  /** Whether some messages are delayed throughout the run. */
   readonly hasLag: boolean;
 
-  /** Moves after which the next one comes at a takeover. */
+  /** Probability that the next leader election starts the next transition. */
   readonly onNewLeader: number;
-  /** The share of these at which it comes before anybody has heard from the new leader. */
+  /** Probability that such a transition happens before any node has heard from the new leader. */
   readonly immediate: number;
-  /** Moves after which the next one comes as soon as a node begins a new term. */
+  /** Probability that the next transition happens as soon as a node starts a new term. */
   readonly onNewTerm: number;
-  /** Moves after which clients are silent for a timeout. */
+  /** Probability that clients stay idle for one election timeout after a transition. */
   readonly idleClients: number;
-  /** The shares of the calm moves that begin these gambits (shift-gambits.ts). */
+  /** Probabilities that a quiescent transition starts the scenario of the same name. */
   readonly deposeLeader: number;
   readonly competingReconfigurations: number;
-  /** Moves after which the cluster gets no time to recover. */
+  /** Probability that the cluster gets no time to recover before the next transition. */
   readonly skipRecovery: number;
-  /** The most writes that succeed between two moves. */
+  /** Maximum number of successful writes to wait for between two transitions. */
   readonly maxWrites: number;
-  /** The share of the moves after writes that come while no operation is on its way. */
+  /** Probability that a transition following those writes happens while no operation is in flight. */
   readonly quiescent: number;
-  /** The share of the kinds of steps that bring a restart or a move whenever they occur. */
+  /** Fraction of the kinds of node steps that trigger a restart or a transition whenever they occur. */
   readonly triggerFraction: number;
 
-  /** The most operations that are sent together. */
+  /** Maximum number of operations that are sent together. */
   readonly maxBatchSize: number;
-  /** The share of new leaders that get a write at once. */
+  /** Probability that a new leader immediately receives a write. */
   readonly writeToNewLeader: number;
-  /** Moves after which nodes that have just gone away get writes, which they cannot finish. */
+  /** Probability that newly sidelined nodes receive writes, which they cannot commit. */
   readonly minorityWrites: number;
-  /** The share of writes that a read follows. */
+  /** Probability that a write is followed by a read. */
   readonly readAfterWrite: number;
 }
 
-/** A run picks one of the values of each field. */
+/**
+ * The candidate values of each field. A run picks one at random; the order of the fields fixes the order of the draws.
+ */
 type Choices = { readonly [Field in keyof ChurnProfile]: readonly ChurnProfile[Field][] };
 
 const defaults: Choices = {
@@ -84,7 +87,7 @@ const defaults: Choices = {
 };
 
 const presets = {
-  /** Several candidates in one term, and voters that lose their memory between them. */
+  /** Several candidates in one term, and voters that restart between their vote requests. */
   elections: {
     onNewTerm: [0.4, 0.8],
     onNewLeader: [0.6],
@@ -94,7 +97,7 @@ const presets = {
     stall: [0, 0.3],
     healAll: [0, 0.3],
   },
-  /** Short reigns, each of which leaves other entries behind. */
+  /** Short-lived leaders, each of which leaves different uncommitted entries behind. */
   divergentLogs: {
     onNewLeader: [0.5, 0.75],
     immediate: [0.4],
@@ -102,7 +105,7 @@ const presets = {
     restart: [0, 0, 0.3],
     stall: [0, 0.3],
   },
-  /** Leaders that are replaced before they notice it. */
+  /** Leaders that are deposed before they notice. */
   staleReads: {
     idleClients: [0.1],
     deposeLeader: [0.3, 0.8],
@@ -113,7 +116,7 @@ const presets = {
     readAfterWrite: [0.2, 0.8],
     request: [0.45],
   },
-  /** Changes of members that are interrupted, and meet those of the next leader. */
+  /** Membership changes that are interrupted and then conflict with those of the next leader. */
   reconfiguration: {
     onNewLeader: [0.4, 0.7],
     immediate: [0.6],
@@ -123,7 +126,7 @@ const presets = {
     quiescent: [0.7],
     restart: [0, 0, 0.3],
   },
-  /** Nodes that have missed much, and are disturbed while they catch up. */
+  /** Nodes that fall far behind and suffer faults while they catch up. */
   catchUp: {
     maxWrites: [6, 14],
     maxBatchSize: [2, 4],
@@ -148,7 +151,7 @@ const presets = {
     freeze: [0, 0.2],
     quiescent: [0.2, 0.6],
   },
-  /** Many operations at once, and a little of everything. */
+  /** Many concurrent operations, and a mix of all faults. */
   concurrency: {
     maxWrites: [2, 5, 14],
     maxBatchSize: [2, 4, 8],
@@ -168,7 +171,7 @@ const presets = {
   },
 } as const satisfies { readonly [name: string]: Partial<Choices> };
 
-/** `changing`: it has a leader, and operators change its members. */
+/** `reconfiguring` is a leader-based cluster that also receives membership changes. */
 export type ClusterKind = 'leaderless' | 'leaderBased' | 'reconfiguring';
 
 const presetsByCluster: { readonly [Kind in ClusterKind]: readonly (keyof typeof presets)[] } = {
@@ -200,3 +203,48 @@ export function drawChurnProfile(kind: ClusterKind, random: Random): ChurnProfil
   const drawn = Object.entries(choices).map(([field, values]) => [field, random.pick<unknown>(values)]);
   return Object.fromEntries(drawn) as ChurnProfile;
 }
+
+/**
+ * A scenario is a scripted sequence of transitions. Each entry overrides part of the run's profile for one transition.
+ * Scenarios steer toward situations that are known to break leader-based protocols, and rely only on roles and terms.
+ */
+export type Scenario = readonly Partial<ChurnProfile>[];
+
+/** Overrides that sideline a new set of nodes, inject no other faults, and give the cluster time to recover. */
+const sidelineOnly = {
+  sideline: 1,
+  healAll: 0,
+  restart: 0,
+  stall: 0,
+  onNewLeader: 0,
+  onNewTerm: 0,
+  idleClients: 0,
+  skipRecovery: 0,
+};
+
+/**
+ * Freezes followers past their election timeouts while clients are idle. They resume just as the leader is sidelined,
+ * often while the other nodes restart and forget it, so the leader is replaced long before it can notice.
+ */
+export const deposeLeader: Scenario = [
+  { ...sidelineOnly, targetLeader: 0, freeze: 1, idleClients: 1 },
+  { ...sidelineOnly, targetLeader: 1, restart: 0.7, maxWrites: 1 },
+];
+
+/** Freezes a candidate before it has requested votes, and resumes it just after another node has won the same term. */
+export const splitVote: Scenario = [
+  { ...sidelineOnly, freeze: 1, onNewLeader: 1, immediate: 0.9 },
+  { ...sidelineOnly, restart: 0.7 },
+];
+
+/**
+ * Sends a membership change to a leader that is cut off, so that no other node learns of it. The next leader receives
+ * another change and immediately loses its majority.
+ */
+export const competingReconfigurations: Scenario = [
+  { ...sidelineOnly, targetLeader: 1, evenSplit: 0, minorityWrites: 1, request: 1, onNewLeader: 0.8, immediate: 0.8 },
+  { ...sidelineOnly, evenSplit: 1, request: 0 },
+];
+
+/** Brings all nodes back and adds a removed node again, because `competingReconfigurations` needs full membership. */
+export const restoreMembers: Scenario = [{ ...sidelineOnly, healAll: 1, request: 1, maxWrites: 3, quiescent: 1 }];

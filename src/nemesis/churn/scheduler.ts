@@ -1,32 +1,33 @@
 /**
- * Shifts: strikes that leave a bare majority at work, and keep changing who belongs to it. Spare replicas hide mistakes,
- * because what one node forgets, another still knows. Two bare majorities may share a single node, and then everything
- * depends on what that node has promised and kept. This lane waits until the cluster works, and then looks at the nodes
- * before each move of the game (shift-game.ts).
+ * Quorum churn keeps only a bare majority of the nodes working, and keeps changing which nodes form it. Spare replicas
+ * hide bugs, because state that one node loses survives on another. Two bare majorities may share only a single node,
+ * and then safety depends entirely on what that node has promised and persisted.
+ *
+ * The nodes outside the working majority are called sidelined, and each change to them is a transition. This scheduler
+ * waits for the cluster to warm up, then inspects the nodes before each transition of the controller (controller.ts).
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, microseconds, nanoseconds, plus } from '../../core/time.ts';
 import type { Result, Trigger } from '../../environments/faults.ts';
-import { type FaultScheduler, type CompletedOperation, earlier } from '../scheduler.ts';
+import type { ShortFaultPlan } from '../burst-scheduler.ts';
 import type { ScheduleEffects } from '../fault-record.ts';
 import type { FaultTracker } from '../fault-tracker.ts';
 import type { NemesisView } from '../nemesis.ts';
-import type { SchedulerContext } from '../schedule-state.ts';
-import { ChurnFaults } from '../shift-faults.ts';
-import { ChurnController } from './controller.ts';
+import { type FaultScheduler, type CompletedOperation, earlier, type SchedulerContext } from '../scheduler.ts';
+import { ChurnFaults } from './transitions.ts';
 import { ClusterView } from './cluster-view.ts';
-import type { ShortFaultPlan } from '../burst-scheduler.ts';
+import { ChurnController } from './controller.ts';
 
 export interface ChurnOptions extends Pick<NemesisView, 'membership'> {
   readonly transitions: number;
-  /** The functions of the workload. Each should succeed before the first move, the only time without a fault. */
+  /** The workload's functions. Each should succeed during the warmup, which is the only period without faults. */
   readonly functions: readonly string[];
 }
 
 type Stage =
-  /** Clients work at their own rate. */
+  /** Clients run at their normal rate, without faults. */
   | { readonly kind: 'warmup'; readonly until: Instant }
   | {
       readonly kind: 'inspecting';
@@ -38,8 +39,8 @@ type Stage =
   | { readonly kind: 'done' };
 
 /**
- * The first move comes after so many writes if every function has succeeded, and after `mostWrites` anyway, because some
- * functions belong to the final phase. It comes after `within` times the pace at the latest.
+ * The warmup ends after `writes` writes if every function has succeeded. Otherwise it ends after `maxWrites`, because
+ * some functions are used only in the final phase. `timeout` bounds its duration, in multiples of the pace.
  */
 const warmup = { writes: 6, maxWrites: 40, timeout: 15 };
 
@@ -114,7 +115,7 @@ export class ChurnScheduler implements FaultScheduler {
       this.#inspect(now, null, effects);
   }
 
-  /** Nodes that are well answer at once; the others must not hold up the move. */
+  /** Healthy nodes respond immediately. The short deadline keeps the others from delaying the transition. */
   #inspect(now: Instant, controller: ChurnController | null, effects: ScheduleEffects): void {
     const round = this.#context.nextRound();
     this.#inspections = new Map();

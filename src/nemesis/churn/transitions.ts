@@ -1,11 +1,22 @@
-/** What a move of the shifts consists of: who is away from now on, and what else happens at the same instant. */
+/**
+ * Plans and applies the transitions of quorum churn. A transition chooses the sidelined nodes, the other faults that
+ * start at the same instant, and the conditions that start the next transition.
+ */
 import type { NodeId } from '../../core/ids.ts';
-import type { Duration } from '../../core/time.ts';
+import type { Random } from '../../core/random.ts';
+import type { Duration, Instant } from '../../core/time.ts';
+import type { FaultId } from '../../environments/faults.ts';
+import { explainExcess } from '../bounds.ts';
+import type { ShortFaultPlan } from '../burst-scheduler.ts';
+import type { ScheduleEffects } from '../fault-record.ts';
+import { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../grudge.ts';
 import type { NemesisView, PlannedFault, ChurnHooks } from '../nemesis.ts';
+import type { SchedulerContext } from '../scheduler.ts';
 import type { NemesisSelection } from '../selection.ts';
-import type { ChurnProfile } from './profile.ts';
 import { primary } from '../targets.ts';
+import type { ClusterView } from './cluster-view.ts';
+import type { ChurnProfile } from './profile.ts';
 
 type HookName = keyof ChurnHooks | 'strike';
 
@@ -15,21 +26,21 @@ export interface ChurnFault extends PlannedFault {
 }
 
 export interface Transition {
-  /** What keeps nodes away from now on. Null: nothing does. Absent: the same as before. */
+  /** The new fault that sidelines nodes. Null heals the current one; if absent, the current one stays. */
   readonly sideline?: ChurnFault | null;
-  /** The same for what makes messages late. */
+  /** The new fault that delays messages. Null heals the current one; if absent, the current one stays. */
   readonly lag?: ChurnFault | null;
-  /** What keeps the nodes that are away as they are, until the next move. */
+  /** The fault that freezes the sidelined nodes until the next transition, if any. */
   readonly freeze: ChurnFault | null;
-  /** Faults that end by themselves. `lasts`: in multiples of the pace. */
+  /** Faults that end on their own. `duration` is a multiple of the pace. */
   readonly shortFaults: readonly { readonly fault: ChurnFault; readonly duration: number }[];
-  /** Whether as many nodes are away as are not. */
+  /** Whether exactly half of the nodes are sidelined. */
   readonly isEvenSplit: boolean;
-  /** Whether the leader is away afterwards. */
+  /** The state of the leader after the transition; `none` if there is no leader. */
   readonly leader: 'sidelined' | 'active' | 'none';
 }
 
-/** What it takes to ask the nemeses for a fault. */
+/** The inputs that a nemesis needs to plan a fault. */
 export interface PlanningContext {
   readonly view: NemesisView;
   readonly selections: readonly NemesisSelection[];
@@ -38,20 +49,23 @@ export interface PlanningContext {
 
 export interface ChurnState extends PlanningContext {
   readonly profile: ChurnProfile;
-  /** The number of moves before this one. */
+  /** The number of earlier transitions. */
   readonly transitionCount: number;
-  /** Nemeses that must strike now, or the run would end without a fault of them. */
+  /** Nemeses that have not injected a fault yet and must do so now, so that the run covers them. */
   readonly overdue: readonly NemesisSelection[];
-  /** `fruitless`: no write has succeeded since the last move. `stuck`: none for long; some systems need more than a majority. */
+  /**
+   * `noWrites`: no write has succeeded since the last transition. `stuck`: no write has succeeded for a long time,
+   * which can happen because some systems need more than a majority.
+   */
   readonly progress: 'ok' | 'noWrites' | 'stuck';
   readonly sidelined: readonly NodeId[];
-  /** As the last leader has shown them. */
+  /** The members as reported by the most recent leader. */
   readonly members: readonly NodeId[];
-  /** The node whose step was the cue for this move, and the sender of its input. Empty without a cue. */
+  /** The node whose step triggered this transition, and the sender of its input. Empty if there was no trigger. */
   readonly triggerNodes: readonly NodeId[];
 }
 
-/** Everybody comes back, and no message is late. */
+/** The transition that brings back all sidelined nodes and stops delaying messages. */
 export const fullRecovery: Transition = {
   sideline: null,
   lag: null,
@@ -61,7 +75,7 @@ export const fullRecovery: Transition = {
   leader: 'none',
 };
 
-/** After so many moves, other messages are late. */
+/** The lag fault is replaced after this many transitions, so that different messages are delayed. */
 const transitionsPerLag = 6;
 
 export function drawTransition(state: ChurnState): Transition {
@@ -72,7 +86,7 @@ export function drawTransition(state: ChurnState): Transition {
   const sideline = changesSides && !healsAll ? planChurnFault('sideline', drawSidelined(state), state) : null;
   const nextSidelined = changesSides ? (sideline?.nodes ?? []) : sidelined;
   const working = others(nodes, nextSidelined);
-  // All that the new majority knows of the old one, it knows from these.
+  // These nodes belong to both majorities, so only they carry state from the old one to the new one.
   const intersection = others(working, sidelined);
   const groups = [
     triggerNodes.slice(0, 1),
@@ -115,7 +129,7 @@ export function drawTransition(state: ChurnState): Transition {
   };
 }
 
-/** Asks one of the nemeses that can do it. Null if none can, or not now. */
+/** Plans a fault with a random nemesis that implements the hook. Returns null if there is none or it plans nothing. */
 export function planChurnFault(
   hook: HookName,
   nodes: readonly NodeId[],
@@ -123,8 +137,8 @@ export function planChurnFault(
 ): ChurnFault | null {
   const capable = selections.filter(({ nemesis }) => hook === 'strike' || nemesis.shifts?.[hook] !== undefined);
   if (capable.length === 0 || nodes.length === 0) return null;
-  // A node that is cut off still answers its clients, and so can do more wrong than one that is down. Paused nodes take no
-  // steps, so they wait for their timeouts at no cost.
+  // Prefer partitions: a partitioned node still serves clients, so it can do more harm than a node that is down. For
+  // stalls, prefer pauses: paused nodes take no steps, so waiting out their timeouts costs no CPU time.
   const [kind, probability] = hook === 'stall' ? (['pause', 1] as const) : (['partition', 0.7] as const);
   const preferred = capable.filter(({ nemesis }) => nemesis.needs.includes(kind));
   const { nemesis, variants } = view.random.pick(
@@ -138,8 +152,9 @@ export function planChurnFault(
 }
 
 /**
- * The largest minority, mostly of those that have just worked. Half of an even number leaves no majority, which matters most
- * at a cue, when the nodes may disagree about their members.
+ * Chooses the nodes to sideline: the largest minority, mostly from the previous working majority. With an even number
+ * of nodes, it sometimes takes half, which leaves no majority. That matters most at a trigger, when the nodes may
+ * disagree about the membership.
  */
 function drawSidelined({ view, profile, sidelined, members, triggerNodes }: ChurnState): readonly NodeId[] {
   const { nodes, random } = view;
@@ -153,7 +168,7 @@ function drawSidelined({ view, profile, sidelined, members, triggerNodes }: Chur
     ...random.shuffle(others(random.chance(0.8) ? others(nodes, sidelined) : nodes, leader === null ? [] : [leader])),
     ...nodes,
   ]);
-  // A leader that has just been asked to remove a node does not need that one any more.
+  // A leader that has just been asked to remove a node no longer needs that node, so choose it last.
   const [removed] = view.active.slice(-1).flatMap(({ fault }) => (fault.kind === 'membership' ? [fault.node] : []));
   if (isTriggered && removed !== undefined && removed !== leader && order.delete(removed)) order.add(removed);
   const pool = random.chance(isTriggered ? 0.5 : 0.9) ? members : nodes;
@@ -162,4 +177,143 @@ function drawSidelined({ view, profile, sidelined, members, triggerNodes }: Chur
   );
   const side = [...order].filter((node) => pool.includes(node)).slice(0, (pool.length - (isHalf ? 0 : 1)) >> 1);
   return nodes.filter((node) => side.includes(node));
+}
+
+/** Determines when the next transition happens and when clients send requests. Times are multiples of the pace. */
+export interface WaitPlan {
+  /** The next transition happens after this time at the latest. */
+  readonly timeout: number;
+  /** The next transition also happens once this many writes have succeeded. */
+  readonly writes: number;
+  /** Whether a leader election, or a node starting a new term, starts the next transition. */
+  readonly onNewLeader: boolean;
+  readonly onNewTerm: boolean;
+  /** Delay before clients send requests, unless a new leader appears first. If null, they wait for a new leader. */
+  readonly requestDelay: number | null;
+}
+
+/** Time in which most systems become available again, as a multiple of the pace. */
+export const recoveryTime = 3;
+
+/** `isStuck` means that no write has succeeded for a long time, so the cluster gets the full recovery time. */
+export function drawWaitPlan(
+  transition: Transition,
+  isStuck: boolean,
+  profile: ChurnProfile,
+  random: Random,
+): WaitPlan {
+  const stall = transition.shortFaults.find(({ fault }) => fault.variant === 'stall')?.duration ?? 0;
+  // Give both halves time to elect a leader and accept writes.
+  if (transition.isEvenSplit && random.chance(0.7))
+    return {
+      timeout: stall + 1.8,
+      writes: Infinity,
+      onNewLeader: false,
+      onNewTerm: false,
+      requestDelay: stall + 0.1,
+    };
+  const conditions = {
+    writes: 1 + random.below(profile.maxWrites),
+    onNewLeader: !isStuck && random.chance(profile.onNewLeader),
+    onNewTerm: !isStuck && random.chance(profile.onNewTerm),
+  };
+  if (!isStuck && transition.leader === 'active' && stall === 0 && random.chance(profile.idleClients))
+    return { ...conditions, timeout: 1 + random.unit() / 3, requestDelay: null };
+  return {
+    ...conditions,
+    timeout: stall + (!isStuck && random.chance(profile.skipRecovery) ? 1.5 * random.unit() ** 2 : recoveryTime),
+    requestDelay: stall + (transition.leader === 'sidelined' ? 1.2 : 0.02 + 0.1 * random.unit()),
+  };
+}
+
+/**
+ * A slot holds one fault until another fault replaces it. Each node also has a slot for its latest membership request.
+ */
+type Slot = 'sideline' | 'lag' | 'freeze' | NodeId;
+
+type ChurnFaultsPlan = ShortFaultPlan & Pick<NemesisView, 'membership'>;
+
+/** More pending operator requests than this would only keep the leader busy rejecting them. */
+const maxPendingRequests = 2;
+
+/** Injects and heals the faults of quorum churn, staying within the assumptions of the claims. */
+export class ChurnFaults {
+  readonly tracker: FaultTracker;
+  readonly #plan: ChurnFaultsPlan;
+  readonly #context: SchedulerContext;
+  readonly #cluster: ClusterView;
+  readonly #random: Random;
+  /** The names of the nemeses that have injected a fault. */
+  readonly #used = new Set<string>();
+  readonly #slots = new Map<Slot, { readonly id: FaultId; readonly nodes: readonly NodeId[] }>();
+
+  constructor(plan: ChurnFaultsPlan, context: SchedulerContext, cluster: ClusterView, random: Random) {
+    this.tracker = new FaultTracker(context);
+    this.#plan = plan;
+    this.#context = context;
+    this.#cluster = cluster;
+    this.#random = random;
+  }
+
+  get sidelined(): readonly NodeId[] {
+    return this.#slots.get('sideline')?.nodes ?? [];
+  }
+
+  get unused(): readonly NemesisSelection[] {
+    return this.#plan.selections.filter(({ nemesis }) => !this.#used.has(nemesis.name));
+  }
+
+  planningContext(inspections: NemesisView['inspections'] = this.#cluster.inspections): PlanningContext {
+    const { active, nodes, assumes } = this.#context;
+    const { selections, pace, membership } = this.#plan;
+    const view = { nodes, inspections, active: [...active.values()], random: this.#random, assumes, membership };
+    return { view, selections, pace };
+  }
+
+  /**
+   * Injects a fault that lasts until `until`. Returns null if it would exceed the assumptions; at the limit, the
+   * sidelined nodes have to come back first.
+   */
+  start(now: Instant, planned: ChurnFault, until: Instant, effects: ScheduleEffects): FaultId | null {
+    const { active, nodes, assumes } = this.#context;
+    const faults = [...active.values(), planned].map(({ fault }) => fault);
+    if (explainExcess(assumes, faults, nodes) !== null) return null;
+    this.#used.add(planned.nemesis);
+    if (planned.fault.kind === 'kill') for (const node of planned.fault.nodes) this.#cluster.forget(node);
+    return this.tracker.start(now, planned, () => until, effects);
+  }
+
+  /**
+   * Injects the new fault, if any, before healing the slot's previous fault, so that the cluster has no time to
+   * recover.
+   */
+  replace(now: Instant, slot: Slot, planned: ChurnFault | null, effects: ScheduleEffects): void {
+    const previous = this.vacate(slot);
+    const id = planned && this.start(now, planned, this.#plan.until, effects);
+    if (planned !== null && id !== null) this.#slots.set(slot, { id, nodes: planned.nodes });
+    if (previous !== null) this.tracker.release(now, previous, effects);
+  }
+
+  /** Empties the slot and returns its fault, which the caller must release. */
+  vacate(slot: Slot): FaultId | null {
+    const id = this.#slots.get(slot)?.id ?? null;
+    this.#slots.delete(slot);
+    return id;
+  }
+
+  /** Sends an operator request to the leader. Returns false if no request is possible now. */
+  request(now: Instant, effects: ScheduleEffects): boolean {
+    const { nodes } = this.#context;
+    const free = nodes.filter((node) => this.tracker.stageOf(this.#slots.get(node)?.id) !== 'starting');
+    if (nodes.length - free.length >= maxPendingRequests || this.tracker.isResultLate(now)) return false;
+    const planning = this.planningContext();
+    // Ignore faults that are only waiting for their healing to be confirmed.
+    const active = planning.view.active.filter(({ id }) => this.tracker.stageOf(id) !== 'ending');
+    const planned = planChurnFault('request', free, { ...planning, view: { ...planning.view, active } });
+    if (planned === null) return false;
+    const { fault } = planned;
+    if (fault.kind === 'membership' && fault.leads !== true) this.replace(now, fault.node, planned, effects);
+    else this.start(now, planned, now, effects);
+    return true;
+  }
 }

@@ -1,4 +1,4 @@
-/** Runs a schedule of test nemeses on virtual time, in an environment that answers as the test specifies. */
+/** Runs a schedule of test nemeses in virtual time, against a scripted environment. */
 import { Heap } from '../../core/heap.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
@@ -14,12 +14,12 @@ export const nodes = nodeNames(3);
 export const confirmation: Result<string> = { ok: true, value: 'seen' };
 export const interval = seconds(10);
 
-/** The response times of the environment. Null: it never answers. */
+/** The response times of the environment. Null means that it never responds. */
 export interface Environment {
   readonly start?: Duration | null;
   readonly end?: Duration | null;
   readonly inspect?: Duration | null;
-  /** When an awaited moment comes, always at the first node. Default: never. */
+  /** Delay until an awaited input or a step countdown fires, always on the first node. Default: never. */
   readonly inputDelay?: Duration | null;
   readonly result?: Result<string>;
 }
@@ -28,7 +28,7 @@ interface Run extends Environment, Pick<SchedulePlan, 'shortFaults' | 'script' |
   readonly nemeses: readonly Nemesis[];
   readonly seed?: number;
   readonly stopAt: Duration;
-  /** Operations of clients that end. */
+  /** Client operations to report to the schedule, with their completion times. */
   readonly completed?: readonly (CompletedOperation & { readonly at: Duration })[];
 }
 
@@ -40,12 +40,12 @@ interface Change {
 
 export interface RunResult {
   readonly changes: readonly Change[];
-  /** The requests to the environment, in order, for example `begin 1`. */
+  /** The requests to the environment, in order, for example `start 1`. */
   readonly requests: readonly string[];
   readonly clientRequests: readonly { readonly at: Instant; readonly node: NodeId; readonly purpose: string }[];
   readonly doneAt: Instant | null;
   readonly finishedAt: Instant | null;
-  /** The end of the last lull. */
+  /** The end of the last client pause. */
   readonly pausedUntil: Instant;
   readonly doneTimes: number;
   /** The last state of each fault. */
@@ -81,7 +81,7 @@ export function run({ nemeses, seed = 1, stopAt, result = confirmation, complete
   };
   const effects: ScheduleEffects = {
     start(id) {
-      requests.push(`begin ${id}`);
+      requests.push(`start ${id}`);
       later(start, { kind: 'started', id, result });
     },
     end(id) {
@@ -112,7 +112,7 @@ export function run({ nemeses, seed = 1, stopAt, result = confirmation, complete
   step({ kind: 'tick' });
   for (const { at, ...operation } of completed) queue.push(at, () => step({ kind: 'completed', ...operation }));
   for (let turn = 0; queue.size > 0; turn++) {
-    if (turn > 100_000) throw new Error('The schedule does not end');
+    if (turn > 100_000) throw new Error('The schedule did not terminate');
     now = instant(queue.nextAt);
     queue.pop()?.();
   }

@@ -7,7 +7,7 @@ import type { Assumptions, NemesisView } from '../nemesis.ts';
 
 export interface ViewOptions {
   readonly seed?: number;
-  /** By node name. A node without an entry did not answer. */
+  /** Inspections by node name. A node without an entry did not respond. */
   readonly inspections?: { readonly [node: string]: Inspection };
   readonly active?: readonly Fault[];
   readonly assumes?: Partial<Assumptions>;

@@ -1,14 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { instant, milliseconds, nanoseconds, seconds } from '../core/time.ts';
-import { eachThread } from './each-thread.ts';
+import { eachThread, limit, mix, rate, slack, reserve, phases, sequence, timeLimit } from './combinators.ts';
 import type { Generator, GeneratorEvent } from './generator.ts';
-import { limit } from './limit.ts';
-import { mix } from './mix.ts';
-import { rate, slack } from './rate.ts';
-import { reserve } from './reserve.ts';
-import { phases, sequence } from './sequence.ts';
-import { timeLimit } from './time-limit.ts';
 import { contextOf, named } from './testing/named.ts';
 import { functionsOf, invoked, ok, play } from './testing/play.ts';
 
@@ -18,13 +12,13 @@ test('limit ends after its number of calls', () => {
   expect(functionsOf(play({ main: limit(3, named('a')) }))).toEqual(['a', 'a', 'a']);
 });
 
-test('a sequence goes on to the next generator when the previous is done', () => {
+test('a sequence continues with the next generator when the previous one is done', () => {
   const main = sequence(limit(2, named('a')), limit(0, named('b')), limit(1, named('c')));
 
   expect(functionsOf(play({ main }))).toEqual(['a', 'a', 'c']);
 });
 
-test('a sequence does not wait for what is in flight', () => {
+test('a sequence does not wait for operations in flight', () => {
   const events = play({ main: sequence(limit(1, named('a')), limit(1, named('b'))), concurrency: 2 });
 
   expect(events.map(({ kind, call }) => `${kind} ${call.f}`)).toEqual([
@@ -35,14 +29,14 @@ test('a sequence does not wait for what is in flight', () => {
   ]);
 });
 
-test('a phase begins when the previous one is done and all its operations have completed', () => {
+test('a phase starts when the previous one is done and all its operations have completed', () => {
   fc.assert(
     fc.property(fc.record(seedAnd), ({ seed, concurrency }) => {
       const events = play({
         main: phases(limit(20, named('a')), limit(20, named('b')), limit(20, named('c'))),
         concurrency,
         seed,
-        takes: (_, random) => nanoseconds(1 + random.below(1000)),
+        latency: (_, random) => nanoseconds(1 + random.below(1000)),
       });
       const order = events.map(({ call }) => call.f).join('');
       expect(order).toBe('a'.repeat(40) + 'b'.repeat(40) + 'c'.repeat(40));
@@ -51,23 +45,23 @@ test('a phase begins when the previous one is done and all its operations have c
 });
 
 describe('mix', () => {
-  test('draws by weight, and never what has weight 0', () => {
+  test('chooses generators by weight, and never chooses weight 0', () => {
     const main = mix([
       [50, named('a')],
       [25, named('b')],
       [25, named('c')],
       [0, named('d')],
     ]);
-    const drawn = functionsOf(play({ main, most: 10_000 }));
-    const share = (f: string): number => drawn.filter((name) => name === f).length / drawn.length;
+    const drawn = functionsOf(play({ main, maxCalls: 10_000 }));
+    const fraction = (f: string): number => drawn.filter((name) => name === f).length / drawn.length;
 
-    expect(share('a')).toBeCloseTo(0.5, 1);
-    expect(share('b')).toBeCloseTo(0.25, 1);
-    expect(share('c')).toBeCloseTo(0.25, 1);
-    expect(share('d')).toBe(0);
+    expect(fraction('a')).toBeCloseTo(0.5, 1);
+    expect(fraction('b')).toBeCloseTo(0.25, 1);
+    expect(fraction('c')).toBeCloseTo(0.25, 1);
+    expect(fraction('d')).toBe(0);
   });
 
-  test('goes on with the others when one is done, and ends with the last', () => {
+  test('continues with the other generators when one is done, and ends when all are done', () => {
     const main = mix([
       [1, limit(3, named('a'))],
       [1, limit(5, named('b'))],
@@ -76,13 +70,13 @@ describe('mix', () => {
     expect(functionsOf(play({ main })).toSorted().join('')).toBe('aaabbbbb');
   });
 
-  test('waits for the earliest when all wait', () => {
+  test('waits until the earliest time if all generators wait', () => {
     const main = mix([20, 10, 30].map((until) => [1, nothingBefore(until)] as const));
 
     for (let seed = 0; seed < 20; seed++) expect(waitOf(main, seed)).toBe(10);
   });
 
-  test('ends when only what has weight 0 is left', () => {
+  test('ends when only generators with weight 0 are left', () => {
     const main = mix([
       [1, limit(2, named('a'))],
       [0, named('b')],
@@ -91,7 +85,7 @@ describe('mix', () => {
     expect(functionsOf(play({ main }))).toEqual(['a', 'a']);
   });
 
-  test('does not wait for one while another could go on', () => {
+  test('does not wait for one generator while another has a call', () => {
     const main = mix([
       [1, rate(1, limit(1, named('late')))],
       [1, limit(50, named('now'))],
@@ -108,13 +102,13 @@ describe('mix', () => {
 describe('rate', () => {
   const kinds = ['exponential', 'uniform'] as const;
 
-  test.for(kinds)('with %s gaps, the calls of a long run come at that rate, over all threads', (gaps) => {
+  test.for(kinds)('with %s gaps, a long run reaches the requested rate across all threads', (gaps) => {
     fc.assert(
       fc.property(
         fc.record({ ...seedAnd, perSecond: fc.integer({ min: 10, max: 10_000 }) }),
         ({ seed, concurrency, perSecond }) => {
           const main = rate(perSecond, named('a'), gaps);
-          const events = invoked(play({ main, concurrency, seed, most: 4000, takes: () => nanoseconds(10) }));
+          const events = invoked(play({ main, concurrency, seed, maxCalls: 4000, latency: () => nanoseconds(10) }));
           const measured = 4000 / ((events.at(-1)?.at ?? 0) / 1e9);
           expect(measured / perSecond).toBeGreaterThan(0.9);
           expect(measured / perSecond).toBeLessThan(1.1);
@@ -125,7 +119,7 @@ describe('rate', () => {
   });
 
   test('a coarse timer does not lower the rate', () => {
-    // Given 10 calls a millisecond on average, and a generator that is asked once a millisecond.
+    // 10 calls are due per millisecond on average, but the generator is polled only once per millisecond.
     let generator: Generator = rate(10_000, named('a'));
     let made = 0;
     for (let at = 0; at < 1000; at++) {
@@ -142,15 +136,15 @@ describe('rate', () => {
   });
 
   test('a stall is not followed by a burst of more than the slack', () => {
-    // Given that the only thread is busy for ten seconds with its first call.
+    // The only thread is busy with its first call for ten seconds.
     const main = rate(1000, named('a'));
     let first = true;
-    const takes = () => {
+    const latency = () => {
       const long = first;
       first = false;
       return long ? seconds(10) : nanoseconds(1);
     };
-    const events = invoked(play({ main, takes, most: 500 }));
+    const events = invoked(play({ main, latency, maxCalls: 500 }));
     const resumed = events[1]?.at ?? instant(0);
     const burst = events.filter(({ at }) => at >= resumed && at < resumed + milliseconds(1));
 
@@ -160,17 +154,17 @@ describe('rate', () => {
   });
 });
 
-test('a time limit lets no call through after it, and ends the wait for a later one', () => {
+test('a time limit allows no call after its deadline, and stops waiting for later calls', () => {
   fc.assert(
     fc.property(
       fc.record({ ...seedAnd, limitMs: fc.integer({ min: 1, max: 50 }) }),
       ({ seed, concurrency, limitMs }) => {
-        const takes = () => milliseconds(1);
+        const latency = () => milliseconds(1);
         const events = play({
           main: timeLimit(milliseconds(limitMs), rate(500, named('a'))),
           concurrency,
           seed,
-          takes,
+          latency,
         });
         for (const { at } of invoked(events)) expect(at).toBeLessThan(milliseconds(limitMs));
         for (const { at } of events) expect(at).toBeLessThanOrEqual(milliseconds(limitMs) + milliseconds(1));
@@ -179,7 +173,7 @@ test('a time limit lets no call through after it, and ends the wait for a later 
   );
 });
 
-/** Waits until that instant. */
+/** Returns a generator that always waits until the given instant. */
 const nothingBefore = (until: number): Generator => {
   const waiting: Generator = { next: () => ({ kind: 'wait', until: instant(until), rest: waiting }) };
   return waiting;
@@ -195,9 +189,9 @@ test('a time limit does not wait beyond its end', () => {
   expect(waitOf(timeLimit(nanoseconds(50), nothingBefore(60)))).toBe(50);
 });
 
-test('a time limit counts from the first question, not from the start of the run', () => {
+test('a time limit counts from the first poll, not from the start of the run', () => {
   const first = limit(3, named('a'));
-  const events = play({ main: phases(first, timeLimit(milliseconds(5), named('b'))), takes: () => milliseconds(2) });
+  const events = play({ main: phases(first, timeLimit(milliseconds(5), named('b'))), latency: () => milliseconds(2) });
 
   expect(functionsOf(events)).toEqual(['a', 'a', 'a', 'b', 'b', 'b']);
 });
@@ -206,8 +200,8 @@ test('each thread runs a separate copy', () => {
   fc.assert(
     fc.property(fc.record(seedAnd), ({ seed, concurrency }) => {
       const main = eachThread(sequence(limit(2, named('a')), limit(1, named('b'))));
-      const takes = (_: unknown, random: { below(bound: number): number }) => nanoseconds(1 + random.below(100));
-      const events = play({ main, concurrency, seed, takes });
+      const latency = (_: unknown, random: { below(bound: number): number }) => nanoseconds(1 + random.below(100));
+      const events = play({ main, concurrency, seed, latency });
       for (let process = 0; process < concurrency; process++)
         expect(functionsOf(events.filter((event) => event.process === process))).toEqual(['a', 'a', 'b']);
     }),
@@ -215,11 +209,11 @@ test('each thread runs a separate copy', () => {
 });
 
 describe('reserve', () => {
-  test('never lets a call cross to the other threads', () => {
+  test('runs each generator only on its own threads', () => {
     fc.assert(
       fc.property(fc.record({ ...seedAnd, count: fc.integer({ min: 0, max: 12 }) }), ({ seed, concurrency, count }) => {
         const main = reserve(count, named('reserved'), named('rest'));
-        const events = invoked(play({ main, concurrency, seed, most: 300 }));
+        const events = invoked(play({ main, concurrency, seed, maxCalls: 300 }));
         expect(events).toHaveLength(300);
         for (const { process, call } of events) expect(call.f).toBe(process < count ? 'reserved' : 'rest');
       }),
@@ -238,7 +232,7 @@ describe('reserve', () => {
       };
       return self;
     };
-    play({ main: reserve(1, listening('left'), listening('right')), concurrency: 2, most: 40, answer: () => ok() });
+    play({ main: reserve(1, listening('left'), listening('right')), concurrency: 2, maxCalls: 40, answer: () => ok() });
 
     expect(new Set(heard)).toEqual(new Set(['left hears of 0', 'right hears of 1']));
   });
@@ -254,7 +248,7 @@ describe('reserve', () => {
     ]);
   });
 
-  test('is done when both sides are', () => {
+  test('is done when both sides are done', () => {
     const main = reserve(1, limit(2, named('a')), limit(3, named('b')));
 
     expect(
@@ -266,7 +260,7 @@ describe('reserve', () => {
 });
 
 describe('purity', () => {
-  const zoo = (): Generator =>
+  const composite = (): Generator =>
     timeLimit(
       seconds(5),
       rate(
@@ -288,10 +282,10 @@ describe('purity', () => {
       ),
     );
 
-  test('asked twice in the same context, a generator says the same and is not changed by it', () => {
+  test('a generator returns the same step when polled twice with the same context', () => {
     fc.assert(
       fc.property(fc.nat(1e6), fc.integer({ min: 0, max: 40 }), (seed, depth) => {
-        let generator = zoo();
+        let generator = composite();
         for (let turn = 0; turn < depth; turn++) {
           const context = contextOf(3, turn % 4 === 3 ? [turn % 3] : [0, 1, 2], turn * 10_000, seed + turn);
           const step = generator.next(context);

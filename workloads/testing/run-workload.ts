@@ -1,27 +1,27 @@
-/** Plays a workload against a store in memory, and judges the history as a run would. */
+/** Runs a workload against an in-memory store and checks the history as a real run would. */
 import { type HistoryEvent, type Operation, type DataTypeName, checkSync, pairOperations } from 'knossos-ts';
 import type { Json } from '../../src/core/json.ts';
 import type { Random } from '../../src/core/random.ts';
 import { microseconds, nanoseconds, seconds } from '../../src/core/time.ts';
-import { type Played, info, play } from '../../src/generators/testing/play.ts';
+import { type PlayedEvent, info, play } from '../../src/generators/testing/play.ts';
 import type { OptionValues, Settlement, Workload } from '../../src/generators/workload.ts';
 import type { Call } from '../../src/protocol/client.ts';
 
-export interface Rehearsal {
-  readonly played: readonly Played[];
+export interface WorkloadRun {
+  readonly played: readonly PlayedEvent[];
   readonly operations: readonly Operation[];
   readonly valid: boolean | 'unknown';
   readonly remarks: readonly string[];
   readonly settlement: Settlement | undefined;
 }
 
-/** Answers a call, and takes effect at once. `home`: the index of the node of the client. */
+/** Applies a call immediately and returns its result. `home` is the index of the client's node. */
 export type Store = (call: Call, home: number, random: Random) => Json;
 
-export interface Scenery {
+export interface RunOptions {
   readonly seed: number;
   readonly values?: OptionValues;
-  /** Share of the operations whose answers are lost, from 0 to 1; half of them take effect. */
+  /** Fraction of the operations whose responses are lost. Half of those operations take effect. */
   readonly lost?: number;
   readonly calls?: number;
 }
@@ -29,8 +29,8 @@ export interface Scenery {
 const nodeCount = 3;
 const concurrency = 9;
 
-export function rehearse(workload: Workload, store: Store, scenery: Scenery): Rehearsal {
-  const { seed, values = {}, lost = 0, calls = 600 } = scenery;
+export function runWorkload(workload: Workload, store: Store, options: RunOptions): WorkloadRun {
+  const { seed, values = {}, lost = 0, calls = 600 } = options;
   const fallbacks = Object.fromEntries(workload.options.map(({ name, fallback }) => [name, fallback]));
   const plan = { values: { ...fallbacks, ...values }, rate: 100, timeLimit: seconds(1), nodeCount, concurrency };
   const played = play({
@@ -38,7 +38,7 @@ export function rehearse(workload: Workload, store: Store, scenery: Scenery): Re
     final: workload.final(plan),
     nodeCount,
     concurrency,
-    most: calls,
+    maxCalls: calls,
     seed,
     answer: (call, process, random) => {
       const isLost = random.chance(lost);
@@ -46,9 +46,9 @@ export function rehearse(workload: Workload, store: Store, scenery: Scenery): Re
       const value = store(call, process % nodeCount, random);
       return isLost ? info : { type: 'ok', value };
     },
-    takes: (_call, random) => nanoseconds(microseconds(100) + random.below(microseconds(900))),
+    latency: (_call, random) => nanoseconds(microseconds(100) + random.below(microseconds(900))),
   });
-  const events = played.map(eventOf);
+  const events = played.map(toHistoryEvent);
   const operations = pairOperations(events);
   const finalFrom = played.findIndex(({ phase }) => phase === 'final') - 1;
   const [decider] = workload.decides;
@@ -62,7 +62,7 @@ export function rehearse(workload: Workload, store: Store, scenery: Scenery): Re
   };
 }
 
-function eventOf({ at, kind, process, call, outcome }: Played, index: number): HistoryEvent {
+function toHistoryEvent({ at, kind, process, call, outcome }: PlayedEvent, index: number): HistoryEvent {
   const common = { index, time: at, process, f: call.f, key: call.key };
   if (kind === 'invoke' || outcome === null) return { ...common, type: 'invoke', value: call.value };
   return { ...common, type: outcome.type, value: outcome.type === 'ok' ? outcome.value : call.value };

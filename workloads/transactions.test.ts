@@ -12,7 +12,7 @@ import { wr } from './wr.ts';
 
 const partsOf = ({ value }: Call): readonly TransactionPart[] => value as unknown as readonly TransactionPart[];
 
-/** `forgets`: the store loses what this many transactions have changed. */
+/** A store that loses the updates of its first `forgets` transactions. */
 function store(forgets = 0): (call: Call) => Outcome {
   const held = new Map<string, Json>();
   let calls = 0;
@@ -33,7 +33,16 @@ function run(workload: Workload, answer: (call: Call) => Outcome) {
   const values = Object.fromEntries(workload.options.map(({ name, fallback }) => [name, fallback]));
   const plan = { values, rate: 100, timeLimit: milliseconds(1), nodeCount: 3, concurrency: 6 };
   const [main, final] = [workload.generator(plan), workload.final(plan)];
-  return play({ main, final, nodeCount: 3, concurrency: 6, most: 1000, seed: 1, answer, takes: () => milliseconds(5) });
+  return play({
+    main,
+    final,
+    nodeCount: 3,
+    concurrency: 6,
+    maxCalls: 1000,
+    seed: 1,
+    answer,
+    latency: () => milliseconds(5),
+  });
 }
 
 const verdictOf = (workload: Workload, answer: (call: Call) => Outcome): unknown =>
@@ -54,16 +63,19 @@ const workloads = [
   ['wr', wr],
 ] as const;
 
-test.each(workloads)('%s gives no value twice to a key, and reads every key in the end', (_name, workload) => {
-  const calls = invoked(run(workload, store())).map(({ call }) => call);
-  const parts = calls.flatMap(partsOf);
-  const changes = parts.filter(([f]) => f !== 'read').map(([, key, value]) => `${key} ${JSON.stringify(value)}`);
-  expect(changes.length).toBeGreaterThan(500);
-  expect(new Set(changes).size).toBe(changes.length);
-  const final = calls.slice(1000).flatMap(partsOf);
-  expect(new Set(final.map(([f]) => f))).toEqual(new Set(['read']));
-  expect(new Set(final.map(([, key]) => key))).toEqual(new Set(parts.map(([, key]) => key)));
-});
+test.each(workloads)(
+  '%s never issues a value twice for a key, and the final phase reads every key',
+  (_name, workload) => {
+    const calls = invoked(run(workload, store())).map(({ call }) => call);
+    const parts = calls.flatMap(partsOf);
+    const changes = parts.filter(([f]) => f !== 'read').map(([, key, value]) => `${key} ${JSON.stringify(value)}`);
+    expect(changes.length).toBeGreaterThan(500);
+    expect(new Set(changes).size).toBe(changes.length);
+    const final = calls.slice(1000).flatMap(partsOf);
+    expect(new Set(final.map(([f]) => f))).toEqual(new Set(['read']));
+    expect(new Set(final.map(([, key]) => key))).toEqual(new Set(parts.map(([, key]) => key)));
+  },
+);
 
 test.each(workloads)('histories of %s show whether the store is strictly serializable', (_name, workload) => {
   expect(verdictOf(workload, store())).toBe(true);

@@ -1,9 +1,8 @@
 /**
- * Transactions that read keys and change them, drawn at random. The values of a key are 1, 2, ..., so that a read names the
+ * Random transactions that read and update keys. The values of a key count up from 1, so a read identifies the
  * transaction whose value it saw.
  */
 import { transactionModels } from 'knossos-ts';
-import { capitalize } from '../src/core/format.ts';
 import { noKey } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
 import type { Random } from '../src/core/random.ts';
@@ -13,38 +12,38 @@ import { KeyRotation } from '../src/generators/key-rotation.ts';
 import type { Workload } from '../src/generators/workload.ts';
 import type { OptionDefinition } from '../src/protocol/system.ts';
 
-/** What distinguishes workloads of such transactions. */
+/** The properties in which the transactional workloads differ. */
 interface Kind {
-  /** What a key holds: `list`. */
-  readonly thing: string;
-  /** The part that changes it. */
+  /** The noun for a key in option summaries, such as `list`. */
+  readonly noun: string;
+  /** The function that updates a key. */
   readonly change: 'append' | 'write';
-  /** The data type of knossos-ts. */
+  /** The knossos-ts data type. */
   readonly dataModel: string;
 }
 
-const optionsOf = ({ thing, change }: Kind): readonly OptionDefinition[] => [
+const makeOptions = ({ noun, change }: Kind): readonly OptionDefinition[] => [
   {
     name: 'keys',
-    summary: `${capitalize(thing)}s that are in use at once.`,
+    summary: `Number of ${noun}s in use at a time.`,
     fallback: 5,
     range: [1, 1000],
   },
   {
     name: 'operations-per-key',
-    summary: `Reads and ${change}s of a ${thing} before a new ${thing} replaces it. More make checking slower.`,
+    summary: `Number of reads and ${change}s of a ${noun} before it is replaced. Larger values make checking slower.`,
     fallback: 60,
     range: [2, 1000],
   },
   {
     name: 'max-txn-length',
-    summary: `The most reads and ${change}s that one transaction has.`,
+    summary: `Maximum number of reads and ${change}s in one transaction.`,
     fallback: 4,
     range: [1, 50],
   },
   {
     name: 'read-fraction',
-    summary: 'Share of reads among them, from 0 to 0.95.',
+    summary: "Fraction of a transaction's parts that are reads.",
     fallback: 0.5,
     range: [0, 0.95],
     fractions: true,
@@ -53,13 +52,13 @@ const optionsOf = ({ thing, change }: Kind): readonly OptionDefinition[] => [
 
 interface Settings {
   readonly change: Kind['change'];
-  readonly most: number;
-  readonly readShare: number;
+  readonly maxParts: number;
+  readonly readFraction: number;
 }
 
 class Transactions implements Generator {
   readonly #settings: Settings;
-  /** With the last value that was given to each key. */
+  /** The state of a key is the last value issued for it. */
   readonly #keys: KeyRotation<number>;
 
   constructor(settings: Settings, keys: KeyRotation<number>) {
@@ -71,7 +70,7 @@ class Transactions implements Generator {
     const { process } = random.pick(free);
     const parts: Json[] = [];
     let keys = this.#keys;
-    for (let left = 1 + random.below(this.#settings.most); left > 0; left--) {
+    for (let left = 1 + random.below(this.#settings.maxParts); left > 0; left--) {
       const [part, after] = this.#draw(keys, random);
       parts.push(part);
       keys = after;
@@ -86,18 +85,18 @@ class Transactions implements Generator {
 
   #draw(keys: KeyRotation<number>, random: Random): readonly [Json, KeyRotation<number>] {
     const { key, state } = keys.draw(random, 0);
-    if (random.chance(this.#settings.readShare)) return [['read', key, null], keys.use(key, state)];
+    if (random.chance(this.#settings.readFraction)) return [['read', key, null], keys.use(key, state)];
     return [[this.#settings.change, key, state + 1], keys.use(key, state + 1)];
   }
 }
 
 export const transactionsOver = (kind: Kind): Omit<Workload, 'name' | 'summary'> => ({
-  options: optionsOf(kind),
+  options: makeOptions(kind),
   functions: () => ['txn'],
   decides: transactionModels.map((model) => ({ model, dataModel: kind.dataModel, operations: ['read', 'txn'] })),
   generator({ values }) {
     const number = (name: string): number => Number(values[name]);
-    const settings = { change: kind.change, most: number('max-txn-length'), readShare: number('read-fraction') };
+    const settings = { change: kind.change, maxParts: number('max-txn-length'), readFraction: number('read-fraction') };
     return new Transactions(settings, KeyRotation.of(number('keys'), number('operations-per-key'), 0));
   },
   final({ values }) {

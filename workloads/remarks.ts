@@ -1,0 +1,23 @@
+/** Shared code for the remarks that workloads make about a history. */
+import type { Operation, Value } from 'knossos-ts';
+import { formatCount, pluralize } from '../src/core/format.ts';
+
+/** Formats a key or value for use in a message. */
+export const formatValue = (value: Value): string =>
+  typeof value === 'object'
+    ? JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : part))
+    : `${value}`;
+
+/** Formats a part of a total, such as `3 of 51 reads`. */
+export const formatRatio = (part: number, total: number, noun: string): string =>
+  `${formatCount(part)} of ${pluralize(total, noun)}`;
+
+export function groupByKey(operations: readonly Operation[]): ReadonlyMap<Value, readonly Operation[]> {
+  const byKey = new Map<Value, Operation[]>();
+  for (const operation of operations) {
+    const group = byKey.get(operation.key);
+    if (group === undefined) byKey.set(operation.key, [operation]);
+    else group.push(operation);
+  }
+  return byKey;
+}
