@@ -59,7 +59,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
   expect(brief(stuck)).toMatchInlineSnapshot(`
     [
       "✗ craq × partition,kill,pause   no progress",
-      "  No operation succeeded in the 36.4 s after n2 and n5 had been killed: no node leads term 13.",
+      "  No operation succeeded in the 36.4 s after n2 and n5 had been killed: term 13 has no leader.",
       "  during: kill n2 n5, ended 31.4 s earlier",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",

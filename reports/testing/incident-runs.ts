@@ -256,9 +256,9 @@ export function stuck(): Fixture {
       node: `n${(index % 5) + 1}`,
     };
   });
-  const text = 'The cluster did not recover in time: no node leads term 13.';
+  const text = 'The cluster did not recover in time: term 13 has no leader.';
   const incident: Incident = {
-    sentence: 'No operation succeeded in the 36.4 s after n2 and n5 had been killed: no node leads term 13.',
+    sentence: 'No operation succeeded in the 36.4 s after n2 and n5 had been killed: term 13 has no leader.',
     models: [],
     promised: true,
     window: { from: 33.12e9, to: 69.5e9 },

@@ -1,19 +1,25 @@
 /**
- * Errors that end a command; expected outcomes are values instead. Each message says what to do next. `UsageError` is
- * for input that only the user can correct (exit code 254), `HarnessError` for a failure of harness itself (255),
- * `Interruption` for a request from outside to stop (2).
+ * Errors that end a command. Expected outcomes are returned as values instead. Every message tells the user what to do
+ * next.
+ *
+ * - `UsageError`: input that only the user can correct (exit code 254).
+ * - `HarnessError`: a failure of the harness itself (255).
+ * - `Interruption`: an external request to stop (2).
  */
 export class UsageError extends Error {
   override readonly name: string = 'UsageError';
 }
 
-/** By its name, since the configuration of a user may have loaded a copy of the class. */
+/**
+ * Compares names instead of using `instanceof`, because a user's configuration may have loaded another copy of the
+ * class.
+ */
 export const isUsageError = (error: unknown): error is UsageError =>
   error instanceof Error && error.name === 'UsageError';
 
 /**
- * The arguments are right, but do not go together: the environment, its kernel, the system or the number of nodes does not
- * support the fault or the workload. A series of runs can skip it.
+ * The arguments are valid but incompatible: the environment, its kernel, the system or the node count does not support
+ * the fault or the workload. A series of runs can skip such a combination.
  */
 export class UnsupportedError extends UsageError {
   override readonly name: string = 'UnsupportedError';
@@ -32,8 +38,8 @@ export function invariant(fact: boolean, message: () => string): asserts fact {
   if (!fact) throw new Error(`Invariant broken: ${message()}`);
 }
 
-/** The message of anything that was thrown. */
+/** Returns the message of any thrown value. */
 export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
 
-/** The message without its final full stop, to be used inside another sentence. */
+/** Returns the message without its final period, for use inside another sentence. */
 export const clauseOf = (thrown: unknown): string => messageOf(thrown).replace(/\.$/, '');

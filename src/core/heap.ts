@@ -4,7 +4,7 @@ interface Entry<T> {
   readonly item: T;
 }
 
-/** A priority queue by time. Items with the same time are removed in insertion order. */
+/** A priority queue ordered by time. Items with the same time are removed in insertion order. */
 export class Heap<T> {
   readonly #entries: Entry<T>[] = [];
   #order = 0;

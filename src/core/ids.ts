@@ -3,7 +3,7 @@ declare const brand: unique symbol;
 /** A `T` with a compile-time brand, so that it cannot be confused with other values of the same type. */
 export type Brand<T, Name extends string> = T & { readonly [brand]: Name };
 
-/** `n1`, `n2`, ...: one member of the cluster, or a spare. */
+/** The name of a cluster member or a spare node: `n1`, `n2`, ... */
 export type NodeId = Brand<string, 'NodeId'>;
 
 /** A logical single-threaded client. After an indeterminate operation it is retired, and its number is never reused. */
@@ -17,5 +17,5 @@ export const processId = (number: number): ProcessId => number as ProcessId;
 export const nodeNames = (count: number): readonly NodeId[] =>
   Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`));
 
-/** The key of a call whose parts have their own keys, for example a transaction. In a history it is null. */
+/** The key of a call whose parts have their own keys, such as a transaction. It is recorded as null in a history. */
 export const noKey = '';

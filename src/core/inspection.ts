@@ -2,12 +2,12 @@ import type { Json } from './json.ts';
 
 /** A node's view of its own role. The primary is the node with the highest term among those that claim to lead. */
 export interface Inspection {
-  /** As the system names it, for example `leader` or `tail`. */
+  /** The system's own name for the role, such as `leader` or `tail`. */
   readonly role: string;
   readonly term?: number;
   /** Whether the node considers itself the primary. Default: true if its role is `leader`. */
   readonly leads?: boolean;
-  /** Counters of the current life. They never decrease. */
+  /** Counters since the node last started. They never decrease within an incarnation. */
   readonly counters?: { readonly [name: string]: number };
   readonly [more: string]: Json | undefined;
 }

@@ -1,7 +1,7 @@
-/** Everything that can be sent or stored as JSON: messages, records, values of keys. */
+/** Any value that can be sent or stored as JSON: messages, records and the values of keys. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
-/** Whether two values are equal as JSON: the order of an object's names does not matter. */
+/** Whether two JSON values are deeply equal, ignoring the order of object keys. */
 export function sameJson(one: Json, other: Json): boolean {
   if (one === other) return true;
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;
@@ -19,7 +19,7 @@ export function sameJson(one: Json, other: Json): boolean {
   );
 }
 
-/** A value as text, shortened, for a line that people read. */
+/** Formats a value as JSON for display, truncated to 40 characters. */
 export function brief(value: Json): string {
   const text = JSON.stringify(value);
   return text.length <= 40 ? text : `${text.slice(0, 39)}…`;

@@ -13,20 +13,23 @@ function read(...lines: string[]): LogLine[] {
 }
 
 describe('a role', () => {
-  it.each(['["a\tb"]', '["\\q"]', '[]', '[a'])('is none in the output of another program: %j', (text) => {
-    expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text }]);
-  });
+  it.each(['is not parsed from malformed text: %j', '["\\q"]', '[]', '[a'])(
+    'is none in the output of another program: %j',
+    (text) => {
+      expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text }]);
+    },
+  );
 
   const roles: [string, Inspection, string][] = [
     ['of a leader', { role: 'leader', term: 3 }, '[leader, term 3, leads]'],
-    ['that leads by another name', { role: 'head', term: 0, leads: true }, '[head, term 0, leads]'],
+    ['that leads under another name', { role: 'head', term: 0, leads: true }, '[head, term 0, leads]'],
     ['of a leader that does not lead', { role: 'leader', leads: false }, '[leader]'],
     ['without a term', { role: 'replica' }, '[replica]'],
     ['with a strange name', { role: 'a], term 2, leads\n"b"' }, '["a], term 2, leads\\n\\"b\\""]'],
     ['without a name', { role: '' }, '[""]'],
   ];
 
-  test.each(roles)('%s is written in one way, and read again', (_, inspection, text) => {
+  test.each(roles)('%s round-trips through the log', (_, inspection, text) => {
     expect(roleText(inspection)).toBe(text);
     const { role, term, leads = role === 'leader' } = inspection;
     const [line] = read(formatLogLine(instant(1_209_055_000), n4, text));
@@ -35,43 +38,41 @@ describe('a role', () => {
   });
 });
 
-describe('an event that a system names', () => {
-  it('is never taken for a role', () => {
+describe('a message that a system logs', () => {
+  it('is never mistaken for a role', () => {
     const text = eventText('[leader, term 3, leads]');
     expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text: '[leader, term 3, leads]' }]);
   });
 
-  it('is one line, whatever it quotes', () => {
+  it('is reduced to a single line', () => {
     expect(eventText(' key a\r\nb\u2028c\n')).toBe('key a b c');
   });
 });
 
-test('the records that survived a crash are counted, and those that did not where they are known', () => {
+test('the recovery message counts the surviving records, and the total if some were lost', () => {
   expect(survivalText(7, 0)).toBe('7 records survived');
   expect(survivalText(7, 0, 7)).toBe('7 records survived');
-  expect(survivalText(7, 5, 12)).toMatchInlineSnapshot(
-    `"7 of 12 records survived, 5 bytes of a torn tail were cut off"`,
-  );
+  expect(survivalText(7, 5, 12)).toMatchInlineSnapshot(`"7 of 12 records survived, truncated a torn tail of 5 bytes"`);
 });
 
-describe('the reader of a log', () => {
-  it('takes logs of older versions, whose roles are plain text', () => {
+describe('the log parser', () => {
+  it('accepts logs of older versions, whose roles are plain text', () => {
     expect(read('    0.947 n4 follower, term 1', '--- n4 was killed')).toEqual([
       { at: 947_000_000, node: n4, text: 'follower, term 1' },
       { at: 947_000_000, node: n4, text: '--- n4 was killed' },
     ]);
   });
 
-  it('gives lines without a time that of the line before', () => {
+  it('gives a line without a timestamp the time of the previous line', () => {
     const stack = ['    2.000000 n4 exit 70: a step threw: Error: no', '    at step (systems/x.ts:7:3)'];
     expect(read(...stack).map(({ at }) => at)).toEqual([2e9, 2e9]);
   });
 
-  it('takes a line for ours only if it names the node', () => {
+  it('treats a line as written by the harness only if it names the node', () => {
     expect(read('3.5 ms passed')).toEqual([{ at: 0, node: n4, text: '3.5 ms passed' }]);
   });
 
-  it('compares the times of another program with the start of the run', () => {
+  it('converts the timestamps of an external program relative to the start of the run', () => {
     const line = '2026-11-20T13:45:02.123Z ready';
     expect(read(line, 'x')).toEqual([
       { at: 2_123_000_000, node: n4, text: line },
@@ -79,13 +80,17 @@ describe('the reader of a log', () => {
     ]);
   });
 
-  it('compares them with the start of the life, where the log has it', () => {
+  it('aligns timestamps with the start of the incarnation if the log records it', () => {
     const life = foreignLifeText(1, 'etcd', '2026-11-20T13:45:01.000Z');
     const lines = [formatLogLine(instant(400_000_000), n4, life), '2026-11-20T13:45:01.250Z ready'];
     expect(read(...lines).map(({ at }) => at)).toEqual([400_000_000, 650_000_000]);
   });
 
-  it('finds the time zone of local times by the first of them', () => {
+  it('aligns timestamps with the start line of older versions', () => {
+    const lines = ['0.400000 n4 life 1 of etcd, started at 2026-11-20T13:45:01.000Z', '2026-11-20T13:45:01.250Z ready'];
+    expect(read(...lines).map(({ at }) => at)).toEqual([400_000_000, 650_000_000]);
+  });
+  it('infers the time zone from the first local timestamp', () => {
     const lines = ['2026/11/20 19:30:02 ready', '2026/11/20 20:00:00 half an hour later'];
     expect(read(...lines).map(({ at }) => at)).toEqual([2e9, 1800e9]);
   });

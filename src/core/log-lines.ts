@@ -1,11 +1,11 @@
 /**
- * The log of a node, `nodes/NAME/node.log`. Every environment writes a line per event: the seconds since the run began,
- * the node, and what happened to it. Brackets hold the role that the node has from then on:
+ * The format of a node's log, `nodes/NAME/node.log`. Every environment writes one line per event: the seconds since the
+ * start of the run, the node, and a message. A message in brackets is the node's new role:
  *
  *         1.203417 n4 has heard from no leader for 212 ms, and asks for votes in term 2
  *         1.209055 n4 [leader, term 2, leads]
  *
- * The log of somebody else's program also has the lines of that program, as they are.
+ * The log of an external program also contains that program's own output, unchanged.
  */
 import { pluralize } from './format.ts';
 import type { NodeId } from './ids.ts';
@@ -14,36 +14,37 @@ import { type LogTime, logTimeOf } from './log-times.ts';
 import { type Instant, inSeconds, instant, seconds } from './time.ts';
 
 export interface LogLine {
-  /** Nanoseconds since the run began. Lines without a time have that of the line before. */
+  /** Nanoseconds since the start of the run. A line without a timestamp inherits the time of the previous line. */
   readonly at: Instant;
   readonly node: NodeId;
-  /** Without the time and the node. Lines of other programs are complete. */
+  /** The message without the time and the node. Lines from external programs are kept whole. */
   readonly text: string;
-  /** Present if the line says that the role of the node has changed. */
+  /** Present if the line reports a role change. */
   readonly role?: LoggedRole;
 }
 
-/** What a node believed to be, as in `Inspection`. A node that does not run is `down`. */
+/** A node's view of its own role, as in `Inspection`. A node that is not running has the role `down`. */
 export interface LoggedRole {
   readonly role: string;
   readonly term?: number;
   readonly leads: boolean;
 }
 
-/** All that some program takes for the end of a line. */
+/** Every character that some program treats as a line terminator. */
 const lineBreaks = /[\n\v\f\r\u0085\u2028\u2029]+/g;
 const plainRole = /^[^",\]\p{C}]+$/u;
 const ours = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
-const foreignLife = /^life \d+ of .*, started at (\S+)$/;
+/** Logs of older versions have `life` instead of `incarnation`. */
+const foreignLife = /^(?:incarnation|life) \d+ of .*, started at (\S+)$/;
 const roleLine = /^\[("(?:[^"\\]|\\.)*"|[^",\]]+)(?:, term ([^,\]]+))?(, leads)?\]$/;
 
-/** All time zones are a multiple of this away from UTC. */
+/** Every time zone offset is a multiple of 15 minutes. */
 const quarter = seconds(900);
 
 export const formatLogLine = (at: Instant, node: NodeId, text: string): string =>
   `${inSeconds(at).toFixed(6).padStart(12)} ${node} ${text}`;
 
-/** The text of an event that a system names itself. It is one line, and never looks like a role. */
+/** Sanitizes a message that a system logs, so that it is a single line and cannot be mistaken for a role. */
 export function eventText(text: string): string {
   const line = text.replace(lineBreaks, ' ').trim();
   return line.startsWith('[') ? ` ${line}` : line;
@@ -57,34 +58,37 @@ export function roleText(inspection: Pick<Inspection, 'role' | 'term' | 'leads'>
 
 /** The role of a node that was killed, has crashed or has exited. */
 export const downText: string = roleText({ role: 'down' });
-/** The role of somebody else's program that runs, until it tells more. */
+/** The role of a running external program until it reports a more specific one. */
 export const upText: string = roleText({ role: 'up' });
 
 export const lifeText = (life: number, system: string, bug: string | null): string =>
-  `life ${life} of ${system}${bug === null ? '' : ` with the bug ${bug}`}`;
+  `incarnation ${life} of ${system}${bug === null ? '' : ` with the bug ${bug}`}`;
 
 /**
- * The beginning of the life of somebody else's program. `wall`: the time in ISO 8601, which tells how the times in its
- * own lines compare to ours.
+ * Formats the start of an external program. `wall` is the time in ISO 8601, which lets readers align the program's own
+ * timestamps with the run's clock.
  */
 export const foreignLifeText = (life: number, system: string, wall: string): string =>
   `${lifeText(life, system, null)}, started at ${wall}`;
 
-/** `written`: how many records there were when the last life ended, if that is known. `cut`: bytes of a torn record. */
+/**
+ * Describes the records recovered after a restart. `written` is the number of records when the node stopped, if known.
+ * `cut` is the size of a torn record in bytes.
+ */
 export function survivalText(survived: number, cut: number, written: number | null = null): string {
   const records = written === null || written === survived ? '' : `${survived} of `;
-  const torn = cut === 0 ? '' : `, ${pluralize(cut, 'byte')} of a torn tail were cut off`;
+  const torn = cut === 0 ? '' : `, truncated a torn tail of ${pluralize(cut, 'byte')}`;
   return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
 }
 
 /**
- * Reads the log of a node from its beginning, line by line. `startedAt`: the start of the run in milliseconds since 1970,
- * to which the times of other programs are compared.
+ * Returns a parser that must be called with each line of a node's log, in order. `startedAt` is the start of the run in
+ * milliseconds since the Unix epoch; timestamps of external programs are converted relative to it.
  */
 export function logReader(node: NodeId, startedAt: number): (line: string) => LogLine {
   let at = instant(0);
   let start = startedAt;
-  /** Nanoseconds by which local times are ahead of UTC. The first one shows them. */
+  /** The offset of local time from UTC in nanoseconds, inferred from the first local timestamp. */
   let zone: number | null = null;
   const timeOf = ({ wall, isLocal }: LogTime): Instant => {
     const time = Math.round((wall - start) * 1e6);
@@ -97,7 +101,7 @@ export function logReader(node: NodeId, startedAt: number): (line: string) => Lo
     if (name === node) {
       at = instant(Math.round(Number(time) * 1e9));
       const begun = foreignLife.exec(text)?.[1];
-      // More exact than `startedAt`, which may have been taken before the cluster was prepared.
+      // More precise than `startedAt`, which may have been taken before the cluster was prepared.
       if (begun !== undefined) start = (logTimeOf(begun)?.wall ?? start) - at / 1e6;
       const role = roleIn(text);
       return { at, node, text: text.trim(), ...(role === null ? {} : { role }) };
@@ -115,7 +119,7 @@ function roleIn(text: string): LoggedRole | null {
   return { role, ...(term === undefined ? {} : { term: Number(term) }), leads: leads !== undefined };
 }
 
-/** Null if it is no JSON: programs of others may print anything. */
+/** Parses a JSON string. Returns null if it is invalid, because external programs may print anything. */
 function quoted(text: string): string | null {
   try {
     return JSON.parse(text) as string;

@@ -20,7 +20,7 @@ const known: [string, string, string, 'local' | 'zoned'][] = [
   ['nanoseconds since 1970', '{"time":1795182302123000000}', '2026-11-20T13:45:02.123Z', 'zoned'],
 ];
 
-test.each(known)('the time of %s is read', (_, line, iso, zone) => {
+test.each(known)('parses the timestamp format of %s', (_, line, iso, zone) => {
   const time = logTimeOf(line);
   expect(new Date(Math.floor((time?.wall ?? 0) + 0.01)).toISOString()).toBe(iso);
   expect(time?.isLocal).toBe(zone === 'local');
@@ -32,11 +32,11 @@ test.each([
   ['a month that does not exist', '2026-13-20T13:45:02Z'],
   ['JSON without a time', '{"level":"info","t":12}'],
   ['JSON with a duration', '{"time":"12ms"}'],
-])('a line with %s has none', (_, line) => {
+])('a line with %s has no timestamp', (_, line) => {
   expect(logTimeOf(line)).toBeNull();
 });
 
-test('the calendar is that of the machine', () => {
+test('the calendar arithmetic agrees with Date', () => {
   const days = Array.from({ length: 2_000 }, (_, count) => (count - 1_000) * 371 * 86_400_000);
   expect(days.map((day) => logTimeOf(new Date(day).toISOString())?.wall)).toEqual(days);
 });

@@ -1,16 +1,16 @@
 /**
- * The time at the beginning of a line that some program has logged: ISO 8601 and its relatives, the format of Go's log
- * package, those of Redis and CockroachDB, and the field for the time in a line of JSON.
+ * Parses the timestamp at the start of an external program's log line. Supports ISO 8601 and its variants, the formats
+ * of Go's log package, Redis and CockroachDB, and the time field of a JSON line.
  */
 
 export interface LogTime {
-  /** Milliseconds since 1970, with a fraction. */
+  /** Milliseconds since the Unix epoch, possibly fractional. */
   readonly wall: number;
-  /** Whether the line names no time zone, so that it may be any. */
+  /** Whether the timestamp has no time zone, so that its offset is unknown. */
   readonly isLocal: boolean;
 }
 
-/** Null if the line begins with no time, or with one that cannot be read. */
+/** Returns null if the line does not start with a valid timestamp. */
 export function logTimeOf(line: string): LogTime | null {
   const start = line.slice(0, longestStart);
   if (start.startsWith('{')) return fieldOf(start);
@@ -18,7 +18,7 @@ export function logTimeOf(line: string): LogTime | null {
   return found === undefined ? null : timeIn(found);
 }
 
-/** The time stands within this many characters. Lines may have megabytes. */
+/** Only this many characters are searched, because a line can be megabytes long. */
 const longestStart = 300;
 
 const clock = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
@@ -43,7 +43,7 @@ function fieldOf(line: string): LogTime | null {
   return found === undefined ? null : timeIn(found);
 }
 
-/** The count is one of seconds, milliseconds, microseconds or nanoseconds since 1970. Its magnitude tells which. */
+/** Converts a Unix timestamp. Its magnitude determines the unit: seconds, milliseconds, microseconds or nanoseconds. */
 function timeOf(count: number): LogTime | null {
   let seconds = count;
   while (seconds > 1e11) seconds /= 1e3;
@@ -60,14 +60,14 @@ function timeIn(found: { readonly [part: string]: string | undefined }): LogTime
   return { wall: minutes * 60_000 + seconds * 1e3, isLocal: found['zone'] === undefined };
 }
 
-/** In minutes. */
+/** Returns the UTC offset in minutes. */
 function offsetOf(name: string = 'Z'): number {
   const [, sign, hours, minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(name) ?? [];
   if (hours === undefined) return 0;
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 }
 
-/** In the Gregorian calendar. Years begin in March here, so that the leap day is the last one. */
+/** Uses the Gregorian calendar. Years start in March here, so that the leap day comes last. */
 function daysSince1970(year: number, month: number, day: number): number {
   const years = month < 3 ? year - 1 : year;
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);

@@ -1,7 +1,7 @@
 /**
- * Problems of the machine that harness runs on: a full disk, too many open files, missing permissions, a folder that
- * somebody deleted. They say nothing about the system under test, and only the user can fix them, so the message names
- * the place and the fix.
+ * A problem with the machine that the harness runs on: a full disk, too many open files, missing permissions or a
+ * deleted folder. It is unrelated to the system under test and only the user can fix it, so the message names the
+ * location and the fix.
  */
 export class MachineError extends Error {
   override readonly name: string = 'MachineError';
@@ -10,7 +10,7 @@ export class MachineError extends Error {
 export interface Place {
   /** The folder as the user knows it: `store`, `/tmp`. */
   readonly path: string;
-  /** The alternative, which follows "or" in messages: `choose another folder with --store DIR`. */
+  /** The alternative fix, which follows "or" in messages: `choose another folder with --store DIR`. */
   readonly otherwise: string;
 }
 
@@ -23,30 +23,33 @@ const raiseLimit =
 
 const sentences: { readonly [code: string]: (place: Place) => string } = {
   ENOSPC: ({ path, otherwise }) => `No space left on ${path}. Free some space, or ${otherwise}.`,
-  EDQUOT: ({ path, otherwise }) => `The disk quota for ${path} is used up. Free some space, or ${otherwise}.`,
+  EDQUOT: ({ path, otherwise }) => `The disk quota for ${path} is exceeded. Free some space, or ${otherwise}.`,
   EROFS: ({ path, otherwise }) => `${path} is on a read-only file system. Make it writable, or ${otherwise}.`,
   EACCES: ({ path, otherwise }) => `No permission to write to ${path}. Change its permissions, or ${otherwise}.`,
   EPERM: ({ path, otherwise }) => `No permission to write to ${path}. Change its permissions, or ${otherwise}.`,
-  EIO: ({ path, otherwise }) => `The disk of ${path} fails (input/output error). Check it, or ${otherwise}.`,
+  EIO: ({ path, otherwise }) => `Input/output error on ${path}. Check the disk, or ${otherwise}.`,
   EMFILE: () => `This process has reached its limit of open files. ${raiseLimit}`,
   ENFILE: () => 'This machine has too many open files. Close some programs, or raise fs.file-max.',
 };
 
-/** Errors that are always the machine's fault. Permission errors are not among them: the path may simply be wrong. */
+/**
+ * Error codes that always indicate a machine problem. Permission errors are excluded, because the path may simply be
+ * wrong.
+ */
 const exhausted: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EROFS', 'EIO', 'EMFILE', 'ENFILE']);
 
 const codeOf = (error: unknown): string =>
   error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 
-/** Explains an error of the file system. Returns null for errors that have no explanation here. */
+/** Converts a file system error into a MachineError. Returns null for error codes that have no message here. */
 export function machineError(error: unknown, place: Place): MachineError | null {
   const sentence = sentences[codeOf(error)];
   return sentence === undefined ? null : new MachineError(sentence(place), { cause: error });
 }
 
-/** For a folder that was deleted while a run needed it. */
+/** Returns the error for a folder that was deleted while a run needed it. */
 export const deletedFolder = (path: string): MachineError =>
   new MachineError(`The folder ${path} was deleted during the run. Keep it until the run has ended.`);
 
-/** Whether the error means that the machine has run out of a resource or its disk fails. */
+/** Whether the error means that the machine has run out of a resource or its disk is failing. */
 export const isExhausted = (error: unknown): boolean => exhausted.has(codeOf(error));

@@ -1,20 +1,20 @@
 /**
- * Seeded random streams, forked by name. A fork depends only on the seed and on the path of names that leads to it,
- * never on how much was drawn before. So adding or changing one stream does not affect the others. The generator is
- * sfc32 (Chris Doty-Humphrey, PractRand); seeds are spread by the murmur3 finalizer.
+ * Seeded random streams, forked by name. A fork depends only on the seed and the path of names that leads to it, never
+ * on earlier draws, so adding or changing one stream does not affect the others. The generator is sfc32 (Chris
+ * Doty-Humphrey, PractRand); seeds are mixed with the murmur3 finalizer.
  */
 export interface Random {
-  /** A whole number in [0, bound); `bound` is at least 1 and below 2^32. */
+  /** An integer in [0, bound). `bound` must be at least 1 and below 2^32. */
   below(bound: number): number;
   /** A number in [0, 1) with 32 random bits. */
   unit(): number;
   /** True with the given probability. */
   chance(probability: number): boolean;
-  /** One of the items, which must not be empty. */
+  /** A random item. Throws if the list is empty. */
   pick<T>(items: readonly T[]): T;
   /** A new array with the items in random order. */
   shuffle<T>(items: readonly T[]): T[];
-  /** An independent stream. The same name gives the same stream again. */
+  /** An independent stream. The same name always yields the same stream. */
   fork(name: string): Random;
 }
 

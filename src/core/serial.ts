@@ -1,7 +1,6 @@
 /**
- * Makes a synchronous machine reentrant. An effect may be answered immediately, which steps the machine again from
- * within its own step. The inner input is queued until the outer step has ended, so a step never sees a half-updated
- * state.
+ * Makes a synchronous state machine reentrant. An effect may complete immediately, which steps the machine from within
+ * its own step. The inner input is queued until the outer step has returned, so a step never sees half-updated state.
  */
 import type { Instant } from './time.ts';
 
@@ -22,7 +21,7 @@ export class Serial<Input, Effects> {
     this.#inside = true;
     try {
       this.#take(now, input, effects);
-      // As many wait as operations can be in flight, so shifting is cheap.
+      // The queue is no longer than the number of operations in flight, so shift() is cheap.
       for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#take(...next);
     } finally {
       this.#waiting.length = 0;

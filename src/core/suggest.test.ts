@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { UsageError } from './errors.ts';
 import { unknownName } from './suggest.ts';
 
-test('an error for a misspelt name suggests the nearest name and lists all known names in alphabetical order', () => {
+test('an error for a misspelled name suggests the nearest name and lists all known names in alphabetical order', () => {
   const error = unknownName('system', 'rfat', ['raft', 'craq']);
 
   expect(error).toBeInstanceOf(UsageError);
   expect(error.message).toMatchInlineSnapshot(`"Unknown system "rfat". Did you mean raft? Known: craq, raft."`);
 });
 
-test('a name that is similar to none gets no suggestion', () => {
+test('a name without a close match gets no suggestion', () => {
   expect(unknownName('system', 'zookeeper', ['raft', 'craq']).message).toBe(
     'Unknown system "zookeeper". Known: craq, raft.',
   );

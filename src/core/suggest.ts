@@ -2,8 +2,8 @@ import { distance } from 'fastest-levenshtein';
 import { UsageError } from './errors.ts';
 
 /**
- * The error for an unknown name. It lists all known names and suggests the nearest one, unless more than half of the
- * given name would have to change: `Unknown system "rfat". Did you mean raft? Known: craq, raft.`
+ * Returns the error for an unknown name. It lists all known names and suggests the nearest one, unless more than half
+ * of the given name would have to change: `Unknown system "rfat". Did you mean raft? Known: craq, raft.`
  */
 export function unknownName(kind: string, name: string, known: readonly string[]): UsageError {
   const sorted = known.toSorted();

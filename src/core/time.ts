@@ -3,10 +3,10 @@ import type { Brand } from './ids.ts';
 /** Nanoseconds since the start of the run. Wall clocks may be negative. Exact below 2^53, which is 104 days. */
 export type Instant = Brand<number, 'Instant'>;
 
-/** Nanoseconds. */
+/** A length of time in nanoseconds. */
 export type Duration = Brand<number, 'Duration'>;
 
-/** Both clocks of a node, read once per step. Timers run on the monotonic one; a fault may step the wall clock. */
+/** Both clocks of a node, read once per step. Timers use the monotonic clock; a fault may make the wall clock jump. */
 export interface Now {
   readonly wall: Instant;
   readonly monotonic: Instant;

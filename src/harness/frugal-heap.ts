@@ -1,4 +1,7 @@
-/** Keeps the memory of a long run close to what it needs. Short runs are left alone, because collecting takes time. */
+/**
+ * Tunes the garbage collector to limit the memory use of long runs. Short runs are unaffected, because collection takes
+ * time.
+ */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -7,8 +10,8 @@ const manyEvents = 4_000_000;
 let collect: (() => void) | undefined;
 
 /**
- * Makes the garbage collector of this process run more often if a history is long. By itself it lets the heap grow to four
- * times what is in use, and simulated nodes and the analysis of many keys each use hundreds of megabytes.
+ * Makes the garbage collector run more often once the history is long. By default V8 lets the heap grow to four times
+ * the live data, and both the simulated nodes and the analysis of many keys use hundreds of megabytes.
  */
 export function spareMemory(events: number): void {
   if (events <= manyEvents || collect !== undefined) return;
@@ -17,7 +20,10 @@ export function spareMemory(events: number): void {
   collect = runInNewContext('gc') as () => void;
 }
 
-/** Frees what the last stage has left, before the next one allocates. The collector does not count large columns. */
+/**
+ * Frees the garbage of one stage before the next stage allocates. The collector would not do so by itself, because it
+ * does not count the large columns of a history.
+ */
 export function endStage(events: number): void {
   spareMemory(events);
   if (events > manyEvents) collect?.();

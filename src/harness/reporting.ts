@@ -1,4 +1,3 @@
-/** Passes a finished run to its reporters. If one throws, its name is printed, and the others still run. */
 import { messageOf } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { Reporter } from '../report/reporter.ts';
@@ -11,7 +10,10 @@ export interface Console {
   readonly colour: boolean;
 }
 
-/** Returns the report with the files that the reporters added to it. */
+/**
+ * Passes a finished run to each reporter. If one throws, the error is printed and the others still run. Returns the
+ * report, extended by the files that the reporters wrote.
+ */
 export async function writeReports(
   finished: Pick<FinishedRun, 'report' | 'history' | 'folder'>,
   reporters: Iterable<Reporter>,
@@ -34,8 +36,8 @@ export async function writeReports(
         colour,
       });
     } catch (error) {
-      print(`The report ${reporter.name} failed: ${messageOf(error)}`);
-      // The others would fail in the same way: they run without a folder.
+      print(`The ${reporter.name} report failed: ${messageOf(error)}`);
+      // The other reporters would fail in the same way, so run them without a folder.
       if (error instanceof MachineError) folder = null;
     }
   }

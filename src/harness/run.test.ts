@@ -30,11 +30,11 @@ const ran = (behaviour: FakeBehaviour = {}, request: Partial<PlanRequest> = {}):
     signal: new AbortController().signal,
   });
 
-/** What does not depend on how long the work took. */
+/** Strips the parts of a report that depend on wall-clock time. */
 const steady = ({ durations: { run: length }, ...report }: RunReport): object => ({ ...report, length });
 
 describe('a run of a correct store', () => {
-  it('is valid, and its folder holds all that the design names', async () => {
+  it('is valid, and its folder contains the expected files', async () => {
     const { report, folder } = await ran();
     expect(report.outcome).toMatchObject({
       kind: 'valid',
@@ -57,7 +57,7 @@ describe('a run of a correct store', () => {
     expect(faults).toHaveLength(report.faults.length);
   });
 
-  it('has the name of the workload that ran, although that is known only when the cluster serves', async () => {
+  it('is named after the workload that ran, even if that is known only once the cluster is up', async () => {
     const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
     const { folder, report } = await run({
       test: { ...test, plan: { ...test.plan, workload: 'register' } },
@@ -75,7 +75,7 @@ describe('a run of a correct store', () => {
     expect(readFileSync(join(folder?.path ?? '', 'harness.log'), 'utf8')).toContain(report.outcome.headline);
   });
 
-  it('says which of the faults that the user named never happened', async () => {
+  it('reports the requested faults that were never injected', async () => {
     const { report } = await ran({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
     expect(report.outcome.reasons).toMatchInlineSnapshot(`
       [
@@ -84,7 +84,7 @@ describe('a run of a correct store', () => {
     `);
   });
 
-  it('is judged the same again from its folder', async () => {
+  it('gets the same verdict when analyzed again from its folder', async () => {
     const { report, folder } = await ran();
     const again = readRecording(folder?.path ?? '', fakeCatalogue, 'harness');
     const second = await finish(again.recording, limits, again.folder);
@@ -92,8 +92,8 @@ describe('a run of a correct store', () => {
   });
 });
 
-describe('a run that goes wrong', () => {
-  it('is a violation when the store forgets a write', async () => {
+describe('a run with problems', () => {
+  it('is a violation when the store loses a write', async () => {
     let writes = 0;
     const { report } = await ran({
       serve: (body, state) => (body.type === 'write' && ++writes === 20 ? [body.value ?? null] : serve(body, state)),
@@ -102,7 +102,7 @@ describe('a run that goes wrong', () => {
     expect(report.models[0]?.counterexamples[0]?.sentence).toMatch(/./);
   });
 
-  it('is inconclusive when no fault took effect, although every read was right', async () => {
+  it('is inconclusive when no fault took effect, even if every read was correct', async () => {
     const { report } = await ran({ begin: () => ({ ok: false, error: 'the link still delivers' }) });
     expect(report.models[0]?.valid).toBe(true);
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
@@ -114,12 +114,12 @@ describe('a run that goes wrong', () => {
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
   });
 
-  it('is a finding when a node threw, although every read was right', async () => {
+  it('is a finding when a node threw, even if every read was correct', async () => {
     const { report } = await ran({ findings: [{ kind: 'crash', node: 'n1' as never, at: 1 as never, text: 'boom' }] });
     expect(report.outcome).toMatchObject({ kind: 'finding', exitCode: 1, reasons: ['crash on n1: boom'] });
   });
 
-  it('ends when the environment fails, and is inconclusive with what became of it', async () => {
+  it('ends early and is inconclusive when the environment fails', async () => {
     const troubles = (now: number): readonly string[] => (now > 1.5e9 ? ['The engine does not answer any more.'] : []);
     const { report, history } = await ran({ troubles });
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
@@ -128,7 +128,7 @@ describe('a run that goes wrong', () => {
     expect(history.at(-1)?.time).toBeLessThan(1.7e9);
   });
 
-  it('is inconclusive, and accuses nobody, when the faults went beyond what the claim assumes', async () => {
+  it('is inconclusive, not a violation, when the faults exceeded the assumptions of the claim', async () => {
     const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
     const claims = (): ReturnType<typeof ledger.claims> =>
       ledger.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, assumes: { maxDown: 0 } }));
@@ -173,7 +173,7 @@ describe('a run that goes wrong', () => {
     expect(report.outcome).toMatchObject({ kind: 'valid', reasons: ['3 scribes.'] });
   });
 
-  it('sums up what nodes count, and lets the system say what it means', async () => {
+  it('sums the counters of the nodes and lets the system interpret them', async () => {
     const figures = ({ lines = 0 }: { readonly [name: string]: number }): readonly string[] => [`${lines} lines.`];
     const { report } = await run({
       test: { ...fakeTest(), system: { ...ledger, figures } },
@@ -193,7 +193,7 @@ describe('a run that goes wrong', () => {
     expect(report).toMatchObject({ counters: { lines: 21 }, figures: ['21 lines.'], leaderChanges: 0 });
   });
 
-  it('leaves the stack of the harness in harness.log', async () => {
+  it('writes the stack trace of a harness error to harness.log', async () => {
     const serveBadly = (): never => {
       throw new Error('the fake broke');
     };
@@ -221,21 +221,21 @@ describe('a history that was cut short', () => {
     });
   });
 
-  it('loses a torn last line, and operations that were open become info', async () => {
+  it('drops a torn last line, and treats open operations as info', async () => {
     const { outcome, counts } = await cutShort((text) => text.slice(0, Math.floor(text.length / 2)));
     expect(outcome.kind).toBe('inconclusive');
     expect(outcome.reasons).toContain('The last line of the history is incomplete and was ignored.');
     expect(counts.ok + counts.info + counts.fail).toBe(counts.operations);
   });
 
-  it('is refused with its number when another line is malformed', async () => {
+  it('is rejected with the line number when any other line is malformed', async () => {
     const broken = (text: string): string => text.replace(/\n[^\n]*\n[^\n]*\n/, '\n{"index":1,\n$&');
     await expect(cutShort(broken)).rejects.toThrow(/history\.jsonl: Line 2: expected a JSON object, found /);
   });
 });
 
 describe('the reports of a run', () => {
-  it('are all written although one of them throws, and that one is named', async () => {
+  it('are all written even if one reporter throws, and the failure is printed', async () => {
     const finished = await ran();
     const printed: string[] = [];
     const reporter = (name: string, write: () => Promise<void>) => ({ name, summary: '', write });
@@ -251,13 +251,13 @@ describe('the reports of a run', () => {
     );
     expect(printed).toMatchInlineSnapshot(`
       [
-        "The report broken failed: no ink",
+        "The broken report failed: no ink",
       ]
     `);
     expect(readFileSync(join(finished.folder?.path ?? '', 'good.txt'), 'utf8')).toBe('here');
   });
 
-  it('list the files of those before them, if these come with a summary', async () => {
+  it('list the files of earlier reporters that have a summary', async () => {
     const finished = await ran();
     const listed: unknown[] = [];
     const report = await writeReports(

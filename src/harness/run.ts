@@ -1,4 +1,7 @@
-/** Runs a plan from its folder and deployment through all phases to the analysis. */
+/**
+ * Runs one test: creates its folder, deploys the cluster, drives it through all phases, analyzes the history and writes
+ * the reports.
+ */
 import { join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { messageOf } from '../core/errors.ts';
@@ -22,15 +25,18 @@ import { formatStoredPlan } from './results/stored-plan.ts';
 
 export interface RunSettings {
   readonly test: Test;
-  /** The test when the cluster serves. Only then is it known what the client of somebody's store can do. */
+  /**
+   * Returns the final version of the test once the cluster is up. The capabilities of a user's client are unknown until
+   * then.
+   */
   readonly completed?: () => Test;
   readonly environment: Environment;
-  /** The folder of the store; null: keep nothing on disk. */
+  /** The results folder. Null writes nothing to disk. */
   readonly store: string | null;
   readonly version: string;
-  /** How the user calls the harness, for the command that repeats the run: `./bin/harness`. */
+  /** How the user invokes the harness, such as `./bin/harness`. Used in the repeat command. */
   readonly program: string;
-  /** What the user gave as `--store`; the command that repeats the run names it too. */
+  /** The value of `--store`, if the user passed it. Used in the repeat command. */
   readonly namedStore?: string | undefined;
   readonly limits: CheckLimits;
   readonly signal: AbortSignal;
@@ -40,13 +46,13 @@ export interface RunSettings {
 export interface FinishedRun {
   readonly report: RunReport;
   readonly history: readonly HistoryEvent[];
-  /** Null if nothing is kept, or if the folder can no longer be written to. */
+  /** Null if the run is not saved, or if its folder is no longer writable. */
   readonly folder: RunFolder | null;
-  /** Why the files of the run are incomplete, in whole sentences; null if they are complete. */
+  /** Why the run's files are incomplete, in full sentences. Null if they are complete. */
   readonly unkept: string | null;
-  /** How often each kind of input reached a node in each role; null if the environment does not count. */
+  /** How often nodes in each role received each kind of input. Null if the environment does not count inputs. */
   readonly inputs: { readonly [pair: string]: number } | null;
-  /** Problems that do not affect the verdict, for people. */
+  /** Messages about problems that do not affect the verdict. */
   readonly warnings: readonly string[];
 }
 
@@ -66,7 +72,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
     log.write(`harness ${version}, node ${process.version}: ${command}`);
-    // Stored at once, so that a run that is killed later can still be analysed with it.
+    // Save the version immediately, so that it is available to the analysis even if the run is killed.
     const onVersion = (found: string | null): void => {
       versions = { ...versions, store: found };
       folder?.write('test.json', planOf(settings.test));
@@ -95,7 +101,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
   }
 }
 
-/** Analyses a recording and writes the files that are derived from the history. */
+/** Analyzes a recording and writes the files that are derived from the history. */
 export async function finish(
   recording: Recording,
   limits: CheckLimits,
@@ -105,7 +111,7 @@ export async function finish(
   endStage(events.length);
   const warnings: string[] = [];
   let unkept: string | null = null;
-  // A folder that cannot be written to (a full disk, a read-only copy) must not cost the verdict.
+  // An unwritable folder (a full disk, a read-only copy) must not prevent the verdict.
   const keep = (path: string, contentOf: () => string | Iterable<string>): void => {
     if (folder === null || unkept !== null) return;
     const content = contentOf();
@@ -113,7 +119,7 @@ export async function finish(
       folder.write(path, content);
     } catch (error) {
       warnings.push(`${path} could not be written: ${messageOf(error)}`);
-      // Other files would fail in the same way, and one warning is enough.
+      // The other files would fail in the same way, so skip them.
       if (error instanceof MachineError) unkept = error.message;
     }
   };
@@ -135,11 +141,11 @@ export async function finish(
 
 const files: RunReport['files'] = [
   { path: 'test.json', summary: 'the plan: versions, seed, options, environment' },
-  { path: 'history.jsonl', summary: 'every event as it happened' },
-  { path: 'history.edn', summary: "the same for Jepsen's tools" },
+  { path: 'history.jsonl', summary: 'every event, in order' },
+  { path: 'history.edn', summary: "the history in Jepsen's format" },
   { path: 'schedule.json', summary: 'the faults that were injected' },
-  { path: 'results.json', summary: 'the verdicts, for programs' },
-  { path: 'harness.log', summary: 'what the harness did' },
+  { path: 'results.json', summary: 'machine-readable verdicts' },
+  { path: 'harness.log', summary: 'the log of the harness' },
 ];
 
 function deploymentOf(planned: Test, folder: RunFolder | null): Deployment {
@@ -178,7 +184,7 @@ async function record(
   const { plan } = planned;
   const begun = performance.now();
   const warnings: string[] = [];
-  // Opened before the nodes are started, so that a failure costs no time.
+  // Open the journal before starting the nodes, to fail fast.
   using journal = new Journal(
     folder === null || store === null ? null : fileSink(join(folder.path, 'history.jsonl'), inStore(store)),
   );
@@ -189,7 +195,7 @@ async function record(
     warnings.push(...(found?.warnings ?? []));
     const setup = (performance.now() - begun) / 1000;
     const test = completed?.() ?? planned;
-    log.write(`${plan.nodes.length} nodes are up`);
+    log.write(`${plan.nodes.length} ${plan.nodes.length === 1 ? 'node is' : 'nodes are'} up`);
     await drive({
       test,
       cluster,
@@ -211,7 +217,7 @@ async function record(
       unkept: journal.failure,
     };
   } finally {
-    // Failing to clean up is only a warning, because the run is recorded already.
+    // A failed cleanup is only a warning, because the run has already been recorded.
     try {
       await cluster[Symbol.asyncDispose]();
     } catch (error) {

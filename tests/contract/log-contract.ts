@@ -29,7 +29,7 @@ export function logContract(name: string, environment: () => Environment): void 
     await cluster[Symbol.asyncDispose]();
     const lines = readFileSync(join(directory, 'n1/node.log'), 'utf8').trimEnd().split('\n').map(logReader(n1, 0));
     expect(lines.map(({ text }) => text.replace(/, process \d+/, ''))).toEqual([
-      'life 1 of ledger',
+      'incarnation 1 of ledger',
       '0 records survived',
       '[ledger]',
       'ready',
@@ -37,7 +37,7 @@ export function logContract(name: string, environment: () => Environment): void 
       'runs again',
       'was killed',
       '[down]',
-      'life 2 of ledger',
+      'incarnation 2 of ledger',
       '0 records survived',
       '[ledger]',
       'ready',

@@ -141,7 +141,7 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
     const killed = cluster.world.now();
     await end(cluster, 2);
     const lines = readFileSync(join(directory, 'n1/node.log'), 'utf8').trimEnd().split('\n').map(logReader(n1, 0));
-    const restart = lines.find(({ text }) => text.startsWith('life 2'));
+    const restart = lines.find(({ text }) => text.startsWith('incarnation 2'));
     expect(restart?.at).toBeGreaterThan(killed);
     expect(restart?.at).toBeLessThan(cluster.world.now());
   });

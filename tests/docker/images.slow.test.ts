@@ -87,7 +87,7 @@ describe.skipIf(engine === null)('the images', () => {
       exitWithStdin: false,
     };
     const log = await heard({ Cmd: [JSON.stringify(config)] }, 'ready');
-    expect(log).toContain('life 1 of raft');
+    expect(log).toContain('incarnation 1 of raft');
     expect(log).toContain('n1 ready');
   });
 

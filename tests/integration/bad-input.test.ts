@@ -109,11 +109,11 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --nemesis kill --nemesis-interval 1m --time-limit 30s'),
-      'With --nemesis-interval 60 and --time-limit 30 hardly any fault would begin in time. Make the interval shorter or the run longer.',
+      'With --nemesis-interval 60 and --time-limit 30, few faults or none would be injected. Shorten the interval or raise the time limit.',
     ],
     [
       test('--system raft --attempt-timeout 1m --operation-timeout 500ms'),
-      '--attempt-timeout 60 must not be longer than --operation-timeout 0.5, or clients never try a second node. Make it shorter.',
+      '--attempt-timeout 60 must not be longer than --operation-timeout 0.5, or clients never try a second node. Lower --attempt-timeout.',
     ],
     [
       ['bugs', '--campaign-seconds', '250ms'],
@@ -158,11 +158,11 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --network storm=1'),
-      'Unknown kind of weather "storm". Did you mean slow? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
+      'Unknown network setting "storm". Did you mean slow? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--network', 'loss=0.1'],
-      '--network works only in simulation. Add --env sim, or leave --network out.',
+      '--network works only in simulation. Add --env sim, or remove --network.',
     ],
     [explore('--env smi'), 'Unknown environment "smi". Did you mean sim? Known: sim.'],
     [explore('--seeds 0'), '--seeds must be a whole number from 1 to 1000000000000; got 0.'],
@@ -178,11 +178,11 @@ describe('bad arguments', () => {
     [['bugs', '--campaigns', 'x'], '--campaigns must be a number; got "x".'],
     [
       ['analyze', 'nowhere'],
-      'There is no run at nowhere. Give the folder of a run or a history file, or run harness test first.',
+      'There is no run at nowhere. Pass a run folder or a history file, or run harness test first.',
     ],
     [
       ['analyze', '--store', 'none'],
-      'There is no run at none/latest. Give the folder of a run or a history file, or run harness test first.',
+      'There is no run at none/latest. Pass a run folder or a history file, or run harness test first.',
     ],
   ];
   it.each(cases)('%j', async (words, message) => {

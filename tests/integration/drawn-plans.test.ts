@@ -59,15 +59,18 @@ it('only the selected nemeses are drawn, and nothing is late without packets', (
 
 it.each(['craq', 'quorum', 'raft', 'two-phase-commit'])('%s must recover after most runs with shifts', (system) => {
   const shifted = drawn({ system }).filter(({ plan }) => plan.shifts !== undefined);
-  expect(shifted.filter((test) => recoveryOf(test).kind === 'promised').length).toBeGreaterThan(0.7 * shifted.length);
+  expect(shifted.filter((test) => recoveryOf(test).kind === 'guaranteed').length).toBeGreaterThan(0.7 * shifted.length);
 });
 
 it.each([
   [
     { nodeCount: 2, nemesis: 'kill' },
-    '--shifts needs at least 3 nodes, so that a majority can change. Raise --node-count.',
+    '--quorum-churn needs at least 3 nodes, so that the majority can change. Raise --node-count.',
   ],
-  [{ nemesis: 'membership' }, '--shifts needs a nemesis that keeps nodes away. Add partition, pause, kill or packets.'],
+  [
+    { nemesis: 'membership' },
+    '--quorum-churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
+  ],
 ])('shifts that cannot happen are refused: %j', (given, message) => {
   expect(() => expand({ system: 'raft', seed: 1, strikes: 1, shifts: 9, ...given }, environment, catalogue)).toThrow(
     message,

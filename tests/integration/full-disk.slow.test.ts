@@ -46,7 +46,7 @@ describe('a store that is full', () => {
     const { code, out } = await simulated(disk.path);
     expect(out.split('\n').slice(2, 4)).toEqual([
       '? Inconclusive: this run did not test Raft thoroughly enough.',
-      `  The record is incomplete. ${noSpace(disk.path)}`,
+      `  The saved history is incomplete. ${noSpace(disk.path)}`,
     ]);
     expect(out).toMatch(/✓ linearizable {2}holds \(claimed\)/);
     expect(code).toBe(2);

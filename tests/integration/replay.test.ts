@@ -45,7 +45,7 @@ it('a schedule that cannot be used is refused in one sentence', async () => {
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
   expect(await given(kill('n9'))).toMatchInlineSnapshot(
-    `"faults.json breaks the node n9, and there are 3. Set --node-count."`,
+    `"faults.json targets node n9, but the node count is 3. Set --node-count."`,
   );
 });
 
@@ -70,7 +70,7 @@ it('shifts without a pace are refused', async () => {
   expect([code, err]).toMatchInlineSnapshot(`
     [
       254,
-      "--quorum-churn needs the longest timeout of the system in seconds. Add --fault-bursts 1, for example.",
+      "--quorum-churn requires --fault-bursts with the longest timeout of the system in seconds. Add --fault-bursts 1, for example.",
     ]
   `);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { lastError } from './last-error.ts';
 
-const life = '    0.512345 n1 life 1 of mystore, started at 2026-12-22T02:00:00.000Z';
+const life = '    0.512345 n1 incarnation 1 of mystore, started at 2026-12-22T02:00:00.000Z';
 
 it.each([
   [

@@ -1,7 +1,7 @@
 /**
- * The last phase of a run: compares what the nodes hold for every key that was ever used, until they agree or their time
- * is over. Replicas that stay different are a finding where the claims promise agreement, and a figure in the report
- * elsewhere.
+ * The last phase of a run: checks that the replicas converge. It compares every key that was ever used across all
+ * nodes, until they agree or the deadline passes. Divergence is a finding if a claim guarantees agreement; otherwise it
+ * is only a statistic in the report.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, type Instant, inSeconds, plus } from '../../core/time.ts';
@@ -18,9 +18,9 @@ export interface AgreementPlan {
   readonly keys: readonly string[];
   readonly world: Pick<World, 'now' | 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
-  /** Returns the time of the mark in the history. */
+  /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Whether every fault has healed, so that what the claims promise applies. */
+  /** Whether every fault has healed, so that the claims apply. */
   readonly mustAgree: boolean;
   /** Called when all nodes agree. */
   readonly done: () => void;
@@ -37,12 +37,12 @@ export class Agreement {
     this.#converging = beginConverging({ ...plan, slowing: test.workload.peeks !== true, until });
   }
 
-  /** To be called when `agreementLimit` has passed. Whether to wait longer, because a node still receives something new. */
+  /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
   get goesOn(): boolean {
     return this.#converging.goesOn(this.#plan.world.now());
   }
 
-  /** The finding, for people. Null if nothing is promised, or if the nodes did not all answer. */
+  /** Describes the divergence. Null if the nodes agree, agreement is not guaranteed, or a node did not respond. */
   get complaint(): string | null {
     const { test, keys, mustAgree } = this.#plan;
     const within = mustAgree ? agreesWithin(test, keys.length) : null;
@@ -51,7 +51,7 @@ export class Agreement {
     return `${inSeconds(within)} s after the last operation, the nodes still differ: ${difference}.`;
   }
 
-  /** Moves the deadline by a time in which the harness itself stood still. */
+  /** Extends the deadline by the time for which the harness was stalled. */
   extend(by: Duration): void {
     this.#converging.extend(by);
   }

@@ -1,4 +1,7 @@
-/** Injects the faults of a run: the schedule decides what and when, the environment does it, the journal records it. */
+/**
+ * Injects the faults of a run. The schedule decides which faults to inject and when, the environment applies them, and
+ * the journal records them.
+ */
 import { since } from '../../core/time.ts';
 import type { Cancel, Instant } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
@@ -53,22 +56,22 @@ export class Breaking {
     };
   }
 
-  /** The active faults, in the order in which they began. */
+  /** The active faults, in order of injection. */
   get active(): readonly FaultRecord[] {
     return [...this.#active.values()];
   }
 
-  /** The number of ended faults without proof that they are healed. */
+  /** The number of faults that have ended but are not confirmed to be healed. */
   get unhealed(): number {
     return this.#unhealed.length;
   }
 
-  /** Whether every fault has ended, with a proof. */
+  /** Whether every fault has ended and is confirmed to be healed. */
   get isHealed(): boolean {
     return this.#active.size === 0 && this.#unhealed.length === 0;
   }
 
-  /** The same, except that the system may have failed to take members in again. */
+  /** Like `isHealed`, but ignores membership faults: the system may have failed to add a node back. */
   get isHealedButForMembers(): boolean {
     return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
   }
@@ -77,12 +80,12 @@ export class Breaking {
     this.#step({ kind: 'tick' });
   }
 
-  /** To be called for every operation. */
+  /** Must be called whenever an operation completes. */
   ended(operation: EndedOperation): void {
     if (this.#plan.schedule.observesOperations) this.#step({ kind: 'completed', ...servedBy(operation) });
   }
 
-  /** Heals all faults. Calls `done` when each is proven healed or its proof has timed out. */
+  /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. */
   stop(done: () => void): void {
     this.#done = done;
     this.#step({ kind: 'stop' });
@@ -123,5 +126,5 @@ function servedBy({ call, outcome, node }: EndedOperation): CompletedOperation {
 
 const words = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
   answer === null
-    ? { held: false, text: 'No answer was given.' }
+    ? { held: false, text: 'The environment did not respond.' }
     : { held: answer.ok, text: answer.ok ? answer.value : answer.error };

@@ -9,7 +9,7 @@ import { FakeCluster } from '../testing/fake-cluster.ts';
 const call = { f: 'read', key: 'k', value: null };
 const ok = { type: 'ok', value: 1 } as const;
 
-/** A process whose machine is this step, and what is heard of it while the cluster runs. */
+/** Runs a client process with this step function, and returns what its listener received. */
 async function heardOf(
   step: ClientMachine['step'],
   act: (process: ClientProcess) => void = () => {},
@@ -28,20 +28,20 @@ async function heardOf(
   return heard;
 }
 
-describe('a process', () => {
-  it('ends as info when its machine throws, and says so', async () => {
+describe('a client process', () => {
+  it('completes as info and reports the error when its state machine throws', async () => {
     const heard = await heardOf(() => {
       throw new Error('oops');
     });
     expect(heard).toMatchInlineSnapshot(`
       [
-        "The client threw on invoke: oops",
+        "The client threw an exception while handling the invoke event: oops",
         "info",
       ]
     `);
   });
 
-  it('may complete once for each invoke; more is a finding', async () => {
+  it('reports a second completion of the same operation', async () => {
     const heard = await heardOf((_now, _input, effects) => {
       effects.complete(ok);
       effects.complete(ok);
@@ -54,7 +54,7 @@ describe('a process', () => {
     `);
   });
 
-  it('has named timers, which can be set again and cleared', async () => {
+  it('has named timers that can be reset and cleared', async () => {
     const heard = await heardOf((_now, input, effects) => {
       if (input.kind === 'timer') return effects.complete({ ...ok, value: input.timer });
       effects.setTimer('a', milliseconds(5));
@@ -65,7 +65,7 @@ describe('a process', () => {
     expect(heard).toEqual(['ok']);
   });
 
-  it('hears nothing once it was closed, neither replies nor timers', async () => {
+  it('receives neither replies nor timers after it is closed', async () => {
     const inputs: string[] = [];
     const heard = await heardOf(
       (_now, input, effects) => {
@@ -79,8 +79,8 @@ describe('a process', () => {
   });
 });
 
-describe('an input that waits for the end of a step', () => {
-  it('is not taken when the process was closed in that step', () => {
+describe('an input that is queued during a step', () => {
+  it('is dropped if that step closes the process', () => {
     const inputs: string[] = [];
     const step: ClientMachine['step'] = (_now, input, effects) => {
       inputs.push(input.kind);

@@ -1,4 +1,4 @@
-/** One client process: its machine, its connections to the nodes, and its timers. */
+/** Hosts the state machine of one client process, with its connections to the nodes and its timers. */
 import { messageOf } from '../../core/errors.ts';
 import type { ProcessId } from '../../core/ids.ts';
 import { Serial } from '../../core/serial.ts';
@@ -10,7 +10,7 @@ import { clientId } from '../../protocol/wire.ts';
 
 export interface ProcessListener {
   completed(outcome: Outcome, node: string | undefined): void;
-  /** The machine threw, or completed an operation that was not in progress: a finding about the client. */
+  /** Reports a bug in the client: its state machine threw, or completed an operation that was not in progress. */
   misbehaved(text: string): void;
 }
 
@@ -56,7 +56,7 @@ export class ClientProcess {
     this.#step({ kind: 'invoke', call });
   }
 
-  /** Afterwards the listener is not called again. */
+  /** Cancels the timers and disconnects. The listener is not called after this. */
   close(): void {
     this.#closed = true;
     for (const cancel of this.#timers.values()) cancel();
@@ -74,8 +74,10 @@ export class ClientProcess {
     try {
       this.#machine.step(now, input, effects);
     } catch (error) {
-      this.#listener.misbehaved(`The client threw on ${input.kind}: ${messageOf(error)}`);
-      this.#complete({ type: 'info', error: { code: null, text: 'The client threw.' } }, undefined);
+      this.#listener.misbehaved(
+        `The client threw an exception while handling the ${input.kind} event: ${messageOf(error)}`,
+      );
+      this.#complete({ type: 'info', error: { code: null, text: 'The client threw an exception.' } }, undefined);
     }
   }
 

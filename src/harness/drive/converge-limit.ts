@@ -1,34 +1,36 @@
-/**
- * How long the harness waits for replicas to agree. "Eventually" has no bound, but a run must end. So the claims of a slow
- * system state how long it may take. If that is more than `longestWait`, replicas that still differ prove nothing. While a
- * replica still receives something new, the harness waits longer (converging.ts).
- */
 import { type Duration, seconds } from '../../core/time.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { recoveryOf } from './recovery.ts';
 
-/** For systems that state no time or a shorter one. */
+/** The minimum wait for convergence, also used if the claims state no time. */
 const shortestWait = seconds(30);
-/** Several rounds of questions. */
+/** The minimum wait for agreement. It allows for several rounds of polling. */
 const shortestAgreement = seconds(2);
+/**
+ * The maximum wait for convergence. Eventual consistency sets no bound, but a run must end, so the claims of a slow system
+ * state how long it may take. If they allow more than this, replicas that still differ are not a violation.
+ */
 export const longestWait: Duration = seconds(300);
 
-/** The time in which replicas with this many keys must agree, by the claims. */
+/** The time within which replicas with this many keys must converge, according to the claims. */
 export const convergesWithin = (claims: readonly Pick<Claim, 'convergesWithin'>[], keys: number): Duration =>
   Math.max(shortestWait, ...claims.map((claim) => claim.convergesWithin?.(keys) ?? 0)) as Duration;
 
-/** How long to wait for equal replicas if nothing is promised about them. They are only a figure in the report then. */
+/** How long to wait for replicas to agree if no claim guarantees it. The result is then only a statistic. */
 const unpromised = seconds(1);
 
-/** Null: no claim promises that all nodes hold the same, or not in this network. */
+/**
+ * The time within which all nodes must hold the same values. Null if no claim guarantees that, or if no recovery time
+ * applies to this run.
+ */
 export function agreesWithin(test: Test, keys: number): Duration | null {
   const promised = claimsOf(test).flatMap((claim) => claim.agreesWithin?.(keys) ?? []);
-  if (promised.length === 0 || recoveryOf(test).kind !== 'promised') return null;
+  if (promised.length === 0 || recoveryOf(test).kind !== 'guaranteed') return null;
   return Math.max(shortestAgreement, ...promised) as Duration;
 }
 
-/** The time for the replicas to agree after a run, in which nothing is written any more. */
+/** How long the harness waits for the replicas to agree after the last write. */
 export function agreementLimit(test: Test, keys: number): Duration {
   if (test.workload.peeks === true) return waitFor(convergesWithin(claimsOf(test), keys));
   const eventual = claimsOf(test).some(({ model }) => model === 'eventual');
@@ -37,5 +39,5 @@ export function agreementLimit(test: Test, keys: number): Duration {
 
 const waitFor = (within: Duration): Duration => Math.min(within, longestWait) as Duration;
 
-/** Whether replicas that differ at the end of the wait have broken the claim. */
+/** Whether the harness waits long enough that replicas which still differ violate the claim. */
 export const mustAgreeWithin = (within: Duration): boolean => within <= longestWait;

@@ -6,7 +6,7 @@ import type { Done } from '../../environments/faults.ts';
 import { beginConverging } from './converging.ts';
 import type { Mark } from '../results/marks.ts';
 
-/** What each node answers for x, round by round; `'silent'` is an error. The last is repeated. */
+/** Polls nodes that return these values for x, one per round, repeating the last. `'silent'` stands for an error. */
 function play(answers: { readonly [node: string]: readonly Json[] }, rounds: number) {
   const marks: Mark[] = [];
   const waiting: (() => void)[] = [];
@@ -37,7 +37,7 @@ function play(answers: { readonly [node: string]: readonly Json[] }, rounds: num
   };
 }
 
-test('all nodes are asked until they agree twice in a row, and all their values are recorded', () => {
+test('nodes are polled until they agree twice in a row, and all values are recorded', () => {
   expect(play({ n1: [2], n2: [1, 2] }, 9)).toEqual({
     done: true,
     seen: ['1 n1 2', '1 n2 1', '2 n1 2', '2 n2 2', '3 n1 2', '3 n2 2'],
@@ -49,7 +49,7 @@ test('agreeing twice on different values is not enough', () => {
   expect(play({ n1: [1, 2], n2: [1, 2] }, 3).done).toBe(true);
 });
 
-test('a node that does not answer is not in the round, and nobody agrees without it', () => {
+test('an unresponsive node is left out of the round and prevents agreement', () => {
   expect(play({ n1: [1], n2: ['silent', 'silent', 1] }, 4)).toEqual({
     done: true,
     seen: ['1 n1 1', '2 n1 1', '3 n1 1', '3 n2 1', '4 n1 1', '4 n2 1'],
@@ -57,7 +57,7 @@ test('a node that does not answer is not in the round, and nobody agrees without
   expect(play({ n1: [1], n2: ['silent'] }, 9).done).toBe(false);
 });
 
-test('answers that arrive after the end are ignored', () => {
+test('responses that arrive after stop are ignored', () => {
   const marks: Mark[] = [];
   const answers: Done<Json>[] = [];
   const { stop } = beginConverging({

@@ -1,8 +1,3 @@
-/**
- * Reads every key from every node, round after round, until all nodes agree twice in a row: an operation with an unknown
- * outcome may still take effect after they agreed once. The values are written into the history and judged from there. A
- * node that does not answer for every key is left out of that round.
- */
 import { CatchingUp } from 'knossos-ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Json, sameJson } from '../../core/json.ts';
@@ -11,11 +6,11 @@ import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 
-/** Between two rounds. */
+/** The pause between two rounds of polling. */
 const pause = milliseconds(200);
 const slowdown = 1.3;
 const slowest = 10;
-/** The number of keys that are asked for at the same time. */
+/** The number of keys that are requested concurrently. */
 const batch = 200;
 
 export interface ConvergingPlan {
@@ -23,29 +18,34 @@ export interface ConvergingPlan {
   readonly keys: readonly string[];
   readonly world: Pick<World, 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
-  /** Whether to ask less and less often. */
+  /** Whether to increase the pause after every round. */
   readonly slowing?: boolean;
-  /** The final deadline, even if replicas still catch up. */
+  /** The hard deadline, which applies even if replicas are still catching up. */
   readonly until: Instant;
-  /** Returns the time of the mark in the history. */
+  /** Appends a mark to the history and returns its time. */
   readonly mark: (mark: Mark) => Instant;
-  /** Called only if all nodes agree twice in a row. The caller needs a deadline. */
+  /** Called when all nodes agree twice in a row. That may never happen, so the caller needs a deadline. */
   readonly done: () => void;
 }
 
 type Values = MarkOf<'peek'>['values'];
 
 export interface Converging {
-  /** Afterwards no callback is called. */
+  /** Stops polling. No callback is called after this. */
   readonly stop: Cancel;
-  /** Whether to wait longer: some node has recently received something new, and `until` has not passed. */
+  /** Whether to keep waiting: some node has recently received a new value, and `until` has not passed. */
   readonly goesOn: (now: Instant) => boolean;
-  /** Describes the difference in the last round. Null if there was none, or if a node did not answer. */
+  /** Describes a difference found in the last round. Null if there was none, or if a node did not respond. */
   readonly difference: () => string | null;
-  /** Moves the deadline by a time in which the harness itself stood still. */
+  /** Extends the deadline by the time for which the harness was stalled. */
   readonly extend: (by: Duration) => void;
 }
 
+/**
+ * Reads every key from every node, in rounds, until all nodes agree twice in a row. One round is not enough, because an
+ * indeterminate operation may still take effect. The values are written to the history and checked from there. A node that
+ * does not return every key is left out of that round.
+ */
 export function beginConverging(plan: ConvergingPlan): Converging {
   const { nodes, world, mark, done, slowing = false } = plan;
   const catchingUp = new CatchingUp();
@@ -88,11 +88,11 @@ function differenceOf(answers: ReadonlyMap<NodeId, Values>): string | null {
   for (const [other, values] of others)
     for (const [key, value] of Object.entries(values))
       if (!sameJson(held[key] ?? null, value))
-        return `for ${key}, ${one} holds ${JSON.stringify(held[key] ?? null)} and ${other} ${JSON.stringify(value)}`;
+        return `for ${key}, ${one} holds ${JSON.stringify(held[key] ?? null)} but ${other} holds ${JSON.stringify(value)}`;
   return null;
 }
 
-/** Calls back with the values by node, in the order of the nodes, of those that answered for every key. */
+/** Reads every key from every node. Passes on the values, in node order, of the nodes that returned every key. */
 function askAll(plan: ConvergingPlan, answered: (answers: ReadonlyMap<NodeId, Values>) => void): void {
   const { nodes, keys, faults } = plan;
   const found = new Map(nodes.map((node) => [node, new Map<string, Json>()]));

@@ -5,7 +5,7 @@ import { Counting } from './counting.ts';
 
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 
-it('sums up what nodes count, each thing once however often it is shown', () => {
+it('sums the counters of all nodes without counting repeated reports twice', () => {
   const counting = new Counting();
   expect(counting.sums).toBeNull();
 

@@ -1,12 +1,12 @@
-/**
- * Sums up the counters of the nodes, which are part of their inspections. Nodes start again from zero after a restart; what
- * they counted between the last inspection and the restart is lost.
- */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 
 export type Counters = { readonly [name: string]: number };
 
+/**
+ * Sums the counters that nodes report in their inspections. Counters reset to zero on restart, so increments between the
+ * last inspection and a restart are lost.
+ */
 export class Counting {
   readonly #last = new Map<NodeId, Counters>();
   readonly #sums: { [name: string]: number } = {};
@@ -15,13 +15,13 @@ export class Counting {
     if (counters === undefined) return;
     const last = this.#last.get(node) ?? {};
     this.#last.set(node, counters);
-    // Counters that have fallen belong to a restarted node.
+    // A counter that has decreased means that the node has restarted.
     const isSameLife = Object.entries(last).every(([name, count]) => (counters[name] ?? 0) >= count);
     for (const [name, count] of Object.entries(counters))
       this.#sums[name] = (this.#sums[name] ?? 0) + count - (isSameLife ? (last[name] ?? 0) : 0);
   }
 
-  /** Null if no node counts anything. */
+  /** The totals over all nodes. Null if no node reports counters. */
   get sums(): Counters | null {
     return Object.keys(this.#sums).length === 0 ? null : { ...this.#sums };
   }

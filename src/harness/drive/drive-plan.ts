@@ -1,4 +1,3 @@
-/** What it takes to drive a run. */
 import type { Cluster } from '../../environments/environment.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Journal } from '../results/journal.ts';
@@ -8,8 +7,8 @@ export interface Drive {
   readonly test: Test;
   readonly cluster: Cluster;
   readonly journal: Journal;
-  /** An abort heals the faults and ends the run early. */
+  /** Aborting heals the faults and ends the run early. */
   readonly signal: AbortSignal;
-  /** Called about every 100 ms of the cluster's time. */
+  /** Called about every 100 ms of cluster time. */
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }

@@ -1,9 +1,11 @@
-/** Drives a cluster through one run. An error in the harness itself ends the run and is thrown afterwards. */
 import type { Drive } from './drive-plan.ts';
 import { Driver } from './driver.ts';
 import { guard } from './guarded.ts';
 
-/** Resolves when the end mark is in the journal. Rejects when the harness itself failed. */
+/**
+ * Drives a cluster through one run, and resolves when the end mark is in the journal. An error in the harness itself
+ * ends the run and rejects the promise.
+ */
 export async function drive(plan: Drive): Promise<void> {
   const failures: unknown[] = [];
   let driver: Driver | undefined;

@@ -36,9 +36,9 @@ const during = (events: readonly HistoryEvent[], phase: string): readonly Histor
 };
 
 describe('a run', () => {
-  it('goes through its phases in order, with operations in the main and the final one', async () => {
+  it('goes through its phases in order, with operations in the main and final phases', async () => {
     const { events, marks, cluster } = await driven(fakeTest());
-    // A timer that is left behind would keep a real process alive, and go on after the end.
+    // A leftover timer would keep a real process alive and fire after the run.
     expect(cluster.waiting).toBe(0);
     expect(phases(marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
     expect(marks.at(-1)).toEqual({ mark: 'phase', phase: 'end', interrupted: false, trace: null });
@@ -53,7 +53,7 @@ describe('a run', () => {
     expect(during(events, 'quiesce')).toEqual([]);
   });
 
-  it('asks every node what it holds after the final reads, where the workload wants that, until all agree twice', async () => {
+  it('reads every replica after the final reads until all agree twice, if the workload requests it', async () => {
     const { marks, cluster } = await driven(peeking());
     expect(phases(marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
     const peeks = marks.flatMap((mark) => (mark.mark === 'peek' ? [`${mark.round} ${mark.node}`] : []));
@@ -61,7 +61,7 @@ describe('a run', () => {
     expect(cluster.waiting).toBe(0);
   });
 
-  it('asks for a bounded time where the nodes never agree, and ends', async () => {
+  it('stops polling at the deadline if the nodes never agree', async () => {
     const { events, marks, cluster } = await driven(peeking(), {
       peek: (node) => ({ ok: true, value: node === 'n2' ? 1 : 2 }),
     });
@@ -73,8 +73,8 @@ describe('a run', () => {
     expect(cluster.waiting).toBe(0);
   });
 
-  it('ends early at the first violation if the plan says so, and goes on where nothing is wrong', async () => {
-    /** From the 60th request on, reads see nothing. */
+  it('stops at the first violation only if the plan requests it', async () => {
+    /** After the 60th request, reads return null. */
     const wrong = (): FakeBehaviour => {
       let requests = 0;
       return { serve: (body, state) => (++requests > 60 && body.type === 'read' ? [null] : serve(body, state)) };
@@ -101,7 +101,7 @@ describe('a run', () => {
     expect(phases(runs[0].marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
   });
 
-  it('never has less than no time left, also where harness stood still', async () => {
+  it('never reports a negative remaining time, even after a stall', async () => {
     const cluster = new FakeCluster({ standstill: { from: instant(3e9), to: instant(9e9) } });
     const left: number[] = [];
     const onProgress = (progress: Progress): void => void left.push(progress.left);
@@ -110,7 +110,7 @@ describe('a run', () => {
     expect(Math.min(...left)).toBe(0);
   });
 
-  it('is the same for the same seed, and another one for another', async () => {
+  it('produces the same history for the same seed, and a different one for another seed', async () => {
     const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
     const text = JSON.stringify((await driven(test)).events);
     expect(JSON.stringify((await driven(test)).events)).toBe(text);
@@ -119,7 +119,7 @@ describe('a run', () => {
     );
   });
 
-  it('notes each fault four times, with its proofs, and leaves none behind', async () => {
+  it('records four marks for each fault and heals every fault', async () => {
     const { marks, cluster } = await driven(fakeTest({ nemesis: 'cut', nemesisInterval: 1 }));
     const ids = marks.flatMap((mark) => (mark.mark === 'begin' ? [mark.id] : []));
     expect(ids.length).toBeGreaterThan(1);
@@ -132,7 +132,7 @@ describe('a run', () => {
     expect(cluster.active.size).toBe(0);
   });
 
-  it('ends an operation whose client hangs as info, retires the process, and makes it a finding', async () => {
+  it('completes the operation of a hung client as info, retires the process, and records a finding', async () => {
     let stuck = false;
     const { events, marks, cluster } = await driven(fakeTest({ timeLimit: 12, concurrency: '2' }), {
       serve: (body, state) => {
@@ -143,7 +143,9 @@ describe('a run', () => {
     });
     const [info, ...others] = events.filter(({ type, process }) => type === 'info' && process !== 'nemesis');
     expect(others).toEqual([]);
-    expect(info?.error?.text).toBe(`The client of process ${info?.process} did not end its write within its 5000 ms.`);
+    expect(info?.error?.text).toBe(
+      `The client of process ${info?.process} did not complete its write within the 5000 ms timeout.`,
+    );
     const successor = Number(info?.process) + 2;
     expect(events.some(({ process }) => process === successor)).toBe(true);
     expect(events.filter(({ process }) => process === info?.process).at(-1)).toBe(info);
@@ -151,22 +153,22 @@ describe('a run', () => {
     expect(marks.filter(({ mark }) => mark === 'finding')).toMatchObject([{ kind: 'client', text: info?.error?.text }]);
   });
 
-  it('waits for a leader whom all follow, and begins without one at a deadline, with a note', async () => {
+  it('waits for an agreed leader, and starts without one at the deadline, with a note', async () => {
     const { marks, events } = await driven(fakeTest({ timeLimit: 1 }), {
       inspect: (node) => ({ ok: true, value: { role: 'follower', term: node === 'n2' ? 3 : 2 } }),
     });
     const notes = marks.flatMap((mark) => (mark.mark === 'note' ? [mark.text] : []));
     expect(notes).toMatchInlineSnapshot(`
       [
-        "The cluster was not ready when the run began: no node leads term 3.",
-        "The cluster did not recover in time: no node leads term 3.",
+        "The cluster was not ready when the run started: term 3 has no leader.",
+        "The cluster did not recover in time: term 3 has no leader.",
       ]
     `);
     const main = events.find(({ f }) => f === 'phase');
     expect(main?.time).toBe(15e9);
   });
 
-  it('blames a cluster that stays away on virtual time, but not where a fault could not be undone', async () => {
+  it('reports a simulated cluster that does not recover, unless a fault failed to heal', async () => {
     const test = fakeTest({ timeLimit: 3, nemesis: 'cut', nemesisInterval: 1 });
     const claims = (...given: Parameters<typeof test.system.claims>): readonly Claim[] =>
       test.system.claims(...given).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
@@ -184,14 +186,14 @@ describe('a run', () => {
     expect(await findings({ ...away, end: () => ({ ok: false, error: 'still cut' }) })).toEqual([]);
   });
 
-  it('begins when all nodes answer, where nobody counts terms', async () => {
+  it('starts as soon as all nodes respond if the system has no terms', async () => {
     const { marks } = await driven(fakeTest({ timeLimit: 1 }), {
       inspect: () => ({ ok: true, value: { role: 'replica' } }),
     });
     expect(marks.filter(({ mark }) => mark === 'note')).toEqual([]);
   });
 
-  it('takes no final reads before the cluster has recovered, by what it says after the faults', async () => {
+  it('delays the final reads until inspections made after healing show that the cluster has recovered', async () => {
     const { events } = await driven(fakeTest({ timeLimit: 5 }), {
       inspect: (node, now) => ({
         ok: true,
@@ -204,7 +206,7 @@ describe('a run', () => {
     expect(phaseAt(3)).toBeGreaterThan(9e9);
   });
 
-  it('notes each leader of a higher term once', async () => {
+  it('records each leader of a higher term once', async () => {
     const { marks } = await driven(fakeTest({ timeLimit: 3 }), {
       inspect: (node, now) => {
         const term = now < 2e9 ? 1 : 2;
@@ -217,7 +219,7 @@ describe('a run', () => {
     ]);
   });
 
-  it('heals, takes no final reads and says that it was interrupted, once it is aborted', async () => {
+  it('heals, skips the final reads and records the interruption when it is aborted', async () => {
     const controller = new AbortController();
     const { marks, cluster } = await driven(
       fakeTest({ nemesis: 'cut', nemesisInterval: 1, timeLimit: 60 }),
@@ -236,13 +238,13 @@ describe('a run', () => {
     expect(cluster.waiting).toBe(0);
   });
 
-  it('brings what the cluster found into the history, once', async () => {
+  it('records each finding of the cluster once', async () => {
     const finding = { kind: 'crash', node: 'n2', at: 5, text: 'boom' } as const;
     const { marks } = await driven(fakeTest({ timeLimit: 1 }), { findings: [finding as never] });
     expect(marks.filter(({ mark }) => mark === 'finding')).toEqual([{ mark: 'finding', ...finding }]);
   });
 
-  it('hears also what the cluster notices only when it stops', async () => {
+  it('records findings that the cluster detects only while stopping', async () => {
     const journal = new Journal(null);
     const cluster = new FakeCluster();
     const run = cluster.run.bind(cluster);
@@ -258,7 +260,7 @@ describe('a run', () => {
     ]);
   });
 
-  it('rejects when a callback of the harness throws, wherever it was called from', async () => {
+  it('rejects when a callback of the harness throws', async () => {
     const broken: Test = {
       ...fakeTest(),
       workload: {

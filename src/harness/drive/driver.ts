@@ -1,8 +1,9 @@
 /**
- * The phases of a run: set-up until the cluster is ready, the main phase, an optional liveness phase, healing with proof,
- * recovery, the final reads, peeks at every node if the workload wants them, and the end mark. It uses callbacks and the
- * clock of the cluster's world only, so the same code drives simulations and real processes. Every wait has a deadline;
- * missing one adds a note to the history.
+ * Drives a cluster through the phases of a run: setup, the main phase, an optional liveness phase, healing, recovery,
+ * the final reads, the comparison of replicas, and the end mark.
+ *
+ * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
+ * wait has a deadline; a missed deadline adds a note to the history.
  */
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
@@ -30,7 +31,7 @@ import { overrun } from './step-budget.ts';
 import { Standstill } from './standstill.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 
-/** One run. `drive` begins it, and closes it after the cluster has stopped. */
+/** The state machine of one run. `drive` starts it, and closes it after the cluster has stopped. */
 export class Driver {
   readonly #test: Test;
   readonly #cluster: Cluster;
@@ -53,11 +54,11 @@ export class Driver {
   #interrupted = false;
   #mustRecover = false;
   #final: FinalPhase | null = null;
-  /** Timers must be cancelled, or they keep a real process alive. */
+  /** Timers must be canceled, or they keep a real process alive. */
   #cancelLimit: Cancel = () => {};
   #cancelTick: Cancel = () => {};
   #agreement: Agreement | null = null;
-  /** How many of operations and faults have yet to end before the phase can. */
+  /** Counts down from 2 as the operations and the faults of the main phase finish. Healing ends at 0. */
   #pending = 0;
 
   constructor({ test, cluster, journal, signal, onProgress }: Drive, safe: Guard, finish: () => void) {
@@ -85,7 +86,9 @@ export class Driver {
     this.#tick();
   }
 
-  /** Writes the last findings and the end mark. Call it after the cluster has stopped, when all exits of nodes are known. */
+  /**
+   * Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known.
+   */
   close(): void {
     this.#news.report();
     const { counters } = this.#watch;
@@ -93,7 +96,7 @@ export class Driver {
     this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace() });
     this.#journal.flush();
     if (this.#journal.failure !== null)
-      this.#mark({ mark: 'note', text: `The record is incomplete. ${this.#journal.failure}` });
+      this.#mark({ mark: 'note', text: `The saved history is incomplete. ${this.#journal.failure}` });
   }
 
   #makeWatch(): LeaderWatch {
@@ -145,7 +148,7 @@ export class Driver {
     this.#news.report();
     this.#journal.flush();
     this.#report();
-    // A run that cannot be recorded ends early, but not in simulation: it ends soon, and must stay repeatable.
+    // End early if the history cannot be saved, except in simulation: those runs are short and must stay deterministic.
     if (this.#news.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
       this.#interrupted = true;
       this.#end();
@@ -153,7 +156,7 @@ export class Driver {
     if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickIn(this.#phase), () => this.#tick());
   }
 
-  /** Extends the deadlines by the time in which the harness itself stood still. The main phase ends as planned. */
+  /** Extends the deadlines by the time for which the harness was stalled. The main phase is not extended. */
   #extendDeadlines(): void {
     const lost = this.#standstill.before(this.#world.now());
     if (lost === 0 || this.#phase === 'main') return;
@@ -179,7 +182,7 @@ export class Driver {
     switch (this.#phase) {
       case 'setup':
         if (this.#interrupted) return this.#end();
-        if (this.#isReady(late, 'The cluster was not ready when the run began')) this.#main();
+        if (this.#isReady(late, 'The cluster was not ready when the run started')) this.#main();
         return;
       case 'main':
         if (this.#interrupted) return this.#heal();
@@ -229,7 +232,10 @@ export class Driver {
     this.#cancelLimit = this.#world.after(time, () => this.#advance());
   }
 
-  /** Operations continue: those that must succeed are among them. */
+  /**
+   * Enters the liveness phase, if the run has one. Clients keep running, because the phase waits for their operations
+   * to succeed.
+   */
   #demandProgress(): void {
     const [test, faults, breaking, world] = [this.#test, this.#faults, this.#breaking, this.#world];
     const { nodes } = this.#cluster;
@@ -241,11 +247,11 @@ export class Driver {
 
   #watchProgress(): void {
     const state = this.#liveness?.state(this.#interrupted);
-    if (state === 'over') this.#heal();
+    if (state === 'done') this.#heal();
     if (state === 'stuck') this.#giveUp('The faults were not healed in time');
   }
 
-  /** `violated`: the main phase ends early, because a violation was seen. */
+  /** Enters the heal phase. `violated` is set if a violation ended the main phase early. */
   #heal(violated?: true): void {
     this.#enter('heal', healLimit, violated === undefined ? {} : { violated });
     const stop = (): void => this.#operations.stop();
@@ -254,7 +260,7 @@ export class Driver {
     this.#breaking.stop(() => this.#settled());
   }
 
-  /** Called when the operations of the main phase have ended, and when its faults have. */
+  /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
   #settled(): void {
     if (--this.#pending === 0 && this.#phase === 'heal') this.#quiesce();
   }
@@ -286,14 +292,14 @@ export class Driver {
   #stopFinal(late: boolean): void {
     const complaint = late ? (this.#final?.complaint() ?? null) : null;
     if (complaint !== null) return this.#fail('liveness', complaint);
-    // The coverage gate names the reads that were tried and never succeeded.
+    // During retries no note is needed: the coverage check reports the reads that never succeeded.
     if (late && this.#final?.isRetrying !== true)
-      this.#mark({ mark: 'note', text: 'The final reads were not done in time.' });
+      this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
     this.#deadline = plus(this.#world.now(), finalLimit);
     this.#final?.stop();
   }
 
-  /** `text`: the finding; null if there is none. */
+  /** Records a finding, unless `text` is null, and ends the run. */
   #fail(kind: string, text: string | null): void {
     if (text !== null) this.#find(kind, '', this.#world.now(), text);
     this.#end();

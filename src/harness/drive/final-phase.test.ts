@@ -1,4 +1,4 @@
-/** What must be true after all faults have healed: every key is served, and all nodes hold the same. */
+/** Tests the checks after all faults have healed: every key must be served, and all replicas must agree. */
 import { expect, it } from 'vitest';
 import { instant, seconds } from '../../core/time.ts';
 import type { Claim } from '../../protocol/system.ts';
@@ -30,34 +30,32 @@ async function findingsOf(test: Test, behaviour: FakeBehaviour): Promise<readonl
   );
 }
 
-/** Nobody can read the key any more from the middle of the run on. */
+/** Reads get no response after the first 50 or so. */
 const locked = (): FakeBehaviour => {
   let reads = 0;
   return { serve: (body, state) => (body['type'] === 'read' && reads++ > 50 ? null : serve(body, state)) };
 };
 
-it('a key that nobody can read any more is a finding where recovery is promised', async () => {
+it('a key that stays unreadable is a finding if recovery is guaranteed', async () => {
   const [finding, ...others] = await findingsOf(promising({ recoversWithin: within }), locked());
-  expect(finding).toMatch(
-    /^liveness: For \d+ s after all faults had healed, no read of k succeeded\. The last error: /,
-  );
+  expect(finding).toMatch(/^liveness: For \d+ s after all faults had healed, no read of k succeeded\. Last error: /);
   expect(others).toEqual([]);
   expect(await findingsOf(promising({}), locked())).toEqual([]);
 });
 
 const apart: FakeBehaviour = { peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }) };
 
-it('nodes that stay different are a finding where agreement is promised, and nothing elsewhere', async () => {
+it('divergent replicas are a finding only if agreement is guaranteed', async () => {
   const test = promising({ recoversWithin: within, agreesWithin: () => within });
   expect(await findingsOf(test, apart)).toMatchInlineSnapshot(`
     [
-      "divergence: 9 s after the last operation, the nodes still differ: for k, n1 holds 2 and n3 1.",
+      "divergence: 9 s after the last operation, the nodes still differ: for k, n1 holds 2 but n3 holds 1.",
     ]
   `);
   expect(await findingsOf(promising({ recoversWithin: within }), apart)).toEqual([]);
 });
 
-it('nodes that agree late, or do not answer, are no finding', async () => {
+it('nodes that agree late or do not respond are not a finding', async () => {
   const test = promising({ recoversWithin: within, agreesWithin: () => within });
   let begun = instant(0);
   const late: FakeBehaviour['peek'] = (node, now) => {

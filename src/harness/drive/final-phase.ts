@@ -1,7 +1,8 @@
 /**
- * The final reads, after all faults have healed. A cluster can look healthy before it serves every client, so each failed
- * read is retried until the time limit of the phase. Where recovery is promised, a key that no node serves by then is a
- * finding: a lock that is never released affects a single key, while all others go on.
+ * The final reads, after all faults have healed. A cluster can look healthy before it serves every client, so failed
+ * reads are retried until the phase times out. If recovery is guaranteed, a key that no node has served by then is a
+ * finding. The check is per key because, for example, a lock that is never released blocks one key while all others
+ * work.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../core/time.ts';
@@ -25,15 +26,15 @@ export interface FinalPlan {
 }
 
 const pause = seconds(1);
-/** Every key is read, and a long run has many. Each one beyond the usual number adds to the time. */
+/** Every key is read, and a long run has many keys. Each key beyond `baseKeys` extends the time limit. */
 const [usualKeys, perKey] = [1_000, milliseconds(20)];
 
 export class FinalPhase {
   readonly #plan: FinalPlan;
   readonly #servedKeys = new Set<string>();
-  /** The last error of each key that no node has served. */
+  /** The last error for each key that no node has served. */
   readonly #failedKeys = new Map<string, string>();
-  /** The ids of the planned reads that have succeeded, or cannot be retried. */
+  /** The IDs of the planned reads that have succeeded or must not be retried. */
   readonly #finished = new Set<string>();
   readonly #toRetry = new Map<string, { readonly node: NodeId; readonly call: Call }>();
   #retries = 0;
@@ -45,7 +46,7 @@ export class FinalPhase {
     this.#plan = plan;
   }
 
-  /** How long it may take. */
+  /** The time limit of the phase. */
   get limit(): Duration {
     const { test, cluster, duty, operations } = this.#plan;
     const promised = duty === null ? 0 : (recoversWithin(test, cluster) ?? 0);
@@ -62,11 +63,11 @@ export class FinalPhase {
     this.#plan.operations.final(() => this.#retry());
   }
 
-  /** To be called for every operation of this phase. */
+  /** Must be called whenever an operation of this phase completes. */
   ended({ home, call, outcome }: Pick<EndedOperation, 'home' | 'call' | 'outcome'>): void {
     const { f, key, value: input } = call;
     const id = finalReadId(this.#plan.test.plan, { home, f, key, input });
-    // A write that may have happened must not happen twice.
+    // Never retry an indeterminate write: it could take effect twice.
     const mayHaveWritten =
       outcome.type === 'info' && writtenBy({ f, key, input, type: 'info', output: null }).length > 0;
     if (outcome.type === 'ok' || mayHaveWritten) {
@@ -79,7 +80,9 @@ export class FinalPhase {
     } else if (f === 'read' && !this.#servedKeys.has(key)) this.#failedKeys.set(key, outcome.error.text);
   }
 
-  /** What broke the promise when the time is over, for people. Null if every key was served. */
+  /**
+   * Describes the violation once the phase has timed out. Null if every key was served or recovery is not guaranteed.
+   */
   complaint(): string | null {
     const [first, ...others] = this.#plan.duty === null ? [] : this.#failedKeys;
     if (first === undefined) return null;
@@ -88,12 +91,12 @@ export class FinalPhase {
     const after =
       this.#plan.duty === 'healed'
         ? 'all faults had healed'
-        : 'all nodes were up and connected, and had failed to restore their members';
+        : 'all nodes were up and connected (the system had failed to restore its membership)';
     const time = `For ${inSeconds(this.limit)} s after ${after}`;
-    return `${time}, no read of ${names} succeeded. The last error: ${error.replace(/\.$/, '')}.`;
+    return `${time}, no read of ${names} succeeded. Last error: ${error.replace(/\.$/, '')}.`;
   }
 
-  /** Starts no more reads. `done` is called when those in flight have ended. */
+  /** Stops issuing reads. `done` is called when the reads in flight have completed. */
   stop(): void {
     this.#stopped = true;
     if (this.#cancelPause === null) return this.#plan.operations.stop();
@@ -118,7 +121,7 @@ export class FinalPhase {
   }
 }
 
-/** An acquire gets a new owner, because the previous attempt may have taken the lock. */
+/** Returns the call for a retry. An acquire gets a new owner, because the previous attempt may have taken the lock. */
 const retried = (call: Call, round: number): Call =>
   call.f === 'acquire' && typeof call.value === 'string'
     ? { ...call, value: `${call.value.replace(/-retry\d+$/, '')}-retry${round}` }

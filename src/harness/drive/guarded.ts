@@ -1,12 +1,11 @@
-/**
- * Guards the callbacks that the harness passes to a cluster: timers, replies, answers of the environment. An error in any
- * of them must end the run and be reported.
- */
 import type { Duration } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Done, Faults } from '../../environments/faults.ts';
 
-/** Wraps a callback: an error goes to `failed`, and afterwards no callback is called again. */
+/**
+ * Wraps a callback that the harness passes to the cluster (a timer, a reply, a response of the environment). The first
+ * error is passed to `failed`, which ends the run. No wrapped callback runs after that.
+ */
 export type Guard = <Args extends readonly unknown[]>(callback: (...args: Args) => void) => (...args: Args) => void;
 
 export function guard(failed: (error: unknown) => void): Guard {

@@ -1,4 +1,3 @@
-/** Draws the liveness phase: which nodes stay healthy, what must then succeed, and how the others are broken. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import type { Fault, FaultKind, Link } from '../../environments/faults.ts';
@@ -7,7 +6,7 @@ import type { Claim } from '../../protocol/system.ts';
 
 export interface HealthySet {
   readonly nodes: readonly NodeId[];
-  /** The functions that must succeed at each of them. */
+  /** The functions that must succeed on every healthy node. */
   readonly promised: readonly string[];
 }
 
@@ -20,12 +19,13 @@ export interface Candidates {
   readonly kinds: ReadonlySet<FaultKind>;
 }
 
-/** The faults that can last until the end. */
+/** The kinds of faults that can last for the whole phase. */
 const ways = ['kill', 'pause', 'partition'] as const;
 
 /**
- * Usually draws the smallest set with which anything is promised, because it leaves no spare node; sometimes a larger one,
- * with which more may be promised. All nodes if nothing may be broken. Null if nothing is promised.
+ * Picks the nodes that stay healthy. Usually this is the smallest set for which a claim guarantees progress, because it
+ * leaves no spare node. Sometimes it is a larger set, for which more functions may be guaranteed. Picks all nodes if
+ * the run has no suitable faults. Returns null if no claim guarantees progress.
  */
 export function drawHealthy({ claims, functions, nodes, kinds }: Candidates, random: Random): HealthySet | null {
   const order = random.shuffle(nodes);
@@ -50,7 +50,10 @@ export interface Breakage {
   readonly nodes: readonly NodeId[];
 }
 
-/** Each other node is killed, paused or cut off; those that are cut off form one group or are isolated from each other. */
+/**
+ * Picks a fault for every node outside the healthy set: kill, pause or partition. The partitioned nodes either form one
+ * group or are all isolated.
+ */
 export function drawBreakage(
   { nodes, kinds }: Candidates,
   healthy: readonly NodeId[],

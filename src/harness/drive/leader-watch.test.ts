@@ -4,7 +4,7 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { Faults } from '../../environments/faults.ts';
 import { LeaderWatch } from './leader-watch.ts';
 
-/** Asks once; a node without an inspection does not answer. */
+/** Polls once. A node whose inspection is null does not respond. */
 function watching(...inspections: readonly (Inspection | null)[]) {
   const nodes = nodeNames(inspections.length);
   const faults = {
@@ -22,12 +22,12 @@ function watching(...inspections: readonly (Inspection | null)[]) {
 const leader = (term: number): Inspection => ({ role: 'leader', term });
 const follower = (term: number): Inspection => ({ role: 'follower', term });
 
-describe('a cluster is ready', () => {
-  it('when all nodes have reached the term of a leader', () => {
+describe('cluster readiness', () => {
+  it('is reached when all nodes are in the term of the leader', () => {
     expect(watching(leader(2), follower(2)).watch.ready()).toEqual({ ready: true });
   });
 
-  it('not while one is behind, silent, or ahead', () => {
+  it('is not reached while a node is behind, unresponsive or ahead', () => {
     const why = (...inspections: readonly (Inspection | null)[]) => watching(...inspections).watch.ready();
     expect(why(leader(2), follower(1))).toMatchInlineSnapshot(`
       {
@@ -39,17 +39,20 @@ describe('a cluster is ready', () => {
     expect(why(leader(2), follower(3))).toMatchInlineSnapshot(`
       {
         "ready": false,
-        "why": "no node leads term 3",
+        "why": "term 3 has no leader",
       }
     `);
   });
 
-  it('not while two nodes lead and have no terms that would tell which one', () => {
+  it('is not reached while two nodes without terms claim leadership', () => {
     const without = { role: 'leader' };
-    expect(watching(without, without).watch.ready()).toEqual({ ready: false, why: 'n1 and n2 both lead' });
+    expect(watching(without, without).watch.ready()).toEqual({
+      ready: false,
+      why: 'n1 and n2 each claim to be the leader',
+    });
   });
 
-  it('not by answers from before it was reset', () => {
+  it('ignores responses from before a reset', () => {
     const { watch } = watching(leader(1), follower(1));
     watch.forget();
     expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not answer' });
@@ -57,13 +60,13 @@ describe('a cluster is ready', () => {
 });
 
 describe('a leader', () => {
-  it('is seen once in a term, and one of an older term is none', () => {
+  it('is reported once per term, and ignored if its term is old', () => {
     const { watch, seen } = watching(leader(2), leader(1));
     watch.poll();
     expect(seen).toEqual(['n1 2']);
   });
 
-  it('is seen once without terms, though another node goes on believing that it leads', () => {
+  it('is reported once without terms, even if another node still claims leadership', () => {
     const { watch, seen } = watching({ role: 'leader' }, { role: 'leader' });
     watch.poll();
     watch.poll();

@@ -1,6 +1,6 @@
 /**
- * Inspects all nodes regularly: to know when the cluster is ready, to count leader changes, and to collect the counters of
- * the nodes.
+ * Inspects all nodes periodically, to detect when the cluster is ready, to record leader changes and periods with a
+ * stable majority, and to collect the nodes' counters.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
@@ -22,14 +22,17 @@ export class LeaderWatch {
   readonly #asked = new Set<NodeId>();
   readonly #answers = new Map<NodeId, Inspection>();
   readonly #counting = new Counting();
-  /** By their last answers. Without terms, a leader that was replaced may believe for long that it still leads. */
+  /**
+   * The nodes that claimed leadership in their last response. Without terms, a deposed leader may do so for a long
+   * time.
+   */
   readonly #leading = new Set<NodeId>();
   #leader: Leader | null = null;
   #round = 0;
 
   /**
-   * Calls `seen` for each leader with a higher term than all before; without terms, for each that begins to lead. Calls
-   * `inspected` for every inspection, also one that failed.
+   * Calls `onLeader` for each leader with a higher term than any before, or, without terms, whenever another node
+   * becomes leader. Calls `onInspected` after every inspection, including failed ones.
    */
   constructor(
     nodes: readonly NodeId[],
@@ -59,20 +62,21 @@ export class LeaderWatch {
     }
   }
 
-  /** The counters up to the last inspection; null if the nodes count nothing. */
+  /** The summed counters as of the last inspection. Null if no node reports counters. */
   get counters(): Counters | null {
     return this.#counting.sums;
   }
 
-  /** Ignores all answers so far, and those still to come from earlier inspections. */
+  /** Discards all responses so far, including those of inspections that are still in flight. */
   forget(): void {
     this.#round++;
     this.#answers.clear();
   }
 
   /**
-   * Whether every node has answered and, if nodes have terms, all are in the same term and one of them leads it. Without
-   * terms, a cluster that has had a leader needs exactly one. Else `why`, for people.
+   * Reports whether the cluster is ready, or why not. Every node must have responded. With terms, all nodes must be in
+   * the same term, and that term must have a leader. Without terms, there must be at most one leader, and exactly one
+   * if the cluster has ever had one.
    */
   ready(): { readonly ready: true } | { readonly ready: false; readonly why: string } {
     const silent = this.#nodes.filter((node) => !this.#answers.has(node));
@@ -80,12 +84,14 @@ export class LeaderWatch {
     const terms = [...this.#answers.values()].map(({ term }) => term).filter((term) => term !== undefined);
     if (terms.length === 0) {
       const leaders = [...this.#answers].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
-      if (leaders.length === 0 && this.#leader !== null) return { ready: false, why: 'no node leads' };
-      return leaders.length < 2 ? { ready: true } : { ready: false, why: `${leaders.join(' and ')} both lead` };
+      if (leaders.length === 0 && this.#leader !== null) return { ready: false, why: 'there is no leader' };
+      return leaders.length < 2
+        ? { ready: true }
+        : { ready: false, why: `${leaders.join(' and ')} each claim to be the leader` };
     }
     const highest = Math.max(...terms);
     if (![...this.#answers.values()].some((one) => isLeading(one) && one.term === highest))
-      return { ready: false, why: `no node leads term ${highest}` };
+      return { ready: false, why: `term ${highest} has no leader` };
     if (terms.some((term) => term !== highest))
       return { ready: false, why: `not all nodes have reached term ${highest}` };
     return { ready: true };

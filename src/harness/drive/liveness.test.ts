@@ -38,7 +38,7 @@ const sizes = (given: Candidates): ReadonlySet<number> =>
   new Set(seeds.map((seed) => drawHealthy(given, seeded(seed))?.nodes.length ?? 0));
 
 describe('the healthy set', () => {
-  it('is mostly a bare majority where that is promised, now and then more, and never less', () => {
+  it('is usually a bare majority if the claim requires one, sometimes larger, and never smaller', () => {
     const drawn = seeds.map((seed) => drawHealthy(candidates(), seeded(seed)));
     expect(drawn.filter((set) => set?.nodes.length === 3).length).toBeGreaterThan(25);
     expect(sizes(candidates())).toEqual(new Set([3, 4, 5]));
@@ -46,23 +46,23 @@ describe('the healthy set', () => {
     for (const set of drawn) expect(set?.promised).toEqual(functions);
   });
 
-  it('leaves as many nodes well as a claim assumes', () => {
+  it('respects the limit of a claim on the number of nodes that are down', () => {
     expect(sizes(candidates({ claims: [{ ...majority, assumes: { maxDown: 1 } }] }))).toEqual(new Set([4, 5]));
   });
 
-  it('is the whole cluster where the nemeses of the run break no nodes', () => {
+  it('is the whole cluster if no nemesis of the run can disable nodes', () => {
     expect(sizes(candidates({ kinds: new Set<FaultKind>(['clock']) }))).toEqual(new Set([5]));
   });
 
-  it('asks only for what is promised under it and what the workload does', () => {
+  it('requires only functions that are both guaranteed and used by the workload', () => {
     const claims = [{ ...majority, live: () => ['read', 'scan'] }];
     expect(drawHealthy(candidates({ claims }), seeded(1))?.promised).toEqual(['read']);
     expect(drawHealthy(candidates({ claims: [{ ...majority, live: () => [] }] }), seeded(1))).toBeNull();
   });
 });
 
-describe('the rest', () => {
-  it('is broken, each node once, in the ways that the run may use', () => {
+describe('the nodes outside the healthy set', () => {
+  it('each get one fault, of a kind that the run uses', () => {
     const healthy = nodes.slice(0, 2);
     const ways = new Set<string>();
     for (const seed of seeds) {
@@ -75,7 +75,7 @@ describe('the rest', () => {
     expect(cut.map(({ fault }) => fault.kind)).toEqual(['partition']);
   });
 
-  it('that is cut off has no link left to a healthy node, nor the other way', () => {
+  it('have no link to or from a healthy node when partitioned', () => {
     const healthy = nodes.slice(0, 3);
     for (const seed of seeds) {
       const [one] = drawBreakage(candidates({ kinds: new Set(['partition']) }), healthy, seeded(seed));
@@ -99,7 +99,7 @@ async function driven(test: Test, behaviour: FakeBehaviour = {}) {
   return { events: journal.events, marks: marksOf(journal.events), cluster };
 }
 
-/** Only the liveness phase, at 10 ns, when one of three nodes is broken. */
+/** Starts only the liveness phase, at 10 ns, with one of three nodes disabled. */
 function begun(test: Test) {
   const marks: Mark[] = [];
   const clock = { now: instant(10) };
@@ -116,7 +116,7 @@ function begun(test: Test) {
   phase.begin();
   const [lost] = marks.flatMap((mark) => (mark.mark === 'begin' ? mark.nodes : []));
   if (lost === undefined) throw new Error('nothing was broken');
-  /** A client at `home` has tried every function. */
+  /** Completes one operation of every function for a client at `home`. */
   const answer = (home: string | undefined, invokedAt: number, type: 'ok' | 'fail' | 'info' = 'ok'): void => {
     const outcome: Outcome = type === 'ok' ? { type, value: null } : { type, error: { code: 11, text: 'No' } };
     for (const f of functions) {
@@ -139,7 +139,7 @@ const at = (marks: readonly MarkEvent[], phase: string): number =>
 
 const brief = { operationTimeout: 1, attemptTimeout: 1 };
 
-/** Writes get no answer any more once the rest is broken. */
+/** Writes get no response once the liveness faults are injected. */
 function withoutWrites(): FakeBehaviour {
   const state = { main: true };
   return {
@@ -152,7 +152,7 @@ function withoutWrites(): FakeBehaviour {
 }
 
 describe('the liveness phase', () => {
-  it('breaks the rest for good, ends the faults of the healthy set, and is over when all was met', async () => {
+  it('disables the other nodes, heals earlier faults, and ends when every requirement is met', async () => {
     const { marks, cluster, events } = await driven(live());
     const phases = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? [mark.phase] : []));
     expect(phases).toEqual(['main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end']);
@@ -165,20 +165,20 @@ describe('the liveness phase', () => {
     expect(events.filter(({ f }) => f === 'finding')).toEqual([]);
   });
 
-  it('makes a function that does not succeed again within what is promised a finding', async () => {
+  it('records a finding if a function does not succeed within the claimed time', async () => {
     const { marks, events } = await driven(live(brief), withoutWrites());
     const findings = marks.flatMap(({ mark }) =>
       mark.mark === 'finding' && mark.kind === 'liveness' ? [mark.text] : [],
     );
     expect(findings).toHaveLength(1);
     expect(findings[0]).toMatch(
-      /^With only n\d, n\d healthy for 42 s, these never succeeded: write at n\d, write at n\d\. The last error: The client of process \d+ did not end its write within its 1000 ms\.$/,
+      /^With only n\d, n\d healthy for 42 s, these operations never succeeded: write at n\d, write at n\d\. Last error: The client of process \d+ did not complete its write within the 1000 ms timeout\.$/,
     );
     expect(at(marks, 'heal') - at(marks, 'liveness')).toBeGreaterThan(42e9);
     expect(events.at(-1)?.value).toMatchObject({ phase: 'end' });
   });
 
-  it('does not hold against a system what nobody saw while harness stood still', async () => {
+  it('does not count a stall of the harness against the system', async () => {
     const test = live(brief);
     const frozen = { from: instant(12e9), to: instant(112e9) };
     const { begin, serve: refusing } = withoutWrites();
@@ -202,14 +202,14 @@ describe('the liveness phase', () => {
     expect(await found(1e15)).toBe(1);
   });
 
-  it('gives a system as long as it says that it needs', async () => {
+  it('waits for the full claimed recovery time', async () => {
     const test = live(brief);
     const claims = (): readonly Claim[] => [{ ...majority, recoversWithin: seconds(300) }];
     const { marks } = await driven({ ...test, system: { ...test.system, claims } }, withoutWrites());
     expect(at(marks, 'heal') - at(marks, 'liveness')).toBeGreaterThan(312e9);
   });
 
-  it('makes no finding if no recovery time is promised, or the network is too bad', async () => {
+  it('records no finding if no recovery time is claimed or the network is too unreliable', async () => {
     const stormy = live({ ...brief, weather: 'loss=0.9' });
     const silent = live(brief);
     const { recoversWithin: _time, ...timeless } = majority;
@@ -223,13 +223,13 @@ describe('the liveness phase', () => {
     }
     expect(notes).toEqual([
       expect.stringMatching(
-        /^With only n\d, n\d healthy for 42 s, these never succeeded: write at .*, but no recovery time is promised with so bad a network \(--weather\)\. The last error: /,
+        /^With only n\d, n\d healthy for 42 s, these operations never succeeded: write at .*, but recovery is not guaranteed on such an unreliable network \(--network\)\. Last error: /,
       ),
-      expect.stringMatching(/: write at .*, but ledger promises no recovery time with these options\. /),
+      expect.stringMatching(/: write at .*, but ledger claims no recovery time with these options\. /),
     ]);
   });
 
-  it('does not blame the system for what no client tried', async () => {
+  it('does not blame the system for operations that no client tried', async () => {
     const test = live({ set: [] });
     const reading: Test = {
       ...test,
@@ -247,7 +247,7 @@ describe('the liveness phase', () => {
     };
     const { marks } = await driven(reading);
     const notes = marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
-    expect(notes.join(' ')).toMatch(/healthy for 90 s, no client tried: .*write at n\d/);
+    expect(notes.join(' ')).toMatch(/healthy for 90 s, no client tried these operations: .*write at n\d/);
     expect(marks.filter(({ mark }) => mark.mark === 'finding')).toEqual([]);
   });
 
@@ -265,7 +265,7 @@ describe('the liveness phase', () => {
     expect(at(marks, 'heal') - at(marks, 'liveness')).toBeLessThan(2e9);
   });
 
-  it('lets clients go on for a quiet while after the rest was healed', async () => {
+  it('lets clients run for a quiet period after healing', async () => {
     const { marks, events } = await driven(live());
     const healed = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Number.NaN;
     const quiet = events.filter(({ time, type, process }) => process !== 'nemesis' && type === 'ok' && time > healed);
@@ -274,30 +274,30 @@ describe('the liveness phase', () => {
     expect(before.length).toBeGreaterThan(20);
   });
 
-  it('counts only operations of clients at healthy nodes that began after the rest was broken', () => {
-    // Clients move from node to node, so any healthy one may serve.
+  it('counts only operations at healthy nodes that started after the other nodes were disabled', () => {
+    // Clients move between nodes, so any healthy node may serve.
     const { phase, well, lost, answer } = begun(live({ concurrency: '5' }));
     answer(lost, 11);
     answer(well[0], 9);
-    expect(phase.state(false)).toBe('going on');
+    expect(phase.state(false)).toBe('running');
     answer(well[1], 10);
-    expect(phase.state(false)).toBe('over');
+    expect(phase.state(false)).toBe('done');
   });
 
-  it('is not met by operations that fail, however surely', () => {
+  it('does not count failed or indeterminate operations as progress', () => {
     const { phase, well, answer, findings, wait } = begun(live({ concurrency: '5' }));
     answer(well[0], 11, 'fail');
     answer(well[1], 11, 'info');
-    expect(phase.state(false)).toBe('going on');
+    expect(phase.state(false)).toBe('running');
     expect(findings()).toEqual([]);
     wait(90);
-    expect(phase.state(false)).toBe('over');
+    expect(phase.state(false)).toBe('done');
     expect(findings()).toEqual([
-      `With only ${well.join(', ')} healthy for 90 s, these never succeeded: read, write, cas. The last error: No.`,
+      `With only ${well.join(', ')} healthy for 90 s, these operations never succeeded: read, write, cas. Last error: No.`,
     ]);
   });
 
-  it('takes a transaction for served only if it wrote something', () => {
+  it('counts a transaction as progress only if it committed a write', () => {
     const test = live({ concurrency: '5' });
     const claims = (): readonly Claim[] => [{ ...majority, operations: ['txn'], live: () => ['txn'] }];
     const workload = { ...test.workload, functions: () => ['txn'] };
@@ -312,25 +312,25 @@ describe('the liveness phase', () => {
     ];
     answer([['r', 'a', null]], { committed: true, parts: [['r', 'a', 1]] });
     answer(transfer, { committed: false, current: [['c', 'a', 2]] });
-    expect(phase.state(false)).toBe('going on');
+    expect(phase.state(false)).toBe('running');
     answer(transfer, { committed: true, parts: transfer });
-    expect(phase.state(false)).toBe('over');
+    expect(phase.state(false)).toBe('done');
   });
 
-  it('demands that each healthy node serves the clients that stay at it', () => {
+  it('requires every healthy node to serve its own clients', () => {
     const { phase, well, answer, findings, wait } = begun(live({ concurrency: '2n' }));
     answer(well[0], 11);
     answer(well[1], 11, 'fail');
-    expect(phase.state(false)).toBe('going on');
+    expect(phase.state(false)).toBe('running');
     wait(90);
-    expect(phase.state(false)).toBe('over');
+    expect(phase.state(false)).toBe('done');
     const places = functions.map((f) => `${f} at ${well[1]}`).join(', ');
     expect(findings()).toEqual([
-      `With only ${well.join(', ')} healthy for 90 s, these never succeeded: ${places}. The last error: No.`,
+      `With only ${well.join(', ')} healthy for 90 s, these operations never succeeded: ${places}. Last error: No.`,
     ]);
   });
 
-  it('waits for what a change of membership, or a limit of the claim, needs, before it breaks the rest', async () => {
+  it('heals earlier faults first if a claim limits how many nodes are down', async () => {
     const order = async (test: Test): Promise<readonly string[]> => {
       const { marks } = await driven(test);
       const from = marks.findIndex(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
@@ -350,11 +350,11 @@ describe('the liveness phase', () => {
     ]);
   });
 
-  it('is left out, with a note, where no claim promises progress', async () => {
+  it('is skipped with a note if no claim guarantees progress', async () => {
     const { marks } = await driven(fakeTest({ liveness: true }));
     expect(marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []))).toMatchInlineSnapshot(`
       [
-        "No claim promises progress, so there was no liveness phase.",
+        "The liveness phase was skipped because no claim guarantees progress.",
       ]
     `);
     expect(at(marks, 'liveness')).toBeNaN();

@@ -1,13 +1,13 @@
 /**
- * The liveness phase: checks that a system makes progress, not only that it does nothing wrong. A set of nodes with which a
- * claim promises progress stays healthy; the others are broken until the end. The promised operations must then succeed,
- * for clients at every healthy node, before a deadline. TigerBeetle's simulator VOPR has the same two phases: first safety
- * under faults, then liveness of a core.
+ * The liveness phase, which checks that a system makes progress. It keeps a set of nodes healthy for which a claim
+ * guarantees progress, and disables the other nodes for the whole phase. The guaranteed operations must then succeed on
+ * every healthy node before a deadline. TigerBeetle's simulator, the VOPR, has the same two phases: first safety under
+ * faults, then liveness of a core.
  *
- * The deadline is the recovery time of the claim plus twelve operation timeouts, because clients call at their own pace.
- * The phase ends as soon as everything has succeeded, usually after a second or two; only a failure takes the whole time.
- * If no recovery time is promised, or the network is too bad for progress, missing operations make the run inconclusive
- * and are not a finding.
+ * The deadline is the claimed recovery time plus twelve operation timeouts, because clients issue operations at their
+ * own pace. The phase ends as soon as everything has succeeded, usually after a second or two; only a failure takes the
+ * full time. If no recovery time is claimed, or the network is too unreliable for progress, a lack of progress makes
+ * the run inconclusive and is not a finding.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
@@ -34,31 +34,32 @@ export interface LivenessPlan {
   readonly mark: (mark: Mark) => void;
 }
 
+/** A function that must succeed at least once during the phase. */
 interface Demand {
-  /** Null: any healthy node will do. */
+  /** The node whose clients must succeed. Null if any healthy node will do. */
   readonly node: NodeId | null;
   readonly f: string;
   met: boolean;
-  /** Operations that began in the phase and did not succeed. */
+  /** The number of operations that started in this phase and did not succeed. */
   tried: number;
   lastError: string;
 }
 
-/** The ids of the schedule's faults begin at 1. */
+/** Far above the IDs of scheduled faults, which start at 1. */
 const firstFault = 1_000_001;
 const prepareLimit = seconds(60);
 const quiet = milliseconds(1500);
-/** Shorter where strikes say that the system is fast. */
+/** The fault-free period after the phase. It is shorter if `--fault-bursts` indicates that the system is fast. */
 const quietTime = ({ strikes }: RunPlan): Duration => Math.min(quiet, 2 * (strikes ?? quiet)) as Duration;
 
-/** If no recovery time is promised. */
+/** The recovery time to assume if none is claimed. */
 const unpromisedLimit = seconds(30);
-/** A client may have to give up this many operations first. */
+/** The number of operations that may time out at a client before one succeeds. */
 const operationsGivenUp = 12;
 
 const limitOf = (recovery: Recovery, operationTimeout: Duration): Duration =>
   nanoseconds(
-    (recovery.kind === 'promised' ? recovery.within : unpromisedLimit) + operationsGivenUp * operationTimeout,
+    (recovery.kind === 'guaranteed' ? recovery.within : unpromisedLimit) + operationsGivenUp * operationTimeout,
   );
 
 export class Liveness {
@@ -69,17 +70,17 @@ export class Liveness {
   readonly #recovery: Recovery;
   readonly #limit: Duration;
   #deadline: Instant;
-  /** The time from which only the permanent faults are active; null before. */
+  /** The time since which only the faults of this phase are active. Null until then. */
   #aloneSince: Instant | null = null;
 
-  /** Null if the plan has no liveness phase, or no claim promises progress. */
+  /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
   static of(plan: LivenessPlan): Liveness | null {
     if (!plan.test.plan.liveness) return null;
     const random = seeded(plan.test.plan.seed).fork('liveness');
     const candidates = candidatesOf(plan);
     const healthy = drawHealthy(candidates, random);
     if (healthy !== null) return new Liveness(plan, healthy, drawBreakage(candidates, healthy.nodes, random));
-    plan.mark({ mark: 'note', text: 'No claim promises progress, so there was no liveness phase.' });
+    plan.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
     return null;
   }
 
@@ -90,7 +91,7 @@ export class Liveness {
     this.#recovery = recoveryOf(plan.test);
     this.#limit = limitOf(this.#recovery, operationTimeout);
     this.#deadline = plus(plan.world.now(), prepareLimit);
-    // Each node has its own clients only if they are spread evenly. Otherwise any healthy node may serve.
+    // Clients stay with one node only if they divide evenly among the nodes. Otherwise any healthy node may serve.
     const places = concurrency % plan.nodes.length === 0 ? nodes : [null];
     this.#demands = places.flatMap((node) =>
       promised.map((f): Demand => ({ node, f, met: false, tried: 0, lastError: '' })),
@@ -99,9 +100,9 @@ export class Liveness {
   }
 
   /**
-   * Breaks the other nodes until the end, and heals all other faults. Breaks them first, so that the cluster has no moment
-   * to recover, except when that could go beyond the claims: undoing a membership change needs a majority, and a claim may
-   * limit how many nodes are down.
+   * Disables the nodes outside the healthy set and heals all other faults. Normally it disables them first, so that the
+   * cluster gets no chance to recover. It heals first if the overlap could exceed the claims' assumptions: undoing a
+   * membership change needs a majority, and a claim may limit how many nodes are down.
    */
   begin(): void {
     const { breaking, test } = this.#plan;
@@ -130,24 +131,28 @@ export class Liveness {
     }
   }
 
-  /** Moves the deadline by a time in which the harness itself stood still. */
+  /** Extends the deadline by the time for which the harness was stalled. */
   extend(by: Duration): void {
     this.#deadline = plus(this.#deadline, by);
   }
 
-  /** Call it regularly. `stuck`: the faults did not heal in time. Writes failures into the journal before `over`. */
-  state(interrupted: boolean): 'going on' | 'over' | 'stuck' {
+  /**
+   * Polls the state of the phase. `stuck` means that the earlier faults did not heal in time. A lack of progress is
+   * written to the journal before `done` is returned.
+   */
+  state(interrupted: boolean): 'running' | 'done' | 'stuck' {
     const late = this.#plan.world.now() >= this.#deadline;
-    if (this.#aloneSince === null) return late ? 'stuck' : 'going on';
+    if (this.#aloneSince === null) return late ? 'stuck' : 'running';
     if (this.#plan.breaking.unhealed > 0) return this.#excuse();
-    if (interrupted || this.#demands.every(({ met }) => met)) return 'over';
+    if (interrupted || this.#demands.every(({ met }) => met)) return 'done';
     if (late) this.#complain();
-    return late ? 'over' : 'going on';
+    return late ? 'done' : 'running';
   }
 
   /**
-   * Heals the broken nodes. Calls `done` after every fault has answered and a quiet period has passed: if faults overlap all
-   * the time, it is the only period in which operations can succeed outside of faults.
+   * Heals the disabled nodes. Calls `done` after the environment has responded for every fault and a quiet period has
+   * passed. If faults overlap throughout the run, that period is the only chance for operations to succeed without a
+   * fault.
    */
   heal(done: () => void): void {
     const { faults, mark, test, world } = this.#plan;
@@ -174,14 +179,17 @@ export class Liveness {
     }
   }
 
-  /** A fault that did not heal may affect a healthy node, so no progress can be required. */
-  #excuse(): 'over' {
+  /** Skips the check, because a fault that did not heal may affect a healthy node. */
+  #excuse(): 'done' {
     const text = 'Not every fault was healed, so the healthy nodes were not required to make progress.';
     this.#plan.mark({ mark: 'note', text });
-    return 'over';
+    return 'done';
   }
 
-  /** A promised operation that was tried and never succeeded is a finding. One that no client tried is only a note. */
+  /**
+   * Records a finding for guaranteed operations that were tried and never succeeded, and a note for any that no client
+   * tried.
+   */
   #complain(): void {
     const { mark, world } = this.#plan;
     const missing = this.#demands.filter(({ met }) => !met);
@@ -190,16 +198,20 @@ export class Liveness {
     const alone = `With only ${this.#healthy.join(', ')} healthy for ${inSeconds(this.#limit)} s`;
     if (failed.length > 0) {
       const recovery = this.#recovery;
-      const excuse = recovery.kind === 'promised' ? '' : `, but ${recovery.why}`;
-      const text = `${alone}, these never succeeded: ${placesOf(failed)}${excuse}. The last error: ${sentence(failed[0]?.lastError ?? '')}`;
-      if (recovery.kind === 'promised') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
+      const excuse = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
+      const text = `${alone}, these operations never succeeded: ${placesOf(failed)}${excuse}. Last error: ${sentence(failed[0]?.lastError ?? '')}`;
+      if (recovery.kind === 'guaranteed') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
       else mark({ mark: 'note', text });
     }
-    if (untried.length > 0) mark({ mark: 'note', text: `${alone}, no client tried: ${placesOf(untried)}.` });
+    if (untried.length > 0)
+      mark({ mark: 'note', text: `${alone}, no client tried these operations: ${placesOf(untried)}.` });
   }
 }
 
-/** Only committed writes count: a transaction that only reads or is refused may need fewer nodes. */
+/**
+ * Whether a transaction committed a write. Read-only and aborted transactions may need fewer nodes, so they do not
+ * count.
+ */
 const changesSomething = ({ f, key, value }: Call, { type, ...rest }: Outcome): boolean =>
   writtenBy({ f, key, type, input: value, output: 'value' in rest ? rest.value : null }).length > 0;
 
@@ -210,13 +222,13 @@ const candidatesOf = ({ test, nodes }: LivenessPlan): Candidates => ({
   kinds: new Set(test.selections.flatMap(({ nemesis }) => nemesis.needs)),
 });
 
-/** Adds the full stop that errors of systems may lack. */
+/** Adds a final period, which a system's error message may lack. */
 const sentence = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
 const placesOf = (demands: readonly Demand[]): string =>
   demands.map(({ node, f }) => (node === null ? f : `${f} at ${node}`)).join(', ');
 
-/** Returns a function that calls `done` on its last of `count` calls. Calls `done` at once if `count` is 0. */
+/** Returns a function that calls `done` on its `count`-th call. Calls `done` immediately if `count` is 0. */
 function countdown(count: number, done: () => void): () => void {
   if (count === 0) done();
   let left = count;

@@ -1,7 +1,3 @@
-/**
- * Detects periods in which faults leave a connected majority with a leader. Clients should be served then, so the coverage
- * gate requires that some operation succeeds during faults (judge/fault-coverage.ts).
- */
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration, Instant } from '../../core/time.ts';
 import { largestConnectedGroup } from '../../nemesis/bounds.ts';
@@ -11,24 +7,30 @@ import type { Mark } from '../results/marks.ts';
 export interface MajorityWatchPlan {
   readonly nodes: readonly NodeId[];
   readonly operationTimeout: Duration;
-  /** The faults that were ordered and are not yet healed. */
+  /** Returns the faults that have been injected and not yet healed. */
   readonly active: () => readonly FaultRecord[];
   readonly mark: (mark: Mark) => void;
 }
 
-/** One timeout for the calls that were open when the leader took over, and one for the next calls. */
+/** One timeout for the operations that were in flight when the leader took over, and one for the next operations. */
 const timeoutsToFindLeader = 2;
 
+/**
+ * Detects periods in which faults leave a connected majority with a leader. Clients should be served in such a period, so
+ * the coverage check then requires that some operation succeeds during faults.
+ */
 export class MajorityWatch {
   readonly #plan: MajorityWatchPlan;
-  /** For each node that leads a majority: since when, and the faults that have been in effect since then. */
+  /**
+   * For each node that leads a majority: the start of the period, and the faults that have been active throughout it.
+   */
   readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
 
   constructor(plan: MajorityWatchPlan) {
     this.#plan = plan;
   }
 
-  /** Call it for every inspection. `leads` is false for a node that did not answer. */
+  /** Must be called after every inspection. `leads` is false for a node that did not respond. */
   inspected(now: Instant, node: NodeId, leads: boolean): void {
     const inEffect = leads ? this.#faultsAround(node) : [];
     const period = this.#periods.get(node);
@@ -43,7 +45,7 @@ export class MajorityWatch {
     }
   }
 
-  /** The ids of the confirmed faults that are in effect. None unless the node is in a connected majority. */
+  /** Returns the IDs of the active, confirmed faults, or none unless the node is in a connected majority. */
   #faultsAround(node: NodeId): readonly number[] {
     const { nodes } = this.#plan;
     const active = this.#plan.active();

@@ -1,8 +1,8 @@
-/** Records events from outside the driver in the journal: findings, failures of the environment, an interruption. */
 import { Interruption } from '../../core/errors.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import type { Mark } from '../results/marks.ts';
 
+/** Records events from outside the driver in the journal: findings, environment failures and interruptions. */
 export class News {
   readonly #cluster: Pick<Cluster, 'findings' | 'failures'>;
   readonly #mark: (mark: Mark) => void;
@@ -14,18 +14,18 @@ export class News {
     this.#mark = mark;
   }
 
-  /** Afterwards, failures may come from the environment and not from the system. */
+  /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
   get environmentFailed(): boolean {
     return this.#troubles > 0;
   }
 
-  /** Whether the run was interrupted. Records the reason unless it was Ctrl-C. */
+  /** Returns whether the run was interrupted, and records the reason unless it was Ctrl-C. */
   reportInterruption({ aborted, reason }: AbortSignal): boolean {
     if (aborted && reason instanceof Interruption) this.#mark({ mark: 'note', text: reason.message });
     return aborted;
   }
 
-  /** Records new findings and failures. */
+  /** Records the findings and environment failures since the last call. */
   report(): void {
     for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
       this.#mark({ mark: 'finding', kind, node, at, text });

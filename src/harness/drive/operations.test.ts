@@ -5,7 +5,7 @@ import type { World } from '../../environments/environment.ts';
 import { operationsOf } from './operations.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
-/** A world without answers, whose clock moves only when the test moves it. */
+/** A world that never responds, and whose clock only the test advances. */
 function standing() {
   const state = { now: 0 };
   const timers: { readonly at: number; readonly fire: () => void }[] = [];
@@ -28,7 +28,7 @@ function standing() {
   };
 }
 
-test('a client is not late for what harness was held up itself, but when it stays late sweep after sweep', () => {
+test('a client counts as hung after repeated late sweeps, not after one stall of the harness', () => {
   const { world, fireDue, goOnTo } = standing();
   const ended: string[] = [];
   const findings: string[] = [];
@@ -44,14 +44,14 @@ test('a client is not late for what harness was held up itself, but when it stay
     fireDue();
   }
 
-  // Everybody was frozen for a minute. The sweep comes before the timers of the client that were due meanwhile.
+  // The whole process was frozen for over a minute. The sweep runs before the client's overdue timers.
   goOnTo(seconds(90));
   operations.sweep();
   expect([findings, ended]).toEqual([[], []]);
 
   for (let sweep = 1; sweep <= 10; sweep++) operations.sweep();
   expect(findings).toEqual([
-    expect.stringMatching(/^The client of process 0 did not end its \w+ within its 5000 ms\.$/),
+    expect.stringMatching(/^The client of process 0 did not complete its \w+ within the 5000 ms timeout\.$/),
   ]);
   expect(ended).toEqual(['info']);
 });

@@ -1,7 +1,7 @@
 /**
- * The client side of a run: the interpreter passes calls to client processes, and every event is in the journal before the
- * generator sees it. If a client does not end its operation in time, the operation ends here as `info`, with a finding: a
- * client that hangs must not hang the run.
+ * The client side of a run. The interpreter passes calls to client processes, and every event is appended to the
+ * journal before the generator sees it. A client that hangs must not hang the run, so an operation that outlasts its
+ * timeout is completed here as `info`, with a finding.
  */
 import { type NodeId, type ProcessId, noKey } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
@@ -23,11 +23,11 @@ export interface OperationsPlan {
   readonly client: (context: ClientContext) => ClientMachine;
   /** The part of the context that all clients share. */
   readonly shared: Omit<ClientContext, 'process' | 'home'>;
-  /** A client counts as hung after being late in more than this many sweeps. */
+  /** A client counts as hung once its operation has been overdue for more than this many sweeps. */
   readonly maxLateSweeps: number;
   readonly append: (entry: JournalEntry) => void;
   readonly finding: (text: string) => void;
-  /** Called for every operation that ends. */
+  /** Called whenever an operation completes. */
   readonly ended: (ended: EndedOperation) => void;
 }
 
@@ -36,21 +36,23 @@ export interface EndedOperation {
   readonly call: Call;
   readonly invokedAt: Instant;
   readonly outcome: Outcome;
-  /** The node that has answered, if one has. */
+  /** The node that responded, if any. */
   readonly node?: NodeId | undefined;
 }
 
 interface Open {
   readonly call: Call;
   readonly invokedAt: Instant;
-  /** The number of sweeps after its timeout. */
+  /** The number of sweeps since the operation timed out. */
   late: number;
 }
 
-/** One second of sweeps. Time alone is no proof: when the harness itself is slow, the client's timer is late, too. */
+/**
+ * One second of sweeps. Elapsed time alone is not enough: if the harness stalls, the client's own timer fires late too.
+ */
 const maxLateSweeps = 10;
 
-/** The operations of a test, on a cluster with these nodes. */
+/** Creates the clients and the generator of a test, for a cluster with these nodes. */
 export function operationsOf(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
@@ -104,54 +106,54 @@ export class Operations {
     };
   }
 
-  /** All keys of the operations so far. */
+  /** Every key that an operation has used so far. */
   get keys(): readonly string[] {
     return [...this.#keys];
   }
 
-  /** Begins the main phase. Calls `done` after `stop`, when no operation is in flight. */
+  /** Starts the main phase. Calls `done` after `stop`, once no operation is in flight. */
   begin(done: () => void): void {
     this.#done = done;
     this.#step('tick');
   }
 
-  /** Invokes nothing more in this phase. */
+  /** Stops invoking operations in the current phase. */
   stop(): void {
     this.#step('stop');
   }
 
-  /** Invokes nothing before that instant. Replaces the previous call. */
+  /** Invokes no operation before `until`. Overrides any earlier pause. */
   pauseClients(until: Instant): void {
     this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'pauseClients', until }, this.#effects);
   }
 
-  /** See `ScheduleEffects`. */
+  /** Has a client of `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
       changesNothing(call) === (purpose === 'read') && (key === undefined || key === call.key);
     this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
   }
 
-  /** Begins the final phase. */
+  /** Starts the final phase. */
   final(done: () => void): void {
     this.#done = done;
     this.#step('final');
   }
 
-  /** Begins another phase after the final one. */
+  /** Runs another generator after the final one. */
   more(generator: Generator, done: () => void): void {
     this.#done = done;
     this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'more', generator }, this.#effects);
   }
 
-  /** Ends the operations of clients that hang. Call it regularly. */
+  /** Completes the operations of hung clients as `info`. Must be called periodically. */
   sweep(): void {
     const now = this.#plan.world.now();
     const { operationTimeout } = this.#plan.shared;
     const late = [...this.#open].filter(([, { invokedAt }]) => since(invokedAt, now) > operationTimeout);
     for (const [process, open] of late) {
       if (++open.late <= this.#plan.maxLateSweeps) continue;
-      const text = `The client of process ${process} did not end its ${open.call.f} within its ${inMilliseconds(operationTimeout)} ms.`;
+      const text = `The client of process ${process} did not complete its ${open.call.f} within the ${inMilliseconds(operationTimeout)} ms timeout.`;
       this.#plan.finding(text);
       this.#complete(process, { type: 'info', error: { code: null, text } }, undefined);
     }

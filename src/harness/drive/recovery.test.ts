@@ -6,7 +6,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 const simulated = { trace: () => ({ events: 0, hash: '' }) };
 const real = { trace: () => null };
 
-test('a promised recovery time holds in virtual time only, and only if the network allows progress', () => {
+test('a claimed recovery time applies only in simulation, and only if the network allows progress', () => {
   const silent = fakeTest({});
   const claims = (): ReturnType<typeof silent.system.claims> =>
     silent.system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
@@ -19,22 +19,22 @@ test('a promised recovery time holds in virtual time only, and only if the netwo
   expect(recoversWithin(promising, real)).toBeNull();
   expect(recoversWithin(stormy, simulated)).toBeNull();
   expect(recoversWithin(silent, simulated)).toBeNull();
-  expect(recoveryOf(promising)).toEqual({ kind: 'promised', within: seconds(9) });
+  expect(recoveryOf(promising)).toEqual({ kind: 'guaranteed', within: seconds(9) });
   expect([stormy, silent].map(recoveryOf)).toMatchInlineSnapshot(`
     [
       {
-        "kind": "unpromised",
-        "why": "no recovery time is promised with so bad a network (--weather)",
+        "kind": "none",
+        "why": "recovery is not guaranteed on such an unreliable network (--network)",
       },
       {
-        "kind": "unpromised",
-        "why": "ledger promises no recovery time with these options",
+        "kind": "none",
+        "why": "ledger claims no recovery time with these options",
       },
     ]
   `);
 });
 
-test('a system that cannot restore its members must serve all the same, if it had twice its promised time for that', () => {
+test('a system that fails to restore its membership must still serve if it had twice its claimed recovery time', () => {
   const dutyOf = (within: number, isHealed: boolean, isHealedButForMembers: boolean) => {
     const { system, ...rest } = fakeTest({});
     const claims = (): ReturnType<typeof system.claims> =>

@@ -1,4 +1,7 @@
-/** How soon a system must serve again after all faults have healed, if it promises that in this run. */
+/**
+ * The deadlines that follow from a system's claims: how soon it must serve again after all faults have healed, and how
+ * soon its replicas must agree.
+ */
 import { type Duration, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
@@ -6,38 +9,41 @@ import { noticeLimit } from './pace.ts';
 import { paceOf } from '../plan/pace.ts';
 import { allowsProgress } from '../plan/weather.ts';
 
-/** The promised recovery time, or why none applies in this run. */
+/** The guaranteed recovery time, or the reason why none applies to this run. */
 export type Recovery =
-  | { readonly kind: 'promised'; readonly within: Duration }
-  | { readonly kind: 'unpromised'; readonly why: string };
+  | { readonly kind: 'guaranteed'; readonly within: Duration }
+  | { readonly kind: 'none'; readonly why: string };
 
-/** No time is promised if the network loses or delays too many frames for progress (`allowsProgress`). */
+/** Recovery is not guaranteed if the network drops or delays too many messages (see `allowsProgress`). */
 export function recoveryOf(test: Test): Recovery {
   const { plan } = test;
   if (!allowsProgress(plan.weather, Math.min(1, paceOf(test))))
-    return { kind: 'unpromised', why: 'no recovery time is promised with so bad a network (--weather)' };
+    return { kind: 'none', why: 'recovery is not guaranteed on such an unreliable network (--network)' };
   const promised = claimsOf(test).flatMap((claim) => claim.recoversWithin ?? []);
-  if (promised.length > 0) return { kind: 'promised', within: Math.max(...promised) as Duration };
-  return { kind: 'unpromised', why: `${plan.system} promises no recovery time with these options` };
+  if (promised.length > 0) return { kind: 'guaranteed', within: Math.max(...promised) as Duration };
+  return { kind: 'none', why: `${plan.system} claims no recovery time with these options` };
 }
 
 /**
- * The time in which a cluster must recover after every fault has healed. Null if no time is promised, and on real machines,
- * which may just be slow; in virtual time, missing it is a finding.
+ * The time within which the cluster must recover after all faults have healed. Missing it is a finding. Null if no time
+ * is guaranteed, and outside of simulation, because a real machine may simply be slow.
  */
 export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Duration | null {
   const recovery = recoveryOf(test);
-  if (cluster.trace() === null || recovery.kind === 'unpromised') return null;
+  if (cluster.trace() === null || recovery.kind === 'none') return null;
   return Math.max(recovery.within, noticeLimit) as Duration;
 }
 
 /**
- * Why every key must be served at the end. `healed`: all faults have healed. `members`: all but changes of members have, which
- * only the system itself can undo. Null: nothing is promised.
+ * Why the system must serve every key at the end of the run.
+ *
+ * - `healed`: all faults have healed.
+ * - `members`: all faults have healed except membership changes, which only the system itself can undo.
+ * - null: it is not required to.
  */
 export type Duty = 'healed' | 'members' | null;
 
-/** Half of the time for which an operator asks a system to take a member in again. */
+/** Half the time for which the harness keeps asking a system to add a node back. */
 const longestForMembers = seconds(10);
 
 export function dutyToServe(

@@ -1,4 +1,3 @@
-/** The schedule of the faults of a run. */
 import type { NodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { nanoseconds } from '../../core/time.ts';
@@ -9,6 +8,7 @@ import { type Test, claimsOf } from '../plan/plan.ts';
 import { primaryTargets } from '../plan/primary-targets.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 
+/** Creates the fault schedule of a test. */
 export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
   new Schedule({
     selections: test.selections,
@@ -22,13 +22,13 @@ export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
     script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
   });
 
-/** In multiples of the pace: at the end of the main phase, operations must be able to succeed without a fault. */
+/** The fault-free time at the end of the main phase, in which operations can succeed. In multiples of the pace. */
 const quiet = 4;
 
 function strikesOf({ plan, system, workload }: Test): ShortFaultOptions | undefined {
   const { strikes: pace, shifts: moves, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
-  // Shifts have their quiet time at the beginning.
+  // Quorum churn has its fault-free time at the start instead.
   const shifts = { functions: workload.functions(workloadOptions), membership: membershipOf(system, plan.nodes) };
   if (moves !== undefined) return { pace, within: timeLimit, churn: { transitions: moves, ...shifts } };
   return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * pace)) };

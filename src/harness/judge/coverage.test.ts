@@ -237,10 +237,10 @@ describe('the coverage gate', () => {
         "The run ended before the final reads. Run it again.",
       ]
     `);
-    expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads were not done in time.'] }))
+    expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads did not finish in time.'] }))
       .toMatchInlineSnapshot(`
       [
-        "The final reads were not done in time.",
+        "The final reads did not finish in time.",
       ]
     `);
   });

@@ -1,4 +1,7 @@
-/** Everything that can be run, by name. Passed to the harness, which never imports a registry (src/cli/catalogue.ts does). */
+/**
+ * The systems, workloads and nemeses that can be run, by name. The CLI passes a catalogue in, so the harness never
+ * imports a registry.
+ */
 import { unknownName } from '../../core/suggest.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
@@ -12,7 +15,7 @@ export interface Catalogue {
   readonly nemeses: Named<Nemesis>;
 }
 
-/** Throws a UsageError that suggests the nearest name. */
+/** Looks up a name. Throws a UsageError that suggests the nearest match if it is unknown. */
 export function find<T>(kind: string, name: string, among: Named<T>): T {
   const found = Object.hasOwn(among, name) ? among[name] : undefined;
   if (found === undefined) throw unknownName(kind, name, Object.keys(among));

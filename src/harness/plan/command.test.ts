@@ -4,7 +4,7 @@ import { repeatCommand } from './command.ts';
 import type { PlanRequest } from './expand.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
-/** What a shell and the command line make of the command; no value of ours has a space in it. */
+/** Parses a command as the shell and the CLI would. No value in these tests contains a space. */
 function requestOf(command: string): PlanRequest {
   const words = command.split(' ').slice(2);
   const value = (flag: string): string | undefined => words[words.indexOf(flag) + 1 || Infinity];
@@ -53,7 +53,7 @@ const requests: fc.Arbitrary<Partial<PlanRequest>> = fc.record(
 );
 
 describe('the command that repeats a run', () => {
-  it('names what is the default, too, where the planted bug would make it something else', () => {
+  it('includes a default value if the planted bug would override it', () => {
     const test = fakeTest({ bug: 'blot', nodeCount: 5, nemesisInterval: 2 });
     const { bug } = test;
     if (bug === null) throw new Error('the bug is there');
@@ -68,7 +68,7 @@ describe('the command that repeats a run', () => {
     expect(workload({ workload: 'scribble' })).toEqual([]);
   });
 
-  it('names only what differs from the defaults, and always the seed and the environment', () => {
+  it('includes only non-default options, plus the seed and the environment', () => {
     const request = { nodeCount: undefined, timeLimit: undefined, rate: undefined };
     expect(repeatCommand(fakeTest(request), 'harness')).toBe(
       'harness test --system ledger --workload scribble --env sim --seed 7',
@@ -83,20 +83,20 @@ describe('the command that repeats a run', () => {
     );
   });
 
-  it('names the nodes and the script of a cluster that runs already', () => {
+  it('includes the nodes and the fault script of an existing cluster', () => {
     const cluster = { nodes: 'kv-0:80,kv-1:80,kv-2:80', faults: './my faults.sh' };
     expect(repeatCommand(fakeTest({ cluster, timeLimit: undefined, rate: undefined }), 'harness')).toBe(
       "harness test --system ledger --workload scribble --nodes kv-0:80,kv-1:80,kv-2:80 --fault-script './my faults.sh' --seed 7",
     );
   });
 
-  it('leaves out calls that the system does not support', () => {
+  it('omits the weight of operations that the system does not support', () => {
     expect(repeatCommand(fakeTest({ system: 'chronicle' }), 'harness')).not.toContain('swaps');
     expect(repeatCommand(fakeTest({ set: ['swaps=0'] }), 'harness')).toContain('--set swaps=0');
     expect(repeatCommand(fakeTest({}), 'harness', '/my runs')).toMatch(/ --store '\/my runs'$/);
   });
 
-  it('gives the same plan again for any plan', () => {
+  it('reproduces any plan', () => {
     fc.assert(
       fc.property(requests, (request) => {
         const { system, seed } = request;

@@ -1,4 +1,6 @@
-/** The command that repeats a run: its seed, its environment, and every option that differs from the defaults. */
+/**
+ * Builds the command that repeats a run: its seed, its environment, and every option that differs from the defaults.
+ */
 import { relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
@@ -7,7 +9,7 @@ import { type Test, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { formatWeather } from './weather.ts';
 
-/** `program`: how the user calls the harness, as in `./bin/harness`. */
+/** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand({ plan, system, bug, workload }: Test, program: string, store?: string): string {
   const defaults = defaultsOf(plan.environment);
   const words = [program, 'test', ...systemWords(plan)];
@@ -22,7 +24,7 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
     differs('--node-count', String(plan.nodes.length), String(bug?.nodeCount ?? defaults.nodeCount));
   differs('--concurrency', concurrencyWord(plan.concurrency, plan.nodes.length), defaults.concurrency);
   differs('--rate', String(plan.rate), String(defaults.rate));
-  // With a schedule, the default depends on the file.
+  // With a schedule the default depends on the file, so always include the time limit.
   differs('--time-limit', String(inSeconds(plan.timeLimit)), plan.schedule ? '' : String(defaults.timeLimit));
   const interval = bug?.nemesisInterval ?? defaults.nemesisInterval;
   differs('--nemesis-interval', String(inSeconds(plan.nemesisInterval)), String(interval));
@@ -61,7 +63,10 @@ export function repeatCommand({ plan, system, bug, workload }: Test, program: st
   return words.join(' ');
 }
 
-/** A file in the working folder that harness finds there need not be named. */
+/**
+ * Returns the arguments that select the system. Omits `--config` for a file that harness finds in the working
+ * directory.
+ */
 function systemWords({ system, source }: Test['plan']): readonly string[] {
   if (source === null) return ['--system', system];
   const path = relative('.', source.path);
@@ -69,12 +74,12 @@ function systemWords({ system, source }: Test['plan']): readonly string[] {
   return [...(path.startsWith('harness.config.') ? [] : ['--config', quote(path)]), '--system', system];
 }
 
-/** `2n` if it is a multiple of the number of nodes, as most people would type it. */
+/** Formats a multiple of the node count as `2n`, the way most users would type it. */
 const concurrencyWord = (concurrency: number, nodeCount: number): string =>
   concurrency % nodeCount === 0 ? `${concurrency / nodeCount}n` : String(concurrency);
 
 const memoryWord = (bytes: number): string => (bytes % 2 ** 20 === 0 ? `${bytes / 2 ** 20}m` : String(bytes));
 
-/** A word of a command, as a shell reads it. */
+/** Quotes an argument for the shell, if necessary. */
 export const quote = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;

@@ -1,4 +1,4 @@
-/** The least and the most seconds of each flag that takes a duration. */
+/** The minimum and maximum of each duration flag, in seconds. */
 export const durationLimits = {
   'time-limit': [0.1, 86_400],
   'nemesis-interval': [0.01, 86_400],

@@ -65,41 +65,41 @@ describe('a plan', () => {
     `);
   });
 
-  it('takes the options of a bug, and those that were set over them', () => {
+  it('uses the options of a bug unless --set overrides them', () => {
     expect(fakeTest({ bug: 'blot' }).plan.systemOptions).toEqual({ pages: 2, ink: 'black', size: 1 });
     expect(fakeTest({ bug: 'blot', set: ['pages=3'] }).plan.systemOptions).toMatchObject({ pages: 3 });
   });
 
-  it('has as many nodes as a bug needs, unless the request says otherwise', () => {
+  it('uses the node count of a bug unless the request overrides it', () => {
     expect(fakeTest({ bug: 'smear', nodeCount: undefined }).plan.nodes).toHaveLength(4);
     expect(fakeTest({ bug: 'smear', nodeCount: 3 }).plan.nodes).toHaveLength(3);
     expect(fakeTest({ bug: 'blot', nodeCount: undefined }).plan.nodes).toHaveLength(5);
   });
 
-  it('runs the workload that shows a bug, unless the request says otherwise', () => {
+  it('uses the workload of a bug unless the request overrides it', () => {
     expect(fakeTest({ bug: 'smear', workload: undefined }).plan.workload).toBe('scribble');
     expect(fakeTest({ bug: 'blot', workload: undefined }).plan.workload).toBe('scribble');
     expect(() => fakeTest({ bug: 'smear', workload: 'register' })).toThrow('Unknown workload "register"');
   });
 
-  it('gives each option to its owner', () => {
+  it('assigns each option to its owner', () => {
     const { plan } = fakeTest({ set: ['ink=red,lines=4', 'neat=false,workload.size=2'] });
     expect(plan.systemOptions).toEqual({ pages: 8, ink: 'red', size: 1 });
     expect(plan.workloadOptions).toEqual({ lines: 4, size: 2, neat: false, swaps: 5 });
   });
 
-  it('gives a name that both have to the system', () => {
+  it('assigns an ambiguous option name to the system', () => {
     expect(fakeTest({ set: ['size=2'] }).plan).toMatchObject({
       systemOptions: { size: 2 },
       workloadOptions: { size: 1 },
     });
   });
 
-  it('leaves out calls that the system does not support, and refuses options that ask for them', () => {
+  it('disables operations that the system does not support, and rejects options that enable them', () => {
     expect(fakeTest({ system: 'chronicle' }).plan.workloadOptions).toMatchObject({ swaps: 0 });
     expect(fakeTest({ system: 'chronicle', set: ['swaps=0'] }).plan.workloadOptions).toMatchObject({ swaps: 0 });
     expect(refused({ system: 'chronicle', set: ['swaps=1'] })).toMatchInlineSnapshot(
-      `"The workload scribble uses cas, which chronicle does not support (it supports read, write). Choose another workload, or set the share of cas to 0."`,
+      `"The workload scribble uses cas, which chronicle does not support (it supports read, write). Choose another workload, or set the weight of cas to 0."`,
     );
   });
 
@@ -109,7 +109,7 @@ describe('a plan', () => {
   });
 });
 
-it('lets only claims about the functions of its workload limit its faults', () => {
+it('only claims about the functions of the workload limit the faults', () => {
   const goesBeyond = (f: string): boolean => {
     const claims: typeof ledger.claims = (...given) => [
       ...ledger.claims(...given),
@@ -133,10 +133,10 @@ describe('bad input', () => {
     [{ nemesis: 'cut', nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes, but the cluster has 1.'],
     [
       { nemesis: 'cut', nemesisInterval: 5 },
-      'With --nemesis-interval 5 and --time-limit 5 hardly any fault would begin in time. Make the interval shorter or the run longer.',
+      'With --nemesis-interval 5 and --time-limit 5, few faults or none would be injected. Shorten the interval or raise the time limit.',
     ],
     [{ bug: 'blob' }, 'Unknown bug of ledger "blob". Did you mean blot? Known: blot, smear.'],
-    [{ system: 'pre-ledger', bug: 'blot' }, 'The system pre-ledger has no planted bugs. Leave --bug out.'],
+    [{ system: 'pre-ledger', bug: 'blot' }, 'The system pre-ledger has no planted bugs. Remove --bug.'],
     [{ nodeCount: 0 }, '--node-count must be a whole number from 1 to 99; got 0.'],
     [{ nodeCount: 2.5 }, '--node-count must be a whole number from 1 to 99; got 2.5.'],
     [{ timeLimit: -3 }, '--time-limit must be a number from 0.1 to 86400; got -3.'],
@@ -157,7 +157,7 @@ describe('bad input', () => {
     [{ set: ['ink=blue'] }, '--set ink must be one of black, red; got "blue". Meaning: The colour.'],
     [{ set: ['lines=1', 'lines=2'] }, '--set lines was given twice. Keep one.'],
   ];
-  it('a variant of a nemesis that the system does not support', () => {
+  it('a nemesis variant that the system does not support is rejected', () => {
     const move: Nemesis = {
       ...cut,
       name: 'move',
@@ -178,12 +178,12 @@ describe('bad input', () => {
       return 'accepted';
     };
     expect(asked(membership)).toMatchInlineSnapshot(
-      `"The system ledger cannot hand over its leadership. Choose another variant of membership."`,
+      `"The system ledger does not support leadership transfer. Choose another membership variant."`,
     );
     expect(asked(able)).toBe('accepted');
   });
 
-  it.each(cases)('%j says what to do next', (request, message) => {
+  it.each(cases)('%j is rejected with advice', (request, message) => {
     expect(refused(request)).toBe(message);
   });
 });

@@ -1,4 +1,4 @@
-/** Expands a request into a whole plan. Refuses everything that only the user can fix, before anything starts. */
+/** Expands a request into a complete plan, and rejects invalid or unsupported input before anything starts. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -35,38 +35,38 @@ import {
 import { supportedBy, unsupported } from './support.ts';
 import { usualWorkload } from './usual-workload.ts';
 
-/** The options of the command line. What is undefined gets its default. */
+/** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
   readonly system: string;
   readonly bug?: string | undefined;
   readonly workload?: string | undefined;
-  /** `partition:ring,kill` */
+  /** For example `partition:ring,kill`. */
   readonly nemesis?: string | undefined;
   readonly nodeCount?: number | undefined;
   readonly cluster?: RunningCluster | undefined;
   /** `10`, or `2n` for twice the number of nodes. */
   readonly concurrency?: string | undefined;
   readonly rate?: number | undefined;
-  /** Seconds. */
+  /** In seconds. */
   readonly timeLimit?: number | undefined;
-  /** Seconds. */
+  /** In seconds. */
   readonly nemesisInterval?: number | undefined;
-  /** Seconds. */
+  /** The value of `--fault-bursts`, in seconds. */
   readonly strikes?: number | undefined;
   readonly shifts?: number | undefined;
   readonly schedule?: PlannedSchedule | undefined;
-  /** Seconds. */
+  /** In seconds. */
   readonly attemptTimeout?: number | undefined;
-  /** Seconds. */
+  /** In seconds. */
   readonly operationTimeout?: number | undefined;
   readonly seed: number;
   readonly set?: readonly string[] | undefined;
-  /** `delay=1-20,loss=0.01` */
+  /** The value of `--network`, for example `delay=1-20,loss=0.01`. */
   readonly weather?: string | undefined;
   readonly nodeLimits?: Partial<RunPlan['nodeLimits']> | undefined;
   readonly liveness?: boolean | undefined;
   readonly stopsEarly?: boolean | undefined;
-  /** The name of a consistency model. */
+  /** The value of `--claim`: the name of a consistency model. */
   readonly promise?: string | undefined;
   readonly source?: Source | undefined;
 }
@@ -80,7 +80,7 @@ export interface EnvironmentChoice {
   readonly serviceLimitations?: () => Limitations;
 }
 
-/** Throws a UsageError for anything that cannot be run. */
+/** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const defaults = defaultsOf(environment.name);
   const timeLimit = duration('time-limit', request.timeLimit ?? defaults.timeLimit);
@@ -99,7 +99,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   ]);
   const systemOptions = withFallbacks(system.options, bug?.options ?? {}, set.system);
   const options = { bug: bug?.name ?? null, values: systemOptions };
-  // Throws a UsageError if the system refuses the combination of options.
+  // Throws a UsageError if the system rejects this combination of options.
   const claims = system.claims(options, nodes);
   const workloadOptions = { ...workloadFallbacks(workload, system), ...set.workload };
   const promise = request.promise === undefined ? undefined : modelOf(request.promise);
@@ -113,7 +113,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     systemOptions,
     workload: workload.name,
     workloadOptions,
-    // Stores the names behind `all`, because the next version may have more.
+    // Expand `all`, because a later version may have more nemeses.
     nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((word) => word.trim()),
     environment: environment.name,
     environmentReason: environment.reason,
@@ -143,7 +143,7 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
 const namesIn = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
 
-/** The variants of these nemeses that the environment and the system support, and that the claims allow. */
+/** Selects the variants of these nemeses that the environment and the system support and that the claims allow. */
 const select = (
   nemesis: string,
   {
@@ -165,7 +165,7 @@ const select = (
     assumes: assumptionsOf(claims),
   });
 
-/** What the environment supports for this system. */
+/** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
 function supportFor(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
   const all = new Map(environment.limitations);
   if (system.kind === 'service') {
@@ -178,28 +178,28 @@ function supportFor(system: System, environment: EnvironmentChoice): NemesisCont
   if (system.kind === 'protocol' || environment.name !== 'local')
     all.set(
       'kill:power',
-      'Only stores that run as local processes can lose power (--env local). In the simulation, kill loses what was not synced.',
+      'Power loss is supported only for stores that run as local processes (--env local). In simulation, kill already discards unsynced writes.',
     );
   if (system.kind === 'service' && !all.has('disk') && environment.serviceFaults?.has('disk') !== true)
-    all.set('disk', 'The disks of stores can be full or slow only if they run as local processes (--env local).');
+    all.set('disk', 'Disk faults are supported only for stores that run as local processes (--env local).');
   if (system.kind === 'service' && system.clock === undefined)
     all.set(
       'clock',
-      `The clocks of ${system.name} cannot be changed. It takes a program that works with libfaketime, and a store that says what time it is (clock).`,
+      `The clocks of ${system.name} cannot be changed. Clock faults need a program that works with libfaketime and a store definition that reports the time (clock).`,
     );
   else if (system.kind === 'service' && environment.name !== 'local')
-    all.set('clock', 'The clocks of stores can be changed only if they run as local processes (--env local).');
+    all.set('clock', 'Clock faults are supported only for stores that run as local processes (--env local).');
   if (system.membership?.transfer === undefined)
     all.set(
       'membership:transfer',
-      `The system ${system.name} cannot hand over its leadership. Choose another variant of membership.`,
+      `The system ${system.name} does not support leadership transfer. Choose another membership variant.`,
     );
   const more = system.kind === 'service' ? (environment.serviceFaults ?? []) : [];
   const faults = new Set([...environment.faults, ...more].filter((kind) => !all.has(kind)));
   return { name: environment.name, faults, limitations: all };
 }
 
-/** Looks up the names of a stored plan. Throws a UsageError if this version does not know one. */
+/** Looks up the names in a stored plan. Throws a UsageError if one is unknown to this version. */
 export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   const system = find('system', plan.system, catalogue.systems);
   const nemeses = withRoles(catalogue.nemeses, system.roles);
@@ -217,7 +217,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
   };
 }
 
-/** The same for a plan that is to run again, with only those variants of its nemeses that it had the first time. */
+/** Like `resolve`, for a plan that will run again. Selects only the nemesis variants that the original run had. */
 export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const test = resolve(plan, catalogue);
   const subject = { system: test.system, nodeCount: plan.nodes.length, claims: claimsOf(test) };
@@ -227,7 +227,7 @@ export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, cata
 function bugOf(system: System, name: string): Bug {
   const bug = system.bugs.find((candidate) => candidate.name === name);
   if (bug !== undefined) return bug;
-  if (system.bugs.length === 0) throw new UsageError(`The system ${system.name} has no planted bugs. Leave --bug out.`);
+  if (system.bugs.length === 0) throw new UsageError(`The system ${system.name} has no planted bugs. Remove --bug.`);
   const known = system.bugs.map((candidate) => candidate.name);
   throw unknownName(`bug of ${system.name}`, name, known);
 }
@@ -267,7 +267,7 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(
       `--attempt-timeout ${inSeconds(plan.attemptTimeout)} must not be longer than --operation-timeout ` +
-        `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Make it shorter.`,
+        `${inSeconds(plan.operationTimeout)}, or clients never try a second node. Lower --attempt-timeout.`,
     );
   if (system.kind === 'service' && environment.name === 'sim')
     throw new UnsupportedError(
@@ -275,13 +275,13 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
     );
   if (system.kind === 'protocol' && environment.name === 'attached')
     throw new UnsupportedError(
-      `${system.name} runs only on nodes that harness starts. Leave --nodes out, or choose a store with --system ./mystore.mjs.`,
+      `${system.name} runs only on nodes that harness starts. Remove --nodes, or choose a store with --system ./mystore.mjs.`,
     );
   if (environment.name !== 'sim' && Object.keys(plan.weather).length > 0)
-    throw new UsageError('--network works only in simulation. Add --env sim, or leave --network out.');
+    throw new UsageError('--network works only in simulation. Add --env sim, or remove --network.');
   if (plan.promise !== undefined && !areClaimsDecidable(test))
     throw new UsageError(
-      `The workload ${workload.name} cannot decide ${plan.promise}. Choose another --workload, or one of these with --claim: ${workload.decides.map(({ model }) => model).join(', ')}.`,
+      `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}.`,
     );
   refuseStrikes(test);
   refuseSchedule(test);
@@ -294,8 +294,8 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
     plan.nemesisInterval >= plan.timeLimit
   )
     throw new UsageError(
-      `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)} hardly ` +
-        'any fault would begin in time. Make the interval shorter or the run longer.',
+      `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)}, few ` +
+        'faults or none would be injected. Shorten the interval or raise the time limit.',
     );
 }
 
@@ -303,7 +303,7 @@ function refuseUnsupportedCalls({ plan, system, workload }: Test): void {
   const missing = unsupported(workload, system, plan.workloadOptions);
   if (missing.length === 0) return;
   const share = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
-  const advice = share === undefined ? '' : `, or set the share of ${share} to 0`;
+  const advice = share === undefined ? '' : `, or set the weight of ${share} to 0`;
   throw new UnsupportedError(
     `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support ` +
       `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.`,

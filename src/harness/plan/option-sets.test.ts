@@ -19,17 +19,17 @@ const desk: Pick<System, 'options' | 'combinations' | 'claims'> = {
   },
 };
 
-test('they are the defaults, each other single choice, and the combinations that are named', () => {
+test('option sets are the defaults, each alternative choice, and the declared combinations', () => {
   const titles = optionSetsOf(desk, nodeNames(9)).map(({ title }) => title);
   expect(titles).toEqual(['defaults', 'wood=ash', 'wood=elm', 'lamp=off', 'drawers=1 lamp=off', 'drawers=9']);
 });
 
-test('each has what is claimed under it', () => {
+test('each option set has the claims that apply to it', () => {
   const claims = optionSetsOf(desk, nodeNames(9)).map((set) => set.claims.length);
   expect(claims).toEqual([1, 1, 1, 0, 0, 1]);
 });
 
-test('those that the number of nodes does not allow are left out, and other errors are not swallowed', () => {
+test('option sets that need more nodes are omitted, and other errors propagate', () => {
   expect(optionSetsOf(desk, nodeNames(5)).map(({ title }) => title)).not.toContain('drawers=9');
   const broken = { ...desk, claims: () => claimsOf() };
   expect(() => optionSetsOf(broken, nodeNames(5))).toThrow('a bug');

@@ -1,21 +1,21 @@
-/** The option sets of a system that are worth comparing, because its promises and behaviour depend on them. */
 import { UsageError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { OptionValues } from '../../generators/workload.ts';
 import type { Claim, System } from '../../protocol/system.ts';
 import { withFallbacks } from './options.ts';
 
+/** A configuration of a system that is worth comparing with others, because claims and behavior depend on it. */
 export interface OptionSet {
-  /** Only options that differ from the defaults. */
+  /** The options that differ from the defaults. */
   readonly values: OptionValues;
-  /** As `--set` takes each of them: `read=1 write=1`; or `defaults`. */
+  /** The options in `--set` syntax, such as `read=1 write=1`, or `defaults`. */
   readonly title: string;
   readonly claims: readonly Claim[];
 }
 
 /**
- * The defaults, each other choice of a single option, and the combinations that the system names. Sets that the system
- * refuses with this number of nodes are left out.
+ * Lists the defaults, each alternative choice of a single option, and the combinations that the system declares. Omits
+ * sets that the system rejects for this number of nodes.
  */
 export function optionSetsOf(
   system: Pick<System, 'options' | 'combinations' | 'claims'>,
@@ -31,7 +31,7 @@ export function optionSetsOf(
   });
 }
 
-/** Null if the system refuses the options. */
+/** Returns the system's claims under these options, or null if it rejects them. */
 function claimsUnder(
   system: Pick<System, 'options' | 'claims'>,
   values: OptionValues,

@@ -1,11 +1,11 @@
-/** `--set key=value,key=value` for the options of systems and workloads. */
+/** The options of systems and workloads: parsing `--set key=value,key=value`, defaults, option sets and timeouts. */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { OptionDefinition, System } from '../../protocol/system.ts';
 import { currentOptionName } from './aliases.ts';
 
-/** `owner`: the optional prefix of a name, as in `workload.keys=10`. */
+/** The options of the system or of the workload. `owner` is also an optional name prefix, as in `workload.keys=10`. */
 export interface OptionOwner {
   readonly owner: 'system' | 'workload';
   /** The name of the system or workload, which selects the aliases of its options. */
@@ -15,7 +15,9 @@ export interface OptionOwner {
 
 type Value = OptionValues[string];
 
-/** The values that were set, by owner. Throws a UsageError that describes the accepted values. */
+/**
+ * Parses the `--set` arguments and groups the values by owner. Throws a UsageError that describes the accepted values.
+ */
 export function parseSettings(
   settings: readonly string[],
   owners: readonly OptionOwner[],
@@ -32,14 +34,14 @@ export function parseSettings(
   return result;
 }
 
-/** Splits `read=1,write=5` into two settings. A comma without a name after it belongs to the value. */
+/** Splits `read=1,write=5` into two settings. A comma that is not followed by `name=` is part of the value. */
 const separate = (setting: string): readonly string[] => setting.split(/,(?=[\w.-]+=)/);
 
-/** All options, with the fallbacks of those that were not set. Later sets win. */
+/** Returns a value for every option: the defaults, overridden by each of `set` in turn. */
 export const withFallbacks = (definitions: readonly OptionDefinition[], ...set: OptionValues[]): OptionValues =>
   Object.assign(Object.fromEntries(definitions.map(({ name, fallback }) => [name, fallback])), ...set) as OptionValues;
 
-/** The defaults of a workload for this system: calls that the system does not support get the share 0. */
+/** The defaults of a workload for this system. Operations that the system does not support get a weight of 0. */
 export const workloadFallbacks = (
   { options }: Pick<Workload, 'options'>,
   { operations }: Pick<System, 'operations'>,
@@ -60,7 +62,7 @@ function definitionOf(key: string, owners: readonly OptionOwner[]) {
     return definitions.map((definition) => ({ owner, definition, wanted }));
   });
   const found = all.filter(({ definition, wanted }) => definition.name === key || definition.name === wanted);
-  // If both have the name, it means the system's option. The other one is `workload.name`.
+  // An ambiguous name refers to the system's option. The workload's option is then `workload.name`.
   const chosen = found.find(({ owner }) => owner === 'system') ?? found[0];
   if (chosen !== undefined) return chosen;
   const names = all.map(({ definition }) => definition.name);

@@ -1,6 +1,6 @@
 /**
- * The plan of a run: everything that determines it, as plain data. Stored in test.json, so that a run can be analysed
- * and repeated. A `Test` is a plan whose names have been looked up.
+ * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
+ * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
 import type { EnvironmentName } from '../../environments/environment.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -13,48 +13,48 @@ import { plainClaim } from '../../protocol/plain-claims.ts';
 import type { AnyConsistencyModel, Bug, Claim, System } from '../../protocol/system.ts';
 import { type PlannedWeather, exchangeIn } from './weather.ts';
 
-/** A file of the user that defines parts of the run. */
+/** A user's file that defines parts of the run. */
 export interface Source {
-  /** Which flag names it. */
+  /** The flag that selects the file. */
   readonly flag: 'system' | 'config';
-  /** Absolute. */
+  /** The absolute path of the file. */
   readonly path: string;
-  /** Flags that the file gives other defaults. */
+  /** The flags whose defaults the file overrides. */
   readonly defaults: readonly string[];
 }
 
 export interface RunPlan {
   readonly system: string;
-  /** Null if all parts belong to harness. */
+  /** Null if the run uses only built-in parts. */
   readonly source: Source | null;
   readonly bug: string | null;
   /** Every option of the system with its value. */
   readonly systemOptions: OptionValues;
   readonly workload: string;
   readonly workloadOptions: OptionValues;
-  /** As on the command line: `partition:ring`, `kill`. */
+  /** In command-line syntax: `partition:ring`, `kill`. */
   readonly nemeses: readonly string[];
   readonly environment: EnvironmentName;
   readonly environmentReason: string;
-  /** A cluster that runs already: the values of `--nodes` and `--faults`. Absent if harness starts the nodes. */
+  /** An existing cluster: the values of `--nodes` and `--fault-script`. Absent if harness starts the nodes. */
   readonly cluster?: RunningCluster | undefined;
   readonly nodes: readonly NodeId[];
-  /** Client threads. */
+  /** The number of client threads. */
   readonly concurrency: number;
-  /** Operations per second over all threads. */
+  /** Operations per second, across all threads. */
   readonly rate: number;
-  /** The main phase; set-up, healing and final reads come on top. */
+  /** The length of the main phase, excluding setup, healing and the final reads. */
   readonly timeLimit: Duration;
   /** The mean pause between two faults. */
   readonly nemesisInterval: Duration;
   /**
-   * If set, faults are short and follow each other quickly. The value is the longest timeout of the system, from which all
-   * times are derived. Simulation only.
+   * `--fault-bursts`: if set, faults are short and come in quick succession. The value is the system's longest timeout,
+   * from which all fault timings are derived. Simulation only.
    */
   readonly strikes?: Duration | undefined;
   /**
-   * If set, the strikes leave a bare majority at work and keep changing it. The main phase ends after this many moves, or at
-   * its time limit. Default: they come in bursts.
+   * `--quorum-churn`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
+   * changing its members. The main phase ends after this many moves, or at its time limit.
    */
   readonly shifts?: number | undefined;
   /** If set, exactly these faults are injected. */
@@ -62,28 +62,28 @@ export interface RunPlan {
   readonly seed: number;
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
-  /** Network conditions that differ from the defaults. Simulation only. */
+  /** `--network`: the network conditions that differ from the defaults. Simulation only. */
   readonly weather: PlannedWeather;
-  /** Limits of each node in bytes and processors; null: no limit. Containers only. */
+  /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
-  /** Whether a liveness phase follows the main one (liveness.ts). */
+  /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
   readonly liveness: boolean;
   /** Whether the run ends at the first violation. */
   readonly stopsEarly?: boolean | undefined;
-  /** If set, the run is judged by this model alone, and not by what the system claims. */
+  /** `--claim`: if set, the history is checked against this model instead of the system's claims. */
   readonly promise?: AnyConsistencyModel | undefined;
 }
 
 export interface PlannedSchedule {
-  /** The file that it was read from, as it was given. */
+  /** The path of the schedule file, as the user gave it. */
   readonly file: string;
-  /** The origin of the times of the faults. Default: the start of the run, which includes the set-up. */
+  /** The origin of the fault times. Defaults to the start of the run, before setup. */
   readonly timesFrom?: 'main-phase' | undefined;
   readonly faults: readonly ScriptedFault[];
 }
 
 export interface RunningCluster {
-  /** `host:port,host:port` */
+  /** The node addresses, as `host:port,host:port`. */
   readonly nodes: string;
   /** The path of the fault script. */
   readonly faults: string | null;
@@ -103,17 +103,20 @@ export interface Defaults {
   readonly nodeCount: number;
   readonly concurrency: string;
   readonly rate: number;
-  /** Seconds. */
+  /** In seconds. */
   readonly timeLimit: number;
-  /** Seconds. */
+  /** In seconds. */
   readonly nemesisInterval: number;
-  /** Seconds. */
+  /** In seconds. */
   readonly attemptTimeout: number;
-  /** Seconds. */
+  /** In seconds. */
   readonly operationTimeout: number;
 }
 
-/** Virtual time passes much faster than real time, and a simulated cluster elects and heals sooner. */
+/**
+ * Returns the defaults for an environment. Simulated runs are shorter and have more frequent faults, because a
+ * simulated cluster elects leaders and heals sooner.
+ */
 export const defaultsOf = (environment: EnvironmentName): Defaults => ({
   workload: 'register',
   nemesis: 'none',
@@ -128,7 +131,10 @@ export const defaultsOf = (environment: EnvironmentName): Defaults => ({
 
 export const systemOptionsOf = (plan: RunPlan): SystemOptions => ({ bug: plan.bug, values: plan.systemOptions });
 
-/** By what the run is judged: what the system promises with the options of this plan, or what `--promise` says. */
+/**
+ * The claims that the run is checked against: the system's claims under the plan's options, or the model given by
+ * `--claim`.
+ */
 export const claimsOf = ({ system, plan, workload }: Pick<Test, 'system' | 'plan' | 'workload'>): readonly Claim[] =>
   plan.promise === undefined
     ? claimsAbout(
@@ -137,11 +143,14 @@ export const claimsOf = ({ system, plan, workload }: Pick<Test, 'system' | 'plan
       )
     : [plainClaim(plan.promise, system.operations)];
 
-/** Those that are about any of these functions. What the others assume must not limit the faults of a run. */
+/**
+ * Keeps the claims that cover any of these functions. The assumptions of other claims must not limit the faults of a
+ * run.
+ */
 export const claimsAbout = (functions: readonly string[], claims: readonly Claim[]): readonly Claim[] =>
   claims.filter(({ operations }) => functions.some((f) => operations.includes(f)));
 
-/** Whether each node can be asked for its own value of a key. */
+/** Whether the harness can read each node's local value of a key. */
 export const canPeek = (system: System): boolean => system.kind === 'protocol' || system.peek !== undefined;
 
 export const workloadPlanOf = (plan: RunPlan): WorkloadPlan => ({
@@ -157,7 +166,7 @@ export const isFaulty = (test: Test): boolean => test.selections.some(({ variant
 
 const short = milliseconds(1000);
 
-/** Whether the environment must prove faults quickly, because some are over soon. */
+/** Whether some faults are so short that the environment must confirm them quickly. */
 export const hasShortFaults = ({ environment, strikes, schedule }: RunPlan): boolean =>
   strikes !== undefined ||
   (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true);
@@ -166,7 +175,10 @@ export const hasShortFaults = ({ environment, strikes, schedule }: RunPlan): boo
 export const breakingNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>
   selections.filter(({ variants }) => variants.length > 0).map(({ nemesis }) => nemesis.name);
 
-/** `raft-register-partition+kill`: the folder in the store. Safe for file systems and shells. */
+/**
+ * The name of the run's directory in the results folder, such as `raft-register-partition+kill`. Safe for file systems
+ * and shells.
+ */
 export const runName = (plan: RunPlan): string =>
   [plan.system, plan.workload, plan.nemeses.map((choice) => choice.replace(':', '.')).join('+')]
     .map((part) => part.replaceAll(/[^\w.+-]/g, '_'))

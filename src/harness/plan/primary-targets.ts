@@ -1,7 +1,9 @@
-/** The faults that the user has aimed at the primary. */
 import type { Test } from './plan.ts';
 
-/** Their names, such as `kill:primary`. None if a schedule fixes the faults. */
+/**
+ * The names of the faults that the user aimed at the primary, such as `kill:primary`. Empty if the run follows a
+ * schedule.
+ */
 export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
   plan.schedule !== undefined
     ? []
@@ -11,7 +13,10 @@ export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
         )
         .filter((name) => plan.nemeses.includes(name));
 
-/** The remark that these faults hit a random node of a leaderless system. Empty if there are none. */
+/**
+ * Returns a remark that these faults hit a random node because the system is leaderless. Empty if there are no such
+ * faults.
+ */
 export const randomPrimaryRemarks = (system: string, targets: readonly string[]): readonly string[] =>
   targets.length === 0
     ? []

@@ -3,12 +3,12 @@ import { type Duration, type Instant, inSeconds, instant, nanoseconds } from '..
 import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { PlannedSchedule, RunPlan } from './plan.ts';
 
-/** The `until` of a fault that lasts as long as the main phase. */
+/** The `until` of a fault that lasts until the end of the main phase. */
 export const openEnd: Instant = instant(Number.MAX_SAFE_INTEGER);
 
 type Timed = Pick<RunPlan, 'schedule' | 'timeLimit'>;
 
-/** All faults in the order of their starts, on the clock of a run whose main phase starts at `mainAt`. */
+/** Returns all faults, sorted by start time, on the clock of a run whose main phase starts at `mainAt`. */
 export function scheduledFaults(schedule: PlannedSchedule | undefined, mainAt: Instant): readonly ScriptedFault[] {
   const origin = schedule?.timesFrom === 'main-phase' ? mainAt : 0;
   const onClock = (time: Instant): Instant => (time === openEnd ? time : instant(origin + time));
@@ -28,7 +28,7 @@ export const mainPhaseLength = (plan: Timed, mainAt: Instant): Duration =>
     plan.timeLimit,
   );
 
-/** Seconds for which a fault without an end is held at least, unless the user sets the time limit. */
+/** The minimum length of an open-ended fault in seconds, unless the user sets the time limit. */
 const minOpenFault = 5;
 
 /** The time limit, in whole seconds, that covers every fault. */

@@ -1,28 +1,28 @@
 import { expect, it } from 'vitest';
 import { parseShard, shareOf, takes } from './shard.ts';
 
-it('counts from 1, and says so to those who count from 0', () => {
+it('counts from 1, and explains that when given 0', () => {
   expect(parseShard('2/5')).toEqual({ index: 2, count: 5 });
   expect(() => parseShard('0/5')).toThrow(
     '--shard counts from 1, so the first of 5 is 1/5; got "0/5". ' +
-      'The JOB_COMPLETION_INDEX of Kubernetes counts from 0: add 1 to it.',
+      'Kubernetes counts JOB_COMPLETION_INDEX from 0, so add 1 to it.',
   );
 });
 
-it.each(['6/5', '1', '1/0', '-1/5', '1.5/5', '', '1/5/5', '1/10001'])('refuses %j', (text) => {
+it.each(['rejects %j', '1', '1/0', '-1/5', '1.5/5', '', '1/5/5', '1/10001'])('refuses %j', (text) => {
   expect(() => parseShard(text)).toThrow(
     `--shard must be K/N, with K from 1 to N, and N up to 10000; got "${text}". Example: 2/5.`,
   );
 });
 
-it('deals out every thing once, to all shards alike', () => {
+it('assigns every item to exactly one shard, evenly', () => {
   const places = Array.from({ length: 13 }, (_, place) => place);
   const shares = [1, 2, 3, 4, 5].map((index) => places.filter((place) => takes({ index, count: 5 }, place)));
   expect(shares.flat().toSorted((one, other) => one - other)).toEqual(places);
   expect(shares.map((share) => share.length)).toEqual([3, 3, 3, 2, 2]);
 });
 
-it('gives each shard its own part of the seeds, and all seeds to some shard', () => {
+it('splits the seeds into contiguous ranges that cover all of them', () => {
   for (const seeds of [5, 7, 1000, 10_000_000]) {
     const shares = [1, 2, 3, 4, 5].map((index) => shareOf({ index, count: 5 }, seeds));
     expect(shares.map(({ skipped }) => skipped)).toEqual(

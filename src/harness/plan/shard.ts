@@ -1,17 +1,17 @@
-/** `--shard 2/5`: the part of the work that one of several machines takes. */
+/** `--shard 2/5`: splits work among several machines. */
 import { UsageError } from '../../core/errors.ts';
 import type { Shard } from '../../report/run-summary.ts';
 
 export const mostShards = 10_000;
 
-/** Throws a UsageError that describes the accepted values. */
+/** Parses `K/N`. Throws a UsageError that describes the accepted values. */
 export function parseShard(text: string): Shard {
   const [, first = '', second = ''] = /^(\d+)\/(\d+)$/.exec(text.trim()) ?? [];
   const [index, count] = [Number(first), Number(second)];
   if (first !== '' && index === 0)
     throw new UsageError(
       `--shard counts from 1, so the first of ${count} is 1/${count}; got "${text}". ` +
-        'The JOB_COMPLETION_INDEX of Kubernetes counts from 0: add 1 to it.',
+        'Kubernetes counts JOB_COMPLETION_INDEX from 0, so add 1 to it.',
     );
   if (first !== '' && index <= count && count <= mostShards) return { index, count };
   throw new UsageError(
@@ -19,15 +19,21 @@ export function parseShard(text: string): Shard {
   );
 }
 
-/** As it is typed: `2/5`. */
+/** Formats a shard in command-line syntax: `2/5`. */
 export const shardName = ({ index, count }: Shard): string => `${index}/${count}`;
 
-/** Every shard gets the same number of things, or one more. `place`: from 0. */
+/** Whether the item at this zero-based position belongs to the shard. Items are assigned round-robin. */
 export const takes = ({ index, count }: Shard, place: number): boolean => place % count === index - 1;
 
-/** The seeds of a shard follow each other, so that the shards before a failure hold all that one machine would have run. */
+/**
+ * Returns the shard's range of seeds. Ranges are contiguous, so the shards up to a failure cover every seed that a
+ * single machine would have run.
+ */
 export function shareOf({ index, count }: Shard, seeds: number): { readonly skipped: number; readonly count: number } {
-  if (count > seeds) throw new UsageError(`There are ${seeds} seeds, so use at most ${seeds} shards.`);
+  if (count > seeds)
+    throw new UsageError(
+      `There ${seeds === 1 ? 'is 1 seed' : `are ${seeds} seeds`}, so use at most ${seeds} ${seeds === 1 ? 'shard' : 'shards'}.`,
+    );
   const start = (shard: number): number => Math.floor((seeds * (shard - 1)) / count);
   return { skipped: start(index), count: start(index + 1) - start(index) };
 }

@@ -1,6 +1,6 @@
 /**
- * The situations in which availability is measured. Each is a nemesis with one variant, so that measuring takes normal
- * runs. They are not in the registry, because they are not made to find bugs.
+ * The situations in which availability is measured. Each is a nemesis with one variant, so a measurement is an ordinary
+ * run. They are not in the registry, because they are not meant to find bugs.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
@@ -8,7 +8,7 @@ import { between } from '../../nemesis/grudge.ts';
 import type { Nemesis, NemesisView, PlannedFault } from '../../nemesis/nemesis.ts';
 import { describeNodes } from '../../nemesis/targets.ts';
 
-/** The most nodes that can fail while a majority is left. */
+/** The maximum number of nodes that can fail while a majority remains. */
 const minorityOf = (nodes: readonly NodeId[]): number => Math.floor((nodes.length - 1) / 2);
 
 const split = (sides: readonly (readonly NodeId[])[], view: NemesisView): PlannedFault => {
@@ -33,7 +33,7 @@ function situation(
 
 export const minorityAway: Nemesis = situation(
   'minority-away',
-  'The largest minority of the nodes is cut off from the majority.',
+  'The largest possible minority is partitioned from the majority.',
   'partition',
   (order, view) => split([order.slice(0, minorityOf(order)), order.slice(minorityOf(order))], view),
 );
@@ -53,7 +53,7 @@ export const noMajority: Nemesis = situation(
 
 export const oneDown: Nemesis = situation(
   'one-down',
-  'A single node is killed, and starts again when the fault ends.',
+  'A single node is killed, and restarts when the fault ends.',
   'kill',
   (order, view) => {
     const nodes = order.slice(0, 1);

@@ -1,10 +1,10 @@
-/** Whether a system understands what a workload asks for. */
+/** Matches workloads against the operations that a system supports. */
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { System } from '../../protocol/system.ts';
 
 type Able = Pick<System, 'operations' | 'transactions'>;
 
-/** What the workload uses with these options and the system does not support, in the words of `supportedBy`. */
+/** Lists the operations that the workload uses with these options and the system lacks, named as in `supportedBy`. */
 export function unsupported(
   workload: Pick<Workload, 'functions' | 'decides'>,
   system: Able,

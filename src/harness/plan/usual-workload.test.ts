@@ -14,12 +14,12 @@ const workload = (name: string, ...functions: string[]): Workload => ({
 
 const workloads = { register: workload('register', 'read', 'write'), set: workload('set', 'add', 'elements') };
 
-it('is the first workload whose functions the store has', () => {
+it('the default workload is the first one that the store supports', () => {
   expect(usualWorkload({ name: 'mykv', operations: ['add', 'elements', 'read', 'write'] }, workloads)).toBe('register');
   expect(usualWorkload({ name: 'mykv', operations: ['add', 'elements', 'read'] }, workloads)).toBe('set');
 });
 
-it('has transactions over data that the store knows', () => {
+it('the default workload uses a transaction data model that the store supports', () => {
   const over = (dataModel: string): Workload => ({
     ...workload(dataModel, 'txn'),
     decides: [{ model: 'serializable', dataModel, operations: ['txn'] }],
@@ -27,12 +27,12 @@ it('has transactions over data that the store knows', () => {
   const store = { name: 'mykv', operations: ['txn'], transactions: ['lists'] };
   expect(usualWorkload(store, { bank: over('versions'), append: over('lists') })).toBe('append');
   expect(() => usualWorkload(store, { bank: over('versions') })).toThrow(
-    'No workload can test mykv, which has only txn over lists. Add the functions of one: bank (txn).',
+    'No workload can test mykv, which supports only txn over lists. Implement the functions of one of these workloads: bank (txn).',
   );
 });
 
-it('says which functions are missing where none fits', () => {
+it('lists the functions of each workload if none is supported', () => {
   expect(() => usualWorkload({ name: 'mykv', operations: ['add'] }, workloads)).toThrow(
-    'No workload can test mykv, which has only add. Add the functions of one: register (read, write); set (add, elements).',
+    'No workload can test mykv, which supports only add. Implement the functions of one of these workloads: register (read, write); set (add, elements).',
   );
 });

@@ -1,11 +1,13 @@
-/** The workload of a run for which nobody has chosen one: the first whose functions the system has. */
 import { UsageError } from '../../core/errors.ts';
 import type { System } from '../../protocol/system.ts';
 import type { Catalogue } from './catalogue.ts';
 import { workloadFallbacks } from './options.ts';
 import { supportedBy, unsupported } from './support.ts';
 
-/** Throws a UsageError that lists what each workload needs. */
+/**
+ * Returns the first workload that the system supports. If there is none, throws a UsageError that lists what each
+ * workload needs.
+ */
 export function usualWorkload(
   system: Pick<System, 'name' | 'operations' | 'transactions'>,
   workloads: Catalogue['workloads'],
@@ -21,6 +23,6 @@ export function usualWorkload(
     .map(({ name, workload, values }) => `${name} (${workload.functions(values).join(', ')})`)
     .join('; ');
   throw new UsageError(
-    `No workload can test ${system.name}, which has only ${supportedBy(system).join(', ')}. Add the functions of one: ${all}.`,
+    `No workload can test ${system.name}, which supports only ${supportedBy(system).join(', ')}. Implement the functions of one of these workloads: ${all}.`,
   );
 }

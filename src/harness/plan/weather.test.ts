@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { microseconds, milliseconds } from '../../core/time.ts';
 import { formatWeather, parseWeather } from './weather.ts';
 
-describe('the weather', () => {
-  it('is read from one word, and written as the same word', () => {
+describe('a network profile', () => {
+  it('round-trips through parsing and formatting', () => {
     const text =
       'delay=0.5-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.02,late-duplicate=0.1,late-duplicate-max=900,late-request=0.2,late-request-max=700';
     const weather = parseWeather(text);
@@ -21,7 +21,7 @@ describe('the weather', () => {
     expect(formatWeather(weather)).toBe(text);
   });
 
-  it('holds only what was named', () => {
+  it('contains only the settings that were given', () => {
     expect(parseWeather('loss=0')).toEqual({ loss: 0 });
     expect(formatWeather({})).toBe('');
   });
@@ -29,21 +29,21 @@ describe('the weather', () => {
   it.each([
     [
       'storm',
-      '--network must be name=value, or several with commas between them; got "storm". Example: --network delay=1-20,loss=0.01',
+      '--network must be a comma-separated list of name=value pairs; got "storm". Example: --network delay=1-20,loss=0.01',
     ],
     [
       'los=0.1',
-      'Unknown kind of weather "los". Did you mean loss? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
+      'Unknown network setting "los". Did you mean loss? Known: delay, duplicate, late-duplicate, late-duplicate-max, late-request, late-request-max, loss, replay, replay-max-age, slow, slow-max.',
     ],
     [
       'late-request=0.1',
       '--network needs both late-request and late-request-max, for example late-request=0.1,late-request-max=500.',
     ],
-    ['loss=2', '--network loss must be a share from 0 to 1; got "2". Example: --network delay=1-20,loss=0.01'],
-    ['loss=0,loss=0', '--network names loss twice. Keep one.'],
+    ['loss=2', '--network loss must be a probability from 0 to 1; got "2". Example: --network delay=1-20,loss=0.01'],
+    ['loss=0,loss=0', '--network sets loss twice. Keep one.'],
     [
       'delay=5',
-      '--network delay must be two times, for example 1-20, in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
+      '--network delay must be a range such as 1-20, in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
     ],
     [
       'delay=5-1',
@@ -53,7 +53,7 @@ describe('the weather', () => {
       'slow-max=x',
       '--network slow-max must be a time in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
     ],
-  ])('refuses %s and says what would be right', (text, message) => {
+  ])('rejects %s and describes the accepted values', (text, message) => {
     expect(() => parseWeather(text)).toThrow(message);
   });
 });

@@ -1,8 +1,11 @@
 /**
- * Simulated network conditions as the text of `--network`: `delay=1-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.01`.
- * Times are milliseconds, the others shares from 0 to 1. What is not named keeps its default. `late-duplicate=0.05,late-duplicate-max=900`
- * sends another copy of some frames, which arrives up to that much later; `late-request=0.1,late-request-max=900` delays some requests of
- * clients; `replay=0.5,replay-max-age=2000` repeats frames of up to that age when their node is in the same situation again.
+ * Parses and formats the simulated network profile of `--network`, for example
+ * `delay=1-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.01`. Times are in milliseconds; the other values are
+ * probabilities. Omitted settings keep their defaults. Three more settings come in pairs:
+ *
+ * - `late-duplicate=0.05,late-duplicate-max=900` duplicates some messages and delivers the copy up to 900 ms later.
+ * - `late-request=0.1,late-request-max=900` delays some client requests by up to 900 ms.
+ * - `replay=0.5,replay-max-age=2000` replays messages up to 2000 ms old when their recipient is in the same state again.
  */
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
@@ -27,21 +30,19 @@ const names = [
   'replay',
   'replay-max-age',
 ];
-/** Milliseconds. Protocols with timeouts treat a slower frame as lost. */
+/** The maximum delay in milliseconds. Protocols with timeouts treat a slower message as lost. */
 export const longestDelay = 60_000;
 
-/** Throws a UsageError that describes the accepted values. */
+/** Parses the value of `--network`. Throws a UsageError that describes the accepted values. */
 export function parseWeather(text: string): PlannedWeather {
   const given = new Map<string, string>();
   for (const part of text.split(',').map((word) => word.trim())) {
     const [, key, value] = /^([^=]+)=(.*)$/.exec(part) ?? [];
     if (key === undefined || value === undefined)
-      throw new UsageError(
-        `--network must be name=value, or several with commas between them; got "${part}". ${example}`,
-      );
+      throw new UsageError(`--network must be a comma-separated list of name=value pairs; got "${part}". ${example}`);
     const name = currentNetworkKey(key);
-    if (!names.includes(name)) throw unknownName('kind of weather', name, names);
-    if (given.has(name)) throw new UsageError(`--network names ${name} twice. Keep one.`);
+    if (!names.includes(name)) throw unknownName('network setting', name, names);
+    if (given.has(name)) throw new UsageError(`--network sets ${name} twice. Keep one.`);
     given.set(name, value);
   }
   const read = <T>(name: string, parse: (name: string, value: string) => T): T | undefined => {
@@ -76,9 +77,9 @@ export function parseWeather(text: string): PlannedWeather {
 }
 
 /**
- * Whether a protocol whose timeouts suit normal network conditions still makes progress: nearly all exchanges take less
- * than 100 ms, and few frames are lost. Most conditions that exploring draws are like this. `pace`: the timeouts of the
- * system as a share of its defaults; with shorter ones, the network must be faster, too.
+ * Whether a protocol that is tuned for a normal network can still make progress: nearly all round trips take less than
+ * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the system's timeouts
+ * relative to their defaults; shorter timeouts need a faster network.
  */
 export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedWeather, pace = 1): boolean =>
   (delay === undefined || delay[1] <= pace * milliseconds(40)) &&
@@ -86,11 +87,11 @@ export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: Plan
   slowShare <= 0.12 &&
   loss <= 0.1;
 
-/** The time for a request and its answer if both are as slow as frames get. Never more than normal (`allowsProgress`). */
+/** The round-trip time if both the request and the response have the maximum delay, capped at `slowExchange`. */
 export const exchangeIn = ({ slowest }: PlannedWeather): Duration =>
   slowest === undefined ? slowExchange : (Math.min(slowExchange, 2.5 * slowest) as Duration);
 
-/** The inverse of `parseWeather`. Empty for the defaults. */
+/** Formats a profile in `--network` syntax. Returns an empty string for the defaults. */
 export function formatWeather(weather: PlannedWeather): string {
   const { delay, slowShare, slowest, loss, duplication, oldShare, oldest, lateShare, latest, echoShare, echoWithin } =
     weather;
@@ -119,14 +120,14 @@ function range(name: string, value: string): readonly [Duration, Duration] {
 function time(name: string, value: string): Duration {
   const count = number(value);
   if (count >= 0 && count <= longestDelay) return milliseconds(count);
-  const wanted = name === 'delay' ? 'two times, for example 1-20,' : 'a time';
+  const wanted = name === 'delay' ? 'a range such as 1-20,' : 'a time';
   throw new UsageError(`--network ${name} must be ${wanted} in milliseconds, up to ${longestDelay}. ${example}`);
 }
 
 function share(name: string, value: string): number {
   const part = number(value);
   if (part >= 0 && part <= 1) return part;
-  throw new UsageError(`--network ${name} must be a share from 0 to 1; got "${value}". ${example}`);
+  throw new UsageError(`--network ${name} must be a probability from 0 to 1; got "${value}". ${example}`);
 }
 
 const number = (text: string): number => (text.trim() === '' ? Number.NaN : Number(text));

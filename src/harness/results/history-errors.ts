@@ -1,7 +1,9 @@
 import { HistoryError, TemporaryFileError } from 'knossos-ts';
 import { UsageError } from '../../core/errors.ts';
 
-/** Turns errors of the parser and the checkers into UsageErrors with the file and the line, counted from 1. */
+/**
+ * Calls `read`, and converts errors of the parser and the checkers into UsageErrors with the file and the 1-based line.
+ */
 export function asUsage<T>(file: string, read: () => T): T {
   try {
     return read();

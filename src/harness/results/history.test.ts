@@ -11,7 +11,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const nights = [1, 2, 3, 4, 5].map((day) => recordOf(day, [{}]));
 
-test('keeps the newest records that fit, and every file that is not named like one', () => {
+test('past results keep the newest records that fit, and all other files', () => {
   mkdirSync(join(folder, '20200101T000000.000Z-0000.json'), { recursive: true });
   writeFileSync(join(folder, '20200102T000000.000Z-0000.json'), 'x'.repeat(50));
   writeFileSync(join(folder, 'notes.json'), 'x'.repeat(10_000));
@@ -21,7 +21,7 @@ test('keeps the newest records that fit, and every file that is not named like o
   expect(readdirSync(folder)).toContain('notes.json');
 });
 
-test('keeps the newest record, however large it is', () => {
+test('past results keep the newest record even if it exceeds the limit', () => {
   for (const night of nights) addToHistory(folder, night, 1);
   expect(recordsIn(folder)).toEqual(nights.slice(-1));
 });

@@ -1,17 +1,20 @@
-/**
- * The folder of `--history`, which carries the records of commands from one machine to the next: a CI job starts with an
- * empty store, but should know how the nights before went.
- */
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandRecord } from '../../report/run-summary.ts';
 import { recordFiles } from './records.ts';
 import { writeWhole } from './whole-file.ts';
 
-/** About two months of a nightly matrix with a hundred cells. Services limit what jobs may keep. */
+/**
+ * The size limit of the `--past-results` folder: about two months of a nightly matrix with 100 cells. CI services limit
+ * cache sizes.
+ */
 export const mostHistory: number = 5 * 2 ** 20;
 
-/** Adds a record, and deletes the oldest ones beyond `most` bytes. Never touches a file with another kind of name. */
+/**
+ * Adds a record to the `--past-results` folder, and deletes the oldest records beyond `maxBytes`. Other files are left
+ * alone. The folder carries records between machines: a CI job starts with an empty results folder, but should know the
+ * results of earlier nights.
+ */
 export function addToHistory(folder: string, record: CommandRecord, most: number = mostHistory): void {
   writeWhole(join(folder, `${record.id}.json`), `${JSON.stringify(record)}\n`);
   let size = 0;

@@ -20,7 +20,7 @@ const store = (name: string): string => join(place, name);
 
 const idOf = (name: string): string => `${time}-${Buffer.from(name).toString('hex').slice(0, 4)}`;
 
-/** A store with one run and its record. */
+/** Creates a results folder with one run and its record. */
 function storeWith(name: string, history: string, more: Partial<CommandRecord> = {}): string {
   const run = createRunFolder(store(name), 'raft-kill', at, '{}');
   run.write('history.jsonl', history);
@@ -41,7 +41,7 @@ function storeWith(name: string, history: string, more: Partial<CommandRecord> =
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).toSorted();
 
-test('runs of two machines that began in the same millisecond are both kept, and the records find them', () => {
+test('runs that started in the same millisecond on two machines are both kept, and their records point to them', () => {
   const [one, two] = [storeWith('one', 'first'), storeWith('two', 'second')];
   const before = filesIn(two);
   const all = store('all');
@@ -57,7 +57,7 @@ test('runs of two machines that began in the same millisecond are both kept, and
   expect(filesIn(two)).toEqual(before);
 });
 
-test('a store that is joined again adds nothing, and records of shards are left to the command that joins them', () => {
+test('merging a folder again adds nothing, and records of shards are skipped', () => {
   const one = storeWith('one', 'first');
   const part = storeWith('part', 'other', { shard: { index: 1, count: 2 } });
   const all = store('all');
@@ -68,7 +68,7 @@ test('a store that is joined again adds nothing, and records of shards are left 
   expect(readRecords(all).map(({ id }) => id)).toEqual([idOf('one')]);
 });
 
-test('of a matrix before and after --resume, the later record stays, in whatever order they come', () => {
+test('the record of a resumed matrix replaces the earlier one, in either merge order', () => {
   const matrix = { asked: {}, cells: ['a'], rows: [], skipped: [] };
   const id = idOf('same');
   const before = storeWith('before', 'same', { id, matrix: { ...matrix, left: [0] } });

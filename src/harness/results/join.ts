@@ -1,6 +1,6 @@
 /**
- * Copies the runs and records of several stores into one, and leaves the stores as they are. Nothing is overwritten but the
- * record of a matrix that was resumed since.
+ * Merges the runs and records of several results folders into one, without changing the sources. Nothing is
+ * overwritten, except the record of a matrix that has since been resumed.
  */
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -10,7 +10,7 @@ import { type StoredRun, runFolders } from './run-folders.ts';
 import { folderTime } from './store.ts';
 import { makeFolder } from './whole-file.ts';
 
-/** The new folders of runs whose old ones were taken, by their names in the store that they came from. */
+/** Maps the original name of a run to its new name, for runs whose name was already taken. */
 export type Moved = ReadonlyMap<string, string>;
 
 export function withFolders(row: RunSummary, moved: Moved): RunSummary {
@@ -22,7 +22,7 @@ export function withFolders(row: RunSummary, moved: Moved): RunSummary {
   };
 }
 
-/** Copies what is not there yet. Leaves out records of shards, which belong to a larger command. */
+/** Copies the runs and records that `to` lacks. Skips the records of shards, which are part of a larger command. */
 export function copyStore(from: string, to: string): Moved {
   const moved = new Map<string, string>();
   for (const run of runFolders(from)) {
@@ -42,7 +42,10 @@ const recordWith = (record: CommandRecord, moved: Moved): CommandRecord => ({
   rows: record.rows.map((row) => withFolders(row, moved)),
 });
 
-/** Two machines may have begun runs in the same millisecond. The same run keeps its name. */
+/**
+ * Finds a free name, because two machines may have started runs in the same millisecond. A run that was already copied
+ * keeps its name.
+ */
 function freeName(source: string, to: string, { name, startedAt }: StoredRun): string {
   for (let later = 0; ; later++) {
     const free = `${dirname(name)}/${folderTime(new Date(startedAt + later))}`;
@@ -55,7 +58,7 @@ const isSame = (one: string, other: string): boolean =>
 
 const contentOf = (path: string): Buffer => (existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
 
-/** A copy that was interrupted is no run: its name is not one. */
+/** Copies to a temporary name first, so that an interrupted copy is never mistaken for a run. */
 function copyFolder(from: string, to: string): void {
   const draft = join(dirname(to), `.${basename(to)}.${process.pid}`);
   makeFolder(dirname(to));

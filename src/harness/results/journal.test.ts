@@ -15,7 +15,7 @@ const entry = (process: number): JournalEntry => ({
 });
 
 describe('the journal', () => {
-  it('numbers the events and hands them out in batches, each line once', () => {
+  it('numbers the events and writes each one once, in batches', () => {
     const batches: string[] = [];
     const journal = new Journal({ write: (text) => void batches.push(text), close: () => {} });
     for (let process = 0; process < 600; process++) journal.append(entry(process));
@@ -27,7 +27,7 @@ describe('the journal', () => {
     expect(journal.events.at(-1)).toEqual({ index: 599, ...entry(599) });
   });
 
-  it('keeps all events in memory when its folder was deleted, and says what to do', () => {
+  it('keeps all events in memory and reports the failure when its folder is deleted', () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     using journal = new Journal(fileSink(join(folder, 'history.jsonl'), { path: folder, otherwise: '' }));
     journal.append(entry(1));
@@ -39,7 +39,7 @@ describe('the journal', () => {
     expect(journal.events).toHaveLength(2);
   });
 
-  it('writes nothing more after its sink has failed: a gap would make another history of it', () => {
+  it('stops writing after its sink has failed, so that the history has no gap', () => {
     const batches: string[] = [];
     const write = (text: string): void => {
       if (batches.push(text) === 2) throw new Error('no space');
@@ -52,7 +52,7 @@ describe('the journal', () => {
     expect([batches.length, journal.failure]).toEqual([2, 'no space']);
   });
 
-  it('writes what is left and closes its file at the end', () => {
+  it('flushes and closes its file when disposed', () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     try {
       const path = join(folder, 'history.jsonl');

@@ -1,7 +1,7 @@
 /**
- * Records the history while it happens. Lines are written in batches, because a system call per operation is slow. If the
- * harness is killed, the last batch may be lost or its last line incomplete. After a failed write, nothing more is written.
- * All events also stay in memory, in a compact form if they are many.
+ * Records the history as it happens. Lines are written in batches, because a system call per operation is slow. If the
+ * harness is killed, the last batch may be lost or its last line torn. After a failed write, nothing more is written.
+ * All events also stay in memory, in a compact form if there are many.
  */
 import { closeSync, openSync, statSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -14,7 +14,7 @@ export interface JournalSink {
   close(): void;
 }
 
-/** Events come without their index: the journal numbers them. */
+/** An event without its index, which the journal assigns. */
 export type JournalEntry = Omit<HistoryEvent, 'index'>;
 
 const batchLines = 512;
@@ -35,7 +35,7 @@ export class Journal implements Disposable {
     return this.#history.events;
   }
 
-  /** Why the sink lacks events, in whole sentences; null if it has all of them. */
+  /** Why the sink is missing events, in full sentences. Null if no write has failed. */
   get failure(): string | null {
     return this.#failure;
   }
@@ -48,7 +48,7 @@ export class Journal implements Disposable {
     return event;
   }
 
-  /** Writes all events to the sink. Called about every 100 ms of the cluster's time. */
+  /** Writes the buffered events to the sink. Called about every 100 ms of cluster time. */
   flush(): void {
     const sink = this.#sink;
     if (sink === null || this.#waiting.length === 0) return;
@@ -58,7 +58,7 @@ export class Journal implements Disposable {
     try {
       sink.write(text);
     } catch (error) {
-      // Writing on after a gap would produce a different history.
+      // Stop writing: a history with a gap would be a different history.
       this.#sink = null;
       this.#failure = messageOf(error);
       sink.close();
@@ -71,7 +71,9 @@ export class Journal implements Disposable {
   }
 }
 
-/** `place`: named in the message when the file cannot be written. Throws a MachineError if it cannot be opened. */
+/**
+ * Opens a file for appending. `location` is used in error messages. Throws a MachineError if the file cannot be opened.
+ */
 export function fileSink(path: string, place: Place): JournalSink {
   const attempt = <T>(action: () => T): T => {
     try {

@@ -1,17 +1,18 @@
 /**
- * Events that the harness writes into a history, as process `nemesis` with type `info` (like Jepsen):
+ * Marks are the events that the harness itself writes to a history, as process `nemesis` with type `info`, like Jepsen:
  *
- * - `start-<kind>` and `stop-<kind>`, each twice: when the fault is ordered, and when its proof arrives;
- * - `phase`: the phases of driver.ts. A history without `end` belongs to a run that was cut short, and is at best
- *   inconclusive;
- * - `leader`: a new leader;
- * - `led-majority`: during faults, a connected majority has had this leader for two operation timeouts, until now;
- * - `finding`: a crash, a failed assertion or missing progress;
- * - `note`: a missed deadline or another shortcoming, which makes the run at best inconclusive;
- * - `counters`: the sums of the nodes' counters, just before the end;
- * - `peek`: the values of one node, in one round of reading all keys from all nodes.
+ * - `start-<kind>` and `stop-<kind>`: a fault is injected or healed. Each appears twice, for the request and the
+ *   response.
+ * - `phase`: the driver enters a phase. A history without `end` is from a run that was cut short, and is at best
+ *   inconclusive.
+ * - `leader`: a new leader was observed.
+ * - `led-majority`: during faults, this node has led a connected majority for the last two operation timeouts.
+ * - `finding`: a crash, a failed assertion or a lack of progress.
+ * - `note`: a missed deadline or another problem that makes the run at best inconclusive.
+ * - `counters`: the sums of the nodes' counters, written just before the end.
+ * - `peek`: one node's values, in one round of reading all keys from all nodes.
  *
- * So the history contains everything that the analysis needs, even if the run was killed.
+ * With them, the history contains everything that the analysis needs, even if the run was killed.
  */
 import { type HistoryEvent, type Value, nemesisEventsIn } from 'knossos-ts';
 import * as v from 'valibot';
@@ -41,11 +42,11 @@ export type Mark =
   | {
       readonly mark: 'phase';
       readonly phase: 'main' | 'liveness' | 'heal' | 'quiesce' | 'final' | 'converge' | 'end';
-      /** With `heal`: the run ends early, because a violation was seen. */
+      /** For `heal`: whether a violation ended the main phase early. */
       readonly violated?: boolean | undefined;
-      /** With `end`: whether the run was stopped before its time limit. */
+      /** For `end`: whether the run was stopped before its time limit. */
       readonly interrupted?: boolean | undefined;
-      /** With `end`, in simulation. */
+      /** For `end`, in simulation: the number of simulated events and their hash. */
       readonly trace?: { readonly events: number; readonly hash: string } | null | undefined;
     }
   | { readonly mark: 'leader'; readonly node: string; readonly term: number | null }
@@ -61,7 +62,7 @@ export type Mark =
   | { readonly mark: 'counters'; readonly counters: { readonly [name: string]: number } }
   | {
       readonly mark: 'peek';
-      /** From 1. */
+      /** Starts at 1. */
       readonly round: number;
       readonly node: string;
       readonly values: { readonly [key: string]: Json };
@@ -131,7 +132,7 @@ const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
 
 export interface MarkEvent {
   readonly index: number;
-  /** Nanoseconds since the run began. */
+  /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly mark: Mark;
 }
@@ -155,7 +156,7 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
   return marks;
 }
 
-/** Null if the run ended during its set-up. */
+/** The start of the main phase, or null if the run ended during setup. */
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
 

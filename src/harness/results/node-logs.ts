@@ -1,4 +1,4 @@
-/** Reads the logs that nodes leave in the folder of a run. */
+/** Reads the node logs in a run's folder. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
@@ -7,23 +7,23 @@ import { type LogLine, logReader } from '../../core/log-lines.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import { readLines } from './read-lines.ts';
 
-/** Calls `take` for each line, node after node, in the order of each log. */
+/** Calls `onLine` for every line of every log, one node at a time. */
 export type ReadLogs = (take: (line: LogLine) => void) => Promise<void>;
 
-/** The rest of a longer log is not read: it would hold up the verdict. */
+/** Longer logs are truncated, because reading them would delay the verdict. */
 const mostBytes = 2 ** 27;
 
 const logPath = (node: string): string => `nodes/${node}/node.log`;
 
-/** The logs in the folder of a run, for the list of its files. */
+/** Lists the node logs that exist, as entries for the report's file list. */
 export const logFilesIn = (folder: string, nodes: readonly string[]): RunReport['files'] =>
   nodes
     .filter((node) => existsSync(join(folder, logPath(node))))
-    .map((node) => ({ path: logPath(node), summary: `what happened to ${node}` }));
+    .map((node) => ({ path: logPath(node), summary: `the log of ${node}` }));
 
 /**
- * `folder`: of the run; null if nothing was kept. `startedAt`: ISO 8601. `warn`: called once for each log that cannot be read,
- * or only in part. The verdict does not depend on logs.
+ * Returns a reader for the logs in a run's folder, which is null if the run is not saved. `startedAt` is in ISO 8601.
+ * `warn` is called once for each log that is unreadable or truncated. The verdict does not depend on logs.
  */
 export function logsIn(
   folder: string | null,

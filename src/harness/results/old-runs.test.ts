@@ -36,7 +36,7 @@ const old = (more: Partial<OldRuns> = {}): readonly string[] =>
     ...more,
   }).map(({ name }) => name);
 
-test('old runs are those that began before, but the newest of each plan stays', () => {
+test('runs that started before the cutoff are old, except the newest of each plan', () => {
   const [first, second, third, fourth] = [keep('a', 1), keep('a', 2), keep('a', 11), keep('b', 3)];
   expect(old()).toEqual([first, second]);
   expect(old({ includeNewest: true })).toEqual([first, second, fourth]);
@@ -45,7 +45,7 @@ test('old runs are those that began before, but the newest of each plan stays', 
   expect(old({ before: day(12).getTime(), includeNewest: true })).toEqual([first, second, fourth, third]);
 });
 
-test('what is no run is never one: other folders, links, and folders without a plan', () => {
+test('unrelated folders, symlinks and folders without a plan are not treated as runs', () => {
   const run = keep('a', 1);
   const elsewhere = mkdtempSync(join(tmpdir(), 'harness-elsewhere-'));
   const time = '20270102T000000.000Z';
@@ -64,7 +64,7 @@ test('what is no run is never one: other folders, links, and folders without a p
   rmSync(elsewhere, { recursive: true });
 });
 
-test('a run is deleted with its links, and what they lead to stays', () => {
+test('deleting a run repairs the latest links and does not follow symlinks', () => {
   const outside = join(store, 'outside.txt');
   writeFileSync(outside, 'mine');
   const [first, second] = [keep('a', 1), keep('b', 2)];

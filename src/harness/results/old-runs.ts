@@ -1,4 +1,4 @@
-/** Deletes runs that nobody needs any more. Their records stay. */
+/** Finds and deletes old runs. Their records are kept. */
 import { type Dirent, lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type StoredRun, runFolders } from './run-folders.ts';
@@ -6,16 +6,16 @@ import { correctLinks } from './store.ts';
 
 export interface OldRuns {
   readonly store: string;
-  /** Milliseconds since 1970: runs that began later stay. */
+  /** Only runs that started before this time are deleted. In milliseconds since the Unix epoch. */
   readonly before: number;
-  /** Whether the newest run of a plan may go, too. */
+  /** Whether the newest run of each plan may be deleted too. */
   readonly includeNewest: boolean;
   readonly isRunning: (run: StoredRun) => boolean;
-  /** The names of more runs that stay with the newest, because the list of the store shows them. */
+  /** The names of runs that the results page shows. They are treated like the newest run of a plan. */
   readonly shown: ReadonlySet<string | null>;
 }
 
-/** The runs to delete, the oldest first. What has no plan of a run is none, whatever its name is. */
+/** Returns the runs to delete, oldest first. A folder without a valid test.json is not a run, whatever its name. */
 export function oldRuns({ store, before, includeNewest, isRunning, shown }: OldRuns): readonly StoredRun[] {
   const plans = runFolders(store).flatMap((run) => {
     const plan = planIn(join(store, run.name, 'test.json'));
@@ -29,7 +29,7 @@ export function oldRuns({ store, before, includeNewest, isRunning, shown }: OldR
   });
 }
 
-/** The plan without its seed, as text; null if the file is not the plan of a run. */
+/** Returns a key that identifies the plan regardless of its seed, or null if the file is not a plan. */
 function planIn(path: string): string | null {
   try {
     if (!lstatSync(path).isFile()) return null;
@@ -44,7 +44,7 @@ function planIn(path: string): string | null {
   }
 }
 
-/** Bytes that deleting the run frees. */
+/** The number of bytes that deleting the run would free. */
 export const sizeOf = (store: string, run: StoredRun): number => sizeBelow(join(store, run.name));
 
 function sizeBelow(folder: string): number {
@@ -56,13 +56,13 @@ function sizeBelow(folder: string): number {
   return size;
 }
 
-/** A link to a folder is none. */
+/** False for a symlink to a folder. */
 const isFolder = (entry: Dirent): boolean => entry.isDirectory();
 
-/** Deletes a run and corrects the links to the latest. Links inside are deleted, and what they lead to stays. */
+/** Deletes a run and repairs the `latest` links. Symlinks inside the run are removed, not followed. */
 export function removeRun(store: string, run: Pick<StoredRun, 'name'>): void {
   const folder = join(store, run.name);
-  // The plan goes last: without it, the rest of an interrupted deletion would no longer be known as a run.
+  // Delete test.json last, so that a partly deleted run is still recognized as a run.
   for (const name of readdirSync(folder)) if (name !== 'test.json') rmSync(join(folder, name), { recursive: true });
   rmSync(folder, { recursive: true });
   correctLinks(store, dirname(run.name));

@@ -1,12 +1,11 @@
-/** Reads a text file line by line in little memory, however long its lines are. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
 const chunkBytes = 2 ** 20;
-/** Characters. The rest of a longer line is dropped. */
+/** Lines are truncated to this many characters. */
 const longestLine = 2_000;
 
-/** Returns whether the file ended within `mostBytes`. */
+/** Reads a text file line by line in bounded memory. Returns whether the file ended within `maxBytes`. */
 export function readLines(path: string, mostBytes: number, take: (line: string) => void): boolean {
   const file = openSync(path, 'r');
   try {

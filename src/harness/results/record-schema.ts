@@ -1,4 +1,3 @@
-/** Tells records from other files, because their folders are carried between machines and versions. */
 import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
 import { upgradeCommand, upgradeFlags, upgradeSettings } from '../plan/aliases.ts';
@@ -75,7 +74,10 @@ function isInstant(text: string): boolean {
   return /^\d{4}-\d{2}-\d{2}T/.test(text) && !Number.isNaN(Date.parse(text));
 }
 
-/** Null for anything else, also for half of a record. */
+/**
+ * Parses a record. Returns null for anything else, including a truncated record. Records are validated because they are
+ * carried between machines and versions.
+ */
 export function recordIn(text: string): CommandRecord | null {
   try {
     const content: unknown = JSON.parse(text);

@@ -28,13 +28,13 @@ const refused = (files: { readonly [name: string]: string }): (() => unknown) =>
   return () => readRecording(folder, fakeCatalogue, 'harness');
 };
 
-it('says what a folder without a history lacks', () => {
+it('reports a run folder without a history', () => {
   expect(refused({ 'test.json': plan })).toThrow(
     `${folder} has no history.jsonl, so this run cannot be checked. ${again}`,
   );
 });
 
-it('points to the history that is left', () => {
+it('suggests analyzing the history file that remains', () => {
   expect(refused({ 'test.json': plan, 'history.edn': '' })).toThrow(
     `${again} To check only the history: harness analyze ${folder}/history.edn`,
   );

@@ -1,4 +1,4 @@
-/** Reads a run from its folder. An incomplete last line is ignored; any other malformed line is an error. */
+/** Reads a run from its folder. A torn last line is ignored; any other malformed line is an error. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { HistoryError, type RecordedFile, readRecordedFile } from 'knossos-ts';
@@ -12,7 +12,7 @@ import { type RunFolder, openRunFolder } from './store.ts';
 import { readStoredPlan, remedyFor } from './stored-plan.ts';
 
 /**
- * `source`: the configuration that replaces the stored one.
+ * Reads the plan and the history of a run. `source`, if given, replaces the stored configuration file.
  * @throws UsageError with the file, the line and what was expected there.
  */
 export function readRecording(
@@ -49,13 +49,11 @@ function realFolder(path: string): string {
   try {
     return realpathSync(path);
   } catch {
-    throw new UsageError(
-      `There is no run at ${path}. Give the folder of a run or a history file, or run harness test first.`,
-    );
+    throw new UsageError(`There is no run at ${path}. Pass a run folder or a history file, or run harness test first.`);
   }
 }
 
-/** Seconds of the set-up, from an earlier report of the run, because the history lacks them. */
+/** Returns the setup time in seconds from an earlier report of the run, because the history does not contain it. */
 function setupOf(folder: string): number {
   try {
     const { durations } = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')) as {

@@ -19,7 +19,7 @@ const record = (time: string): CommandRecord => ({
   skipped: [],
 });
 
-test('records are read back by time, without what is none', () => {
+test('records are read oldest first, and invalid files are skipped', () => {
   expect(readRecords(store)).toEqual([]);
   const [late, early] = [record('2026-11-21T02:00:00.000Z'), record('2026-11-20T02:00:00.000Z')];
   for (const one of [late, early]) writeRecord(store, one);

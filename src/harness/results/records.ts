@@ -1,6 +1,6 @@
 /**
- * The records of commands, in `store/records/`. They are small and stay when runs are deleted, so that a store can show how
- * the same plan went before.
+ * The records of commands, in `store/records/`. They are small and outlive deleted runs, so that reports can show
+ * earlier results of the same plan.
  */
 import { randomInt } from 'node:crypto';
 import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -10,10 +10,9 @@ import { recordIn } from './record-schema.ts';
 import { folderTime } from './store.ts';
 import { writeWhole } from './whole-file.ts';
 
-/** Where a store keeps them. */
 export const recordsFolder = (store: string): string => join(store, 'records');
 
-/** Differs between machines that begin in the same millisecond, because their records may be joined. */
+/** Returns a unique ID. The random suffix separates records that different machines create in the same millisecond. */
 export const newRecordId = (at: Date): string =>
   `${folderTime(at)}-${randomInt(16 ** 4)
     .toString(16)
@@ -22,24 +21,29 @@ export const newRecordId = (at: Date): string =>
 export const writeRecord = (store: string, record: CommandRecord): void =>
   writeWhole(join(recordsFolder(store), `${record.id}.json`), `${JSON.stringify(record)}\n`);
 
-/** By time. Skips what is no record of this or an older version. */
+/**
+ * Reads the records of a results folder, oldest first. Skips files that are not records of this or an older version.
+ */
 export const readRecords = (store: string, newest?: number): readonly CommandRecord[] =>
   recordsIn(recordsFolder(store), newest);
 
-/** How many cells a matrix still has to run. `--resume` goes on in the same record, so that the copy with fewer is newer. */
+/**
+ * The number of cells that a matrix has yet to run. `--resume` updates the same record, so the copy with fewer cells
+ * left is newer.
+ */
 export const cellsLeft = ({ matrix }: CommandRecord): number => matrix?.left.length ?? 0;
 
-/** When a record was last written or deleted, in milliseconds since 1970; 0 if there is none. */
+/** When a record was last written or deleted, in milliseconds since the Unix epoch. 0 if there are no records. */
 export const recordsChangedAt = (store: string): number =>
   statSync(recordsFolder(store), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-/** The records that lie directly in a folder, by time. `newest`: at most so many. */
+/** Reads the records directly inside a folder, oldest first. `newest` limits the result to that many recent records. */
 export const recordsIn = (path: string, newest: number = Infinity): readonly CommandRecord[] =>
   recordFiles(path)
     .slice(-newest)
     .flatMap((file) => recordAt(join(path, file)) ?? []);
 
-/** The names of the files, by time; none if the folder cannot be read. */
+/** Lists the names of the record files, oldest first. Empty if the folder cannot be read. */
 export function recordFiles(path: string): readonly string[] {
   try {
     return readdirSync(path, { withFileTypes: true })
@@ -51,12 +55,12 @@ export function recordFiles(path: string): readonly string[] {
   }
 }
 
-/** `path`: the folder in which they lie directly. */
+/** Deletes records. `path` is the folder that directly contains them. */
 export function removeRecords(path: string, ids: readonly string[]): void {
   for (const id of ids) rmSync(join(path, `${id}.json`), { force: true });
 }
 
-/** Null for a file that cannot be read, too: what somebody else left there must not cost a verdict. */
+/** Returns null if the file is invalid or unreadable. A stray file must not prevent a verdict. */
 function recordAt(path: string): CommandRecord | null {
   try {
     return recordIn(readFileSync(path, 'utf8'));

@@ -1,15 +1,16 @@
-/** Finds the runs in a store. */
 import { type Dirent, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface StoredRun {
-  /** `raft-register-partition/20261120T134502.123Z` */
+  /** The path within the results folder, such as `raft-register-partition/20261120T134502.123Z`. */
   readonly name: string;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly startedAt: number;
 }
 
-/** By time. Follows no links, so that nothing outside of the store is ever taken for a run. */
+/**
+ * Lists the runs, oldest first. Does not follow symlinks, so nothing outside the results folder is mistaken for a run.
+ */
 export const runFolders = (store: string): readonly StoredRun[] =>
   foldersIn(store)
     .flatMap((name) =>
@@ -20,7 +21,10 @@ export const runFolders = (store: string): readonly StoredRun[] =>
     )
     .toSorted((one, other) => one.startedAt - other.startedAt || (one.name < other.name ? -1 : 1));
 
-/** The path of the latest run: the link `latest`, or without it the newest folder. The former if there is no run. */
+/**
+ * Returns the path of the latest run: the `latest` link if it is valid, or else the newest folder. Returns the path of
+ * the link if there is no run.
+ */
 export function latestRun(store: string): string {
   const link = join(store, 'latest');
   return existsSync(link) && isLink(link) ? link : join(store, runFolders(store).at(-1)?.name ?? 'latest');
@@ -40,7 +44,7 @@ function entriesIn(path: string): readonly Dirent[] {
   }
 }
 
-/** Of the name of a folder, `20261120T134502.123Z`; null for any other name. */
+/** Parses a folder name such as `20261120T134502.123Z`. Returns null for any other name. */
 function timeOf(name: string): number | null {
   const parts = /^(\d{4})(\d{2})(\d{2}T\d{2})(\d{2})(\d{2}\.\d{3}Z)$/.exec(name);
   if (parts === null) return null;

@@ -1,4 +1,4 @@
-/** harness.log: what the harness did and when, with the error that ended the run. */
+/** Writes harness.log: a timestamped log of the phases and faults of a run, and of any error that ended it. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Progress } from '../drive/progress.ts';
@@ -11,13 +11,13 @@ export interface RunLog {
 
 export const silentLog: RunLog = { write: () => {}, follow: () => {} };
 
-/** `folder`: asked for each line, since a run may be renamed. */
+/** `folder` is called for every line, because a run may be renamed. */
 export function fileLog(folder: () => string): RunLog {
   const write = (text: string): void => {
     try {
       appendFileSync(join(folder(), 'harness.log'), `${new Date().toISOString()} ${text}\n`);
     } catch {
-      // The disk may be full, or the folder deleted. The journal reports that; a log is not worth a failure.
+      // The disk may be full or the folder deleted. The journal reports that, so ignore the error here.
     }
   };
   let last = '';

@@ -1,4 +1,6 @@
-/** The format of schedule.json: written for every run, and read by `--schedule`, also from files written by hand. */
+/**
+ * The format of schedule.json. Every run writes this file, and `--schedule` reads it. Users may also write it by hand.
+ */
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
@@ -12,11 +14,11 @@ import { openEnd } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, fault, mainPhaseStart } from './marks.ts';
 
 const instant = v.custom<Instant>((value) => Number.isFinite(value) && Number(value) >= 0, 'expected nanoseconds');
-const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected the name of a node');
+const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
 const timesFrom = v.optional(v.literal('main-phase', 'expected "main-phase"'));
 
-/** What `test.json` keeps of a schedule. */
+/** The schema of a schedule as stored in test.json. */
 export const plannedSchedule: v.GenericSchema<unknown, PlannedSchedule> = v.object({
   file: v.string(),
   timesFrom,
@@ -44,7 +46,7 @@ const schema = v.object({
         targets: v.optional(v.string()),
         nodes: v.optional(v.array(node)),
         begunAt: instant,
-        /** Null: until the end of the run. */
+        /** Null if the fault lasts until the end of the run. */
         endAt: v.nullish(instant),
       }),
     ),
@@ -56,8 +58,8 @@ const example =
   '{"timesFrom": "main-phase", "faults": [{"fault": {"kind": "kill", "nodes": ["n1"]}, "begunAt": 2000000000, "endAt": 3000000000}]}';
 
 /**
- * The faults of a run in the order of their starts. Times are nanoseconds since the start of the main phase; `endAt` is the
- * time of the order to heal.
+ * Formats the faults of a run, sorted by start time. Times are nanoseconds since the start of the main phase. `endAt`
+ * is when healing was requested.
  */
 export function formatSchedule(marks: readonly MarkEvent[]): string {
   const origin = mainPhaseStart(marks) ?? 0;
@@ -71,8 +73,8 @@ export function formatSchedule(marks: readonly MarkEvent[]): string {
 }
 
 /**
- * `hasLiveness`: whether the run has a liveness phase. That phase injects its own faults, so those in the file are left out;
- * otherwise they become ordinary faults.
+ * Reads a schedule file. If the run has a liveness phase (`hasLiveness`), the liveness faults in the file are skipped,
+ * because that phase injects its own. Otherwise they become ordinary faults.
  * @throws UsageError with the file and the problem.
  */
 export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedule {
@@ -85,7 +87,7 @@ export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedul
   const parsed = v.safeParse(schema, content);
   if (!parsed.success) {
     const [issue] = parsed.issues;
-    const place = v.getDotPath(issue) ?? 'all of it';
+    const place = v.getDotPath(issue) ?? 'top level';
     throw new UsageError(`${file} is not a schedule: ${place}: ${issue.message}. Example: ${example}`);
   }
   const faults = parsed.output.faults
@@ -101,13 +103,13 @@ export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedul
   return { file, ...(parsed.output.timesFrom === undefined ? {} : { timesFrom: parsed.output.timesFrom }), faults };
 }
 
-/** UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. The decoder drops the mark. */
+/** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */
 const decoded = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
 
-/** Finds mistakes that would leave the faults without any effect. Returns the rest of a sentence about the file. */
+/** Detects mistakes that would leave the faults without effect. The returned message follows the file name. */
 function problemOf(faults: readonly ScriptedFault[]): string | null {
-  if (faults.length === 0) return 'has only faults of a liveness phase. Leave out --liveness to inject them.';
+  if (faults.length === 0) return 'contains only faults of a liveness phase. Remove --liveness to inject them.';
   const reversed = faults.find(({ at, until }) => until < at);
   if (reversed !== undefined)
     return `has a ${reversed.fault.kind} that ends before it starts. endAt is a time like begunAt, not a duration.`;

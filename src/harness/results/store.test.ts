@@ -14,8 +14,8 @@ afterEach(() => rmSync(store, { recursive: true }));
 
 const at = new Date('2026-11-20T13:45:02.123Z');
 
-describe('the store', () => {
-  it('gives each run a folder by its time, and links to the latest', () => {
+describe('the results folder', () => {
+  it('names each run folder by its start time, and links to the latest', () => {
     const folder = createRunFolder(store, 'raft-register-kill', at, '{}');
     expect(folder.name).toBe('raft-register-kill/20261120T134502.123Z');
     expect(readlinkSync(join(store, 'latest'))).toBe('raft-register-kill/20261120T134502.123Z');
@@ -25,7 +25,7 @@ describe('the store', () => {
     expect(realpathSync(join(store, 'raft-register-kill/latest'))).toBe(realpathSync(folder.path));
   });
 
-  it('says what to do where no folder can be made', () => {
+  it('explains what to do if the folder cannot be created', () => {
     expect(() => createRunFolder('', 'a', at, '{}')).toThrow(
       '--store must be a folder, for example ./results; got an empty name.',
     );
@@ -55,13 +55,13 @@ describe('the store', () => {
     expect(realpathSync(join(store, 'latest'))).toBe(realpathSync(folder.path));
   });
 
-  it('leaves a run where it is if its place under the other name is taken', () => {
+  it('does not move a run if the new name is taken', () => {
     const [taken, run] = ['a', 'b'].map((name) => createRunFolder(store, name, at, `"${name}"`));
     expect(renameRun(store, run!, 'a')).toBe(run);
     expect(readFileSync(join(taken!.path, 'test.json'), 'utf8')).toBe('"a"');
   });
 
-  it('writes files whole, in new folders, and leaves no drafts', () => {
+  it('writes files atomically, creates their folders, and leaves no temporary files', () => {
     const folder = createRunFolder(store, 'a', at, '{}');
     folder.write('deep/file.txt', 'one');
     folder.write('deep/file.txt', 'two');
@@ -72,7 +72,7 @@ describe('the store', () => {
     expect(readFileSync(join(folder.path, 'lines.txt'), 'utf8')).toBe(`${lines.join('\n')}\n`);
   });
 
-  it('names a run so that every file system and shell can say it', () => {
+  it('gives runs names that are safe for file systems and shells', () => {
     const { plan } = fakeTest();
     expect(runName({ ...plan, nemeses: ['cut:first', 'kill'] })).toBe('ledger-scribble-cut.first+kill');
     expect(runName({ ...plan, nemeses: ['../a b'] })).toBe('ledger-scribble-.._a_b');

@@ -1,4 +1,7 @@
-/** The folders of runs: `store/<name>/<time>/`, and links to the latest. */
+/**
+ * The layout of the results folder: one folder per run at `store/<name>/<time>/`, and `latest` links to the newest
+ * runs.
+ */
 import { existsSync, mkdirSync, readdirSync, readlinkSync, renameSync, rmSync, rmdirSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
@@ -7,20 +10,23 @@ import { isLink, runFolders } from './run-folders.ts';
 import { type Content, makeFolder, writeWhole } from './whole-file.ts';
 
 export interface RunFolder {
-  /** Absolute or relative to the current folder, like the path of the store. */
+  /** Absolute or relative to the working directory, like the path of the results folder. */
   readonly path: string;
-  /** `raft-register-partition/20261120T134502.123Z` */
+  /** The path within the results folder, such as `raft-register-partition/20261120T134502.123Z`. */
   readonly name: string;
-  /** Throws a MachineError with the fix if there is no space, no permission, or the folder was deleted. */
+  /**
+   * Writes a file atomically. Throws a MachineError if the disk is full, permission is denied or the folder was
+   * deleted.
+   */
   write(path: string, content: Content): void;
 }
 
-/** ISO 8601 in its basic form, to the millisecond: `20261120T134502.123Z`. */
+/** Formats a time in the ISO 8601 basic format, with milliseconds: `20261120T134502.123Z`. */
 export const folderTime = (at: Date): string => at.toISOString().replaceAll(/[-:]/g, '');
 
 /**
- * Creates a new folder with test.json, and links to it. Runs that begin in the same millisecond get different folders.
- * Throws a UsageError and leaves nothing behind if the store cannot be written to.
+ * Creates a run folder with its test.json and points the `latest` links at it. Runs that start in the same millisecond
+ * get different folders. If the results folder is not writable, throws a UsageError and leaves nothing behind.
  */
 export function createRunFolder(store: string, name: string, at: Date, plan: string): RunFolder {
   makeStore(join(store, name), store);
@@ -39,19 +45,19 @@ export function createRunFolder(store: string, name: string, at: Date, plan: str
       throw refusal(error, store);
     }
   }
-  throw new HarnessError(`No free folder for a run in ${join(store, name)}.`);
+  throw new HarnessError(`Could not find an unused name for the run in ${join(store, name)}.`);
 }
 
 /**
- * Moves a run that has ended to the folder of another name, and corrects the links. Returns it unchanged if it cannot be
- * moved: a wrong name must not cost the verdict.
+ * Moves a finished run to another name and updates the links. Returns the run unchanged if it cannot be moved, because
+ * a wrong name must not prevent the verdict.
  */
 export function renameRun(store: string, run: RunFolder, name: string): RunFolder {
   const [old, time] = [dirname(run.name), basename(run.name)];
   const path = join(store, name, time);
   try {
     makeFolder(join(store, name));
-    // Another run may have begun in the same millisecond.
+    // Another run may have started in the same millisecond.
     if (existsSync(path)) return run;
     renameSync(run.path, path);
   } catch {
@@ -61,14 +67,14 @@ export function renameRun(store: string, run: RunFolder, name: string): RunFolde
     if (readlinkSync(join(store, 'latest')) === join(old, time)) link(join(store, 'latest'), join(name, time));
     for (const changed of [old, name]) linkToNewest(join(store, changed));
   } catch {
-    // Without its links, the run is still complete.
+    // The run is complete even without its links.
   }
   return openRunFolder(path, `${name}/${time}`, inStore(store));
 }
 
 /**
- * After a run was deleted: the links that led to it lead to the newest run that is left. `name`: the folder that the run was
- * in, which goes if it is empty.
+ * Points dangling `latest` links at the newest remaining run, after a run was deleted. `name` is the folder that
+ * contained the run; it is removed if it is empty.
  */
 export function correctLinks(store: string, name: string): void {
   const left = runFolders(store);
@@ -78,14 +84,14 @@ export function correctLinks(store: string, name: string): void {
   if (own.length === 0 && readdirSync(join(store, name)).length === 0) rmdirSync(join(store, name));
 }
 
-/** Only a link that leads nowhere is changed. */
+/** Repoints a dangling link, or removes it if there is no target. Valid links are left alone. */
 function relink(path: string, target: string | undefined): void {
   if (!isLink(path) || existsSync(path)) return;
   if (target === undefined) rmSync(path);
   else link(path, target);
 }
 
-/** Links to the newest runs, after some were copied in. */
+/** Points all `latest` links at the newest runs. Call it after copying runs in. */
 export function linkRuns(store: string): void {
   const runs = runFolders(store);
   for (const name of new Set(runs.map((run) => dirname(run.name)))) linkToNewest(join(store, name));
@@ -93,7 +99,7 @@ export function linkRuns(store: string): void {
   if (newest !== undefined) link(join(store, 'latest'), newest.name);
 }
 
-/** Removes the folder if no run is left in it. */
+/** Points the folder's `latest` link at its newest run, or removes the folder if it has no runs. */
 function linkToNewest(folder: string): void {
   const newest = readdirSync(folder)
     .filter((entry) => /^\d{8}T/.test(entry))
@@ -104,7 +110,7 @@ function linkToNewest(folder: string): void {
   rmdirSync(folder);
 }
 
-/** `place`: named in the message when nothing can be written. */
+/** Opens an existing run folder. `location` is used in the error message if a write fails. */
 export const openRunFolder = (path: string, name: string, place: Place): RunFolder => ({
   path,
   name,
@@ -118,7 +124,10 @@ export const openRunFolder = (path: string, name: string, place: Place): RunFold
   },
 });
 
-/** Throws a UsageError if the store cannot be created: a file in its place, missing permissions, a name that is too long. */
+/**
+ * Creates `path` in the results folder. Throws a UsageError if a file is in the way, permission is denied or the name
+ * is too long.
+ */
 function makeStore(path: string, store: string): void {
   if (store === '') throw new UsageError('--store must be a folder, for example ./results; got an empty name.');
   try {
@@ -145,8 +154,8 @@ function makeNew(path: string): boolean {
 }
 
 /**
- * Replaces the link in one step, if it can. Windows needs a privilege for symbolic links, and some file systems have none.
- * A run is complete without them, and `latestRun` still finds it.
+ * Replaces a symlink atomically, on a best-effort basis: Windows requires a privilege for symlinks, and some file
+ * systems have none. A run is complete without them, and `latestRun` still finds it.
  */
 function link(path: string, target: string): void {
   const draft = `${path}.${process.pid}`;
@@ -155,7 +164,7 @@ function link(path: string, target: string): void {
     symlinkSync(target, draft);
     renameSync(draft, path);
   } catch {
-    // A link that stayed would lead to an older run.
+    // Remove the old link, which would point at an older run.
     for (const stale of [draft, path]) if (isLink(stale)) rmSync(stale, { force: true });
   }
 }

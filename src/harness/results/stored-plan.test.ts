@@ -12,7 +12,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** As it was stored before there was a choice of weather, liveness and limits. */
+/** A plan from a version without network profiles, the liveness phase or node limits. */
 const plan = {
   system: 'raft',
   bug: null,
@@ -42,7 +42,7 @@ const stored = {
 const write = (content: unknown): void => writeFileSync(join(folder, 'test.json'), JSON.stringify(content));
 
 describe('a stored plan', () => {
-  test('of an older version gets defaults for what it lacks', () => {
+  test('from an older version gets defaults for missing fields', () => {
     write(stored);
     const added = { source: null, weather: {}, nodeLimits: { memory: null, cpus: null }, liveness: false };
     expect(readStoredPlan(folder)).toEqual({ ...stored, plan: { ...plan, ...added } });
@@ -51,24 +51,24 @@ describe('a stored plan', () => {
   test.each([
     ['another schema', { ...stored, schema: 2 }, 'schema: Invalid type: Expected 1 but received 2'],
     ['no nodes', { ...stored, plan: { ...plan, nodes: [] } }, 'plan.nodes: Invalid length'],
-    ['half a client', { ...stored, plan: { ...plan, concurrency: 1.5 } }, 'plan.concurrency: Invalid safe integer'],
+    [
+      'a fractional concurrency',
+      { ...stored, plan: { ...plan, concurrency: 1.5 } },
+      'plan.concurrency: Invalid safe integer',
+    ],
     ['no rate', { ...stored, plan: { ...plan, rate: 0 } }, 'plan.rate: Invalid value: Expected >0 but received 0'],
     ['a negative time', { ...stored, plan: { ...plan, timeLimit: -1 } }, 'plan.timeLimit: expected nanoseconds'],
-    [
-      'options in a list',
-      { ...stored, plan: { ...plan, systemOptions: [] } },
-      'systemOptions: expected values by name',
-    ],
-    ['an option of no kind', { ...stored, plan: { ...plan, workloadOptions: { keys: null } } }, 'workloadOptions.keys'],
+    ['options in a list', { ...stored, plan: { ...plan, systemOptions: [] } }, 'systemOptions: expected an object'],
+    ['a null option', { ...stored, plan: { ...plan, workloadOptions: { keys: null } } }, 'workloadOptions.keys'],
     ['a delay without an end', { ...stored, plan: { ...plan, weather: { delay: [1] } } }, 'plan.weather.delay'],
-    ['weather in a list', { ...stored, plan: { ...plan, weather: [] } }, 'plan.weather: expected values by name'],
-    ['nothing', null, 'all of it: Invalid type: Expected Object but received null'],
-  ])('with %s is refused, with the path of what is wrong', (_what, content, reason) => {
+    ['a network profile in a list', { ...stored, plan: { ...plan, weather: [] } }, 'plan.weather: expected an object'],
+    ['null as its content', null, 'top level: Invalid type: Expected Object but received null'],
+  ])('with %s is rejected, with the path of the invalid field', (_what, content, reason) => {
     write(content);
     expect(() => readStoredPlan(folder)).toThrow(reason);
   });
 
-  test('that is not there is a hint at what a run is', () => {
-    expect(() => readStoredPlan(folder)).toThrow('Give the folder of a run, for example store/latest.');
+  test('that is missing is reported with an example of a run folder', () => {
+    expect(() => readStoredPlan(folder)).toThrow('Pass a run folder, for example store/latest.');
   });
 });

@@ -1,4 +1,4 @@
-/** test.json: the whole plan of a run, to analyse or repeat it later. */
+/** Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -30,13 +30,13 @@ const count = (least: number) => v.pipe(v.number(), v.safeInteger(), v.minValue(
 /** Rejects arrays, which valibot accepts as records and as objects with only optional fields. */
 const byName = v.pipe(
   v.unknown(),
-  v.check((given) => !Array.isArray(given), 'expected values by name'),
+  v.check((given) => !Array.isArray(given), 'expected an object'),
 );
 const values = v.pipe(byName, v.record(v.string(), v.union([v.string(), number, v.boolean()])));
 const duration = v.custom<Duration>((value) => typeof value === 'number' && value >= 0, 'expected nanoseconds');
-const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected the name of a node');
+const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
-/** Optional, like `nodeLimits` and `liveness`, because plans of older versions lack it. */
+/** The network profile. Like `nodeLimits` and `liveness`, it is missing from the plans of older versions. */
 const weather = v.pipe(
   byName,
   v.partial(
@@ -100,20 +100,20 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   }),
 });
 
-/** `folder`: that of the run, or any other at the same depth of the results folder. */
+/** `folder` is the run's folder, or any other path at the same depth in the results folder. */
 export function formatStoredPlan({ plan, ...rest }: StoredPlan, folder: string): string {
   const file: PlanFile = { ...rest, plan: { ...plan, source: plan.source && storedSource(plan.source, folder) } };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
-/** What users can do if a part of the run is missing from the folder. */
+/** Returns advice for a run folder in which a file is missing or damaged. */
 export function remedyFor(folder: string): string {
   const history = ['history.jsonl', 'history.edn'].map((name) => join(folder, name)).find((file) => existsSync(file));
   const again = 'Copy the whole folder again, or repeat the run.';
   return history === undefined ? again : `${again} To check only the history: harness analyze ${history}`;
 }
 
-/** Throws a UsageError with the file and the problem. */
+/** Reads a run's test.json. Throws a UsageError that names the file and the problem. */
 export function readStoredPlan(folder: string): StoredPlan {
   const path = join(folder, 'test.json');
   let content: unknown;
@@ -122,9 +122,7 @@ export function readStoredPlan(folder: string): StoredPlan {
   } catch (error) {
     if (error instanceof SyntaxError)
       throw new UsageError(`${path} is damaged: ${error.message}. ${remedyFor(folder)}`, { cause: error });
-    throw new UsageError(
-      `Cannot read ${path}: ${messageOf(error)}. Give the folder of a run, for example store/latest.`,
-    );
+    throw new UsageError(`Cannot read ${path}: ${messageOf(error)}. Pass a run folder, for example store/latest.`);
   }
   const parsed = v.safeParse(schema, content);
   if (parsed.success) {
@@ -132,10 +130,10 @@ export function readStoredPlan(folder: string): StoredPlan {
     return { ...parsed.output, plan: { ...plan, source: plan.source && locatedSource(plan.source, folder) } };
   }
   const [issue] = parsed.issues;
-  throw new UsageError(`${path} is not the plan of a run: ${v.getDotPath(issue) ?? 'all of it'}: ${issue.message}.`);
+  throw new UsageError(`${path} is not a valid test plan: ${v.getDotPath(issue) ?? 'top level'}: ${issue.message}.`);
 }
 
-/** The user's file that the run needed; null if there was none, or if the plan cannot be read. */
+/** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
 export function sourceOfRun(folder: string): Source | null {
   try {
     return readStoredPlan(folder).plan.source;

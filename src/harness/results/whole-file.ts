@@ -2,10 +2,13 @@
 import { closeSync, existsSync, mkdirSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
-/** What a file is to contain: all of it, or its lines without their ends. */
+/** The content of a file: either all of it, or its lines without line terminators. */
 export type Content = string | Uint8Array | Iterable<string>;
 
-/** A crash may leave the draft behind, but never half of the file. */
+/**
+ * Writes to a temporary file and renames it. A crash may leave the temporary file behind, but never a partial file at
+ * `path`.
+ */
 export function writeWhole(path: string, content: Content): void {
   makeFolder(dirname(path));
   const draft = `${path}.${process.pid}.part`;
@@ -14,16 +17,16 @@ export function writeWhole(path: string, content: Content): void {
     else writeLines(draft, content);
     renameSync(draft, path);
   } catch (error) {
-    // On a full disk, the draft would only take space.
+    // Do not let the temporary file take up space on a full disk.
     rmSync(draft, { force: true });
     throw error;
   }
 }
 
-/** In characters. */
+/** The number of characters to buffer before each write. */
 const pieceLength = 1 << 20;
 
-/** Lines that together are longer than a string can be are written all the same. */
+/** Writes in chunks, so that the content may exceed the maximum string length. */
 function writeLines(path: string, lines: Iterable<string>): void {
   const file = openSync(path, 'w');
   try {
@@ -41,8 +44,8 @@ function writeLines(path: string, lines: Iterable<string>): void {
 }
 
 /**
- * Creates a folder and its parents, one by one, because Node's recursive mkdir never returns below some folders, for example
- * /proc. Throws the error of the file system.
+ * Creates a folder and its parents one at a time, because Node's recursive mkdir hangs below some folders, such as
+ * /proc. File system errors are passed on.
  */
 export function makeFolder(path: string): void {
   const missing = [];
@@ -50,7 +53,7 @@ export function makeFolder(path: string): void {
   for (const one of missing.length === 0 ? [resolve(path)] : missing) makeOne(one);
 }
 
-/** Another process may create the folder at the same time. A file in its place is an error. */
+/** Tolerates another process creating the folder concurrently. Throws if a file is in the way. */
 function makeOne(path: string): void {
   try {
     mkdirSync(path);

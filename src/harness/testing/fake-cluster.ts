@@ -1,4 +1,4 @@
-/** A cluster on virtual time that is one plain map: correct, unless a test says how it misbehaves. */
+/** A fake cluster on virtual time, backed by a single map. It is correct unless a test overrides its behavior. */
 import { Heap } from '../../core/heap.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeNames } from '../../core/ids.ts';
@@ -11,20 +11,20 @@ import type { Inspection } from '../../core/inspection.ts';
 import type { RequestBody } from '../../protocol/wire.ts';
 
 export interface FakeBehaviour {
-  /** Answers of the store; null: no answer. Default: a correct map. */
+  /** Handles a request. Returning null sends no response. Defaults to a correct map. */
   readonly serve?: (body: RequestBody, state: Map<string, Json>) => Json | null;
-  /** Whether the node refuses a request with a definite error. Default: it never does. */
+  /** Whether the node rejects a request with a definite error. Defaults to never. */
   readonly refuses?: (node: NodeId, now: Instant, active: readonly Fault[]) => boolean;
   readonly inspect?: (node: NodeId, now: Instant) => Result<Inspection>;
-  /** The values of a node. Default: those of the store. */
+  /** Returns a node's local value. Defaults to the value in the shared map. */
   readonly peek?: (node: NodeId, now: Instant) => Result<Json>;
   readonly begin?: (fault: Fault) => Result<string>;
   readonly end?: (id: FaultId) => Result<string>;
   readonly findings?: readonly Finding[];
-  /** The trace of a simulation. Default: none, as on real machines. */
+  /** The trace of a simulation. Defaults to none, as on real machines. */
   readonly trace?: NonNullable<ReturnType<Cluster['trace']>>;
   readonly troubles?: (now: Instant) => readonly string[];
-  /** Nothing happens in this time; all that was due in it does at its end. */
+  /** Simulates a stall: every event that is due in this interval fires at its end. */
   readonly standstill?: { readonly from: Instant; readonly to: Instant };
 }
 
@@ -35,12 +35,12 @@ export class FakeCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: World;
   readonly faults: Faults;
-  /** The faults that are active now. */
+  /** The currently active faults. */
   readonly active: Map<FaultId, Fault> = new Map();
   readonly #behaviour: FakeBehaviour;
   readonly #heap = new Heap<{ fire: (() => void) | null }>();
   readonly #state = new Map<string, Json>();
-  /** How many clients were connected at once. */
+  /** The maximum number of clients that were connected at once. */
   mostConnected = 0;
   readonly #connected = new Set<string>();
   readonly #timers = new Set<object>();
@@ -98,7 +98,7 @@ export class FakeCluster implements Cluster {
     for (let events = 0; !state.finished; events++) {
       const entry = this.#heap.nextAt;
       const next = this.#heap.pop();
-      if (next === undefined || events > 2_000_000) throw new Error('The fake cluster came to no end.');
+      if (next === undefined || events > 2_000_000) throw new Error('The fake cluster never finished.');
       this.#now = this.#behind(instant(entry));
       next.fire?.();
     }
@@ -109,7 +109,7 @@ export class FakeCluster implements Cluster {
     return standstill !== undefined && at >= standstill.from && at < standstill.to ? standstill.to : at;
   }
 
-  /** Timers of the harness that were neither cancelled nor have fired. */
+  /** The number of harness timers that have neither fired nor been canceled. */
   get waiting(): number {
     return this.#timers.size;
   }
@@ -149,7 +149,7 @@ const well = (node: NodeId): Result<Inspection> => ({
   value: { role: node === 'n1' ? 'leader' : 'follower', term: 1 },
 });
 
-/** A register per key. The answer is wrapped, so that null can be a value. */
+/** Implements one register per key. The response is wrapped in an array, so that null can be a value. */
 export function serve({ type, key, value }: RequestBody, state: Map<string, Json>): Json {
   const name = JSON.stringify(key);
   const current = state.get(name) ?? null;

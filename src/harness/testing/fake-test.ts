@@ -1,4 +1,4 @@
-/** A system, a workload and a nemesis that do the least, and tests made of them. */
+/** A minimal system, workload and nemesis, and test plans built from them. */
 import type { Generator } from '../../generators/generator.ts';
 import type { Workload } from '../../generators/workload.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
@@ -9,7 +9,7 @@ import type { Catalogue } from '../plan/catalogue.ts';
 import { type PlanRequest, expand } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
 
-/** One attempt at the home node; it waits for ever. */
+/** Sends one attempt to its home node and waits forever. */
 class PatientClient implements ClientMachine {
   readonly #home;
   #attempt = 0;

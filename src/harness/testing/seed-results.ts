@@ -1,6 +1,6 @@
 import type { SeedResult } from '../seed-result.ts';
 
-/** A seed that kept every promise, but for what is said. */
+/** Returns the result of a passing seed, with the given overrides. */
 export const seedResultOf = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
   seed,
   kind: 'valid',

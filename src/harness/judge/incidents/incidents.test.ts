@@ -205,7 +205,8 @@ it('tells crashes at the same moment once, with the place in the source and what
 });
 
 it('names the nodes that made no progress, and not those that were only healthy', async () => {
-  const text = 'With only n1, n2 healthy for 9 s, these never succeeded: write at n2. The last error: no leader.';
+  const text =
+    'With only n1, n2 healthy for 9 s, these operations never succeeded: write at n2. Last error: no leader.';
   const { incidents } = await incidentsOf(
     failures([], [], { findings: [{ kind: 'liveness', node: '', at: 9 * second, text }] }),
   );
