@@ -2,9 +2,8 @@
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
 import { duration } from '../wording.ts';
+import { faultClass, mark, meter } from './marks.ts';
 import { type Markup, html } from './markup.ts';
-import { faultClass, mark } from './marks.ts';
-import { meter } from './meter.ts';
 
 const maxRows = 100;
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { faultClass } from './marks.ts';
-import { marksStyle } from './style/signs.ts';
+import { marksStyle } from './style/marks.ts';
 
 const kinds = ['partition', 'kill', 'pause', 'clock', 'packets', 'disk', 'membership'];
 

@@ -31,3 +31,12 @@ const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
 /** Returns the CSS class that sets the color of an operation type. */
 export const functionClass = (f: string): string => `t-${functions.has(f) ? f : 'other'}`;
+
+const meterWidth = 60;
+
+/** Renders a bar for the fraction `part / whole`. It is hidden from screen readers, because the adjacent text has the numbers. */
+export const meter = (part: number, whole: number): Markup =>
+  html`<svg class="meter" viewBox="0 0 ${meterWidth} 6" aria-hidden="true">
+    <rect class="track" width="${meterWidth}" height="6" rx="3" />
+    <rect class="part" width="${whole === 0 ? 0 : Math.round((meterWidth * part) / whole)}" height="6" rx="3" />
+  </svg>`;

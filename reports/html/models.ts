@@ -4,9 +4,8 @@ import type { Distribution, ModelReport, RunReport } from '../../src/report/run-
 import { incidentsOf } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
 import { clip, deltaText, duration, modelTitle, standingOf } from '../wording.ts';
+import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
-import { type Tone, mark } from './marks.ts';
-import { meter } from './meter.ts';
 
 /** Returns false if only the claimed models were checked, since the top of the page already shows them. */
 export const hasModels = ({ consistency }: RunReport): boolean => consistency !== undefined;

@@ -13,11 +13,10 @@ import {
   weakerClaim,
   valid,
   violated,
+  type Fixture,
 } from '../testing/runs.ts';
-import type { Fixture } from '../testing/runs.ts';
 import { type StrictElement, byClass, elements, parseStrictly, textOf } from '../testing/strict-html.ts';
-import { pageScript } from './page-script.ts';
-import { page } from './page.ts';
+import { pageScript, page } from './page.ts';
 
 const read = ({ run, history }: Fixture): StrictElement => parseStrictly(page(run, history));
 const named = (root: StrictElement, name: string): readonly StrictElement[] =>

@@ -3,18 +3,21 @@ import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type RunOperations, runOperations } from '../operations/run-operations.ts';
 import { day, versionText } from '../wording.ts';
+import { readBundle } from './read-bundle.ts';
 import { coverageSection, errorsSection, hasErrors, hasGaps } from './checks.ts';
-import { hasIncidents, incidentsSection, incidentsTitle } from './incidents/section.ts';
-import { hasModels, modelsSection } from './models.ts';
 import { renderDocument } from './document.ts';
 import { facts } from './facts.ts';
 import { faultsSection } from './faults.ts';
-import { verdictSection, verdictTone, verdictLabel } from './head.ts';
+import { verdictSection, verdictTone, verdictLabel } from './verdict-section.ts';
+import { hasIncidents, incidentsSection, incidentsTitle } from './incidents/section.ts';
 import { type Markup, html } from './markup.ts';
+import { hasModels, modelsSection } from './models.ts';
 import { operationsSection } from './operations.ts';
-import { pageScript } from './page-script.ts';
 import { plotsSection } from './plots.ts';
 import { stylesheet } from './style/stylesheet.ts';
+
+/** The bundled page script. */
+export const pageScript: string = readBundle(new URL('./client-bundle.js', import.meta.url));
 
 export function page(run: RunReport, history: readonly HistoryEvent[]): string {
   const { plan } = run;

@@ -1,7 +1,7 @@
 /** The plots section. The page script draws the plots from the operations that the page embeds for its list. */
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
-import { latencyCaption, quantilesCaption, rateCaption } from '../plots/findings.ts';
+import { latencyCaption, quantilesCaption, rateCaption } from '../plots/captions.ts';
 import { type Outline, type PlottedRun, type TimeSpan, plottedRun } from '../plots/plotted-run.ts';
 import { quantilesIn, ratesIn } from '../plots/summary.ts';
 import { clip, moment } from '../wording.ts';

@@ -1,9 +1,10 @@
+import type { Operation } from 'knossos-ts';
 import { expect, test } from 'vitest';
-import type { RoleChange } from '../../src/report/incident.ts';
+import type { RoleChange, Incident } from '../../src/report/incident.ts';
 import { kill, partition } from '../testing/faults.ts';
 import { valid } from '../testing/runs.ts';
 import { writtenHistory } from '../testing/written-history.ts';
-import { runOperations } from './run-operations.ts';
+import { runOperations, findMarks } from './run-operations.ts';
 
 const change = (at: number, node: string, role: string, leads: boolean): RoleChange => ({
   at: at * 1e9,
@@ -45,5 +46,40 @@ test('includes errors, faults and leaders, with times in seconds', () => {
       { from: 6, to: 8, node: 'n2', role: 'leader', term: 6 },
       { from: 8, to: null, node: 'n2', role: 'leader', term: 8 },
     ],
+  });
+});
+
+const { operations } = writtenHistory([
+  { process: 1, f: 'write', key: 'x', input: 1, from: 1, to: 2 },
+  { process: 1, f: 'write', key: 'x', input: 2, from: 3, to: 4 },
+  { process: 2, f: 'read', key: 'x', output: 1, from: 5, to: 6 },
+  { process: 2, f: 'read', key: 'x', output: 7, from: 7, to: 8 },
+  { process: 2, f: 'read', key: 'x', output: 2, from: 9, to: 10 },
+]);
+const [, , stale, thinAir] = operations as [Operation, Operation, Operation, Operation];
+
+const about: Omit<Incident, 'evidence'> = {
+  sentence: '',
+  models: [],
+  promised: true,
+  window: { from: 0, to: 0 },
+  quiet: [],
+  keys: [],
+  keyCount: 0,
+  nodes: [],
+  faults: [],
+  log: [],
+  logLeftOut: 0,
+};
+
+test('every impossible operation of an incident is marked, and every stale read', () => {
+  const evidence = { operations, impossible: stale.id, alsoImpossible: [thinAir], reasons: [], verified: true };
+  const incidents: readonly Incident[] = [
+    { ...about, evidence: { kind: 'cycle', ...evidence } },
+    { ...about, evidence: { kind: 'crash', text: 'out of memory', line: null } },
+  ];
+  expect(findMarks({ ...valid().run, incidents }, operations)).toEqual({
+    impossible: new Set([stale.id, thinAir.id]),
+    stale: new Set([stale.id]),
   });
 });

@@ -1,10 +1,10 @@
 /** Collects the operations of a run for its page, together with the faults and leaders. */
-import { type HistoryEvent, type Operation, operationsIn, printable } from 'knossos-ts';
+import { type HistoryEvent, type Operation, operationsIn, printable, staleReads } from 'knossos-ts';
 import type { RoleChange } from '../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
+import { incidentsOf } from '../incidents.ts';
 import { clip, faultName } from '../wording.ts';
-import { type OperationColumns, toColumns, plainName } from './columns.ts';
-import { findMarks } from './marks.ts';
+import { type OperationColumns, toColumns, plainName, type Marks } from './columns.ts';
 
 export interface RunOperations {
   readonly operations: OperationColumns;
@@ -95,3 +95,13 @@ function leaderSpans(roles: readonly RoleChange[]): readonly LeaderSpan[] {
   for (const node of open.keys()) end(node, null);
   return leaders.toSorted((one, other) => one.from - other.from);
 }
+
+/** Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. */
+export const findMarks = (run: RunReport, operations: readonly Operation[]): Marks => ({
+  impossible: new Set(
+    incidentsOf(run).flatMap(({ evidence }) =>
+      'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
+    ),
+  ),
+  stale: new Set(staleReads(operations).map(({ operation }) => operation.id)),
+});

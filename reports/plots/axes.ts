@@ -1,7 +1,7 @@
 /** The axes of the plots: a shared time axis and a logarithmic latency axis. */
 import type { Scale, ScaleOptions, Tick } from 'chart.js';
 import type { OperationColumns } from '../operations/columns.ts';
-import { type Appearance, colour, tickStyle } from './look.ts';
+import { type Appearance, colour, tickStyle } from './appearance.ts';
 import type { TimeSpan } from './plotted-run.ts';
 
 /**

@@ -1,10 +1,9 @@
 /** The parts shared by all plots: the time axis, the annotations and the legend. */
 import type { ChartConfiguration, ChartDataset, ChartOptions, LegendItem, ScaleOptions } from 'chart.js';
+import { annotationRows, rowHeight, rowsAxis, annotationsPlugin } from './annotations.ts';
 import { timeAxis } from './axes.ts';
-import { type Appearance, colour, faultColour } from './look.ts';
+import { type Appearance, colour, faultColour } from './appearance.ts';
 import type { PlottedRun, TimeSpan } from './plotted-run.ts';
-import { annotationRows } from './surroundings.ts';
-import { rowHeight, rowsAxis, annotationsPlugin } from './surroundings-plugin.ts';
 
 /** The time range and appearance of a plot. */
 export interface View extends TimeSpan {

@@ -1,9 +1,9 @@
 /** The scatter plot of the latency of every operation. */
 import { flags, outcomes } from '../operations/columns.ts';
 import { latencyAxis, latencyRange } from './axes.ts';
-import { downsample } from './distinct-spots.ts';
+import { downsample } from './downsample.ts';
 import { type Contents, type LegendEntry, type Plot, type View, plot } from './frame.ts';
-import { type Appearance, colour, plottedFunctions, outcomeNames, outcomeShapes } from './look.ts';
+import { type Appearance, colour, plottedFunctions, outcomeNames, outcomeShapes } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
 
 /** A point in the plot. */

@@ -1,7 +1,7 @@
 /** The plot of latency quantiles of successful operations. */
 import { latencyAxis, latencyRange } from './axes.ts';
 import { type LegendEntry, type Plot, type View, plot } from './frame.ts';
-import { colour } from './look.ts';
+import { colour } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
 import { quantilesIn, steps } from './summary.ts';
 

@@ -12,7 +12,7 @@ import {
   outcomeDashes,
   outcomeNames,
   tickStyle,
-} from './look.ts';
+} from './appearance.ts';
 import type { PlottedRun, Summary } from './plotted-run.ts';
 import { ratesIn, steps } from './summary.ts';
 

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TimeSpan } from './plotted-run.ts';
-import { quantilesIn, ratesIn } from './summary.ts';
+import { quantilesIn, ratesIn, bucketWidth, bucketLocator, bucketEdges } from './summary.ts';
 import { plotted, read, write } from './testing/plotted.ts';
-import { bucketWidth, bucketLocator, bucketEdges } from './time-edges.ts';
 
 const whole: TimeSpan = { from: 0, to: 10 };
 const seconds = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10];

@@ -1,8 +1,7 @@
-/** Computes operation counts, availability and latency quantiles per time bucket. */
+/** Divides a time range into buckets, and computes operation counts, availability and latency quantiles per bucket. */
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
-import { lowerBound } from '../operations/first-from.ts';
+import { lowerBound } from '../operations/lower-bound.ts';
 import type { Edges, PlottedRun, Summary, TimeSpan } from './plotted-run.ts';
-import { bucketWidth, bucketLocator, bucketEdges } from './time-edges.ts';
 
 export const quantiles = [0.5, 0.95, 0.99, 1] as const;
 
@@ -113,3 +112,47 @@ export const quantile = (sorted: Float64Array, fraction: number): number | null 
 /** Returns the points of a step line that is constant within each bucket. NaN leaves a gap. */
 export const steps = (edges: Edges, values: readonly (number | null)[]): { readonly x: number; readonly y: number }[] =>
   values.flatMap((value, bucket) => [edges[bucket], edges[bucket + 1]].map((x) => ({ x: x ?? NaN, y: value ?? NaN })));
+
+const [minOperations, maxBuckets] = [20, 125] as const;
+
+/** Absorbs floating-point error in values that should be round. */
+const tolerance = 1e-9;
+
+/**
+ * Returns a round bucket width in seconds, such that most buckets have enough operations for a quantile and none is too
+ * narrow to see.
+ */
+export function bucketWidth({ from, to }: TimeSpan, operations: number): number {
+  const minWidth = (to - from) * Math.max(1 / maxBuckets, minOperations / Math.max(operations, minOperations));
+  const power = Math.floor(Math.log10(minWidth));
+  const factor = [1, 2, 5].find((one) => Number(`${one}e${power}`) >= minWidth * (1 - tolerance));
+  return Number(factor === undefined ? `1e${power + 1}` : `${factor}e${power}`);
+}
+
+/**
+ * Returns the bucket edges for a range. Buckets start at multiples of their width, so that their contents do not change
+ * while panning. Only the last bucket of the run, which ends at `end`, may be up to half a width shorter or longer.
+ */
+export function bucketEdges({ from, to }: TimeSpan, end: number, width: number): Edges {
+  const first = Math.floor(from / width + tolerance);
+  const length = Math.max(1, Math.ceil(to / width - (to < end ? tolerance : 0.5)) - first);
+  const edges = Array.from({ length: length + 1 }, (_, bucket) => Number(((first + bucket) * width).toPrecision(12)));
+  if (to >= end) edges[length] = end;
+  return edges;
+}
+
+/**
+ * Returns a function that maps a time to a fractional bucket index: 3.25 is a quarter of the way through bucket 3. The
+ * result is negative before the first bucket, and at least the number of buckets after the last.
+ */
+export function bucketLocator(edges: Edges): (time: number) => number {
+  const last = edges.length - 2;
+  const start = edges[0] as number;
+  const width = (edges[1] as number) - start;
+  const lastStart = edges[last] as number;
+  const lastWidth = (edges[last + 1] as number) - lastStart;
+  return (time) => {
+    const position = (time - start) / width + tolerance;
+    return position < last ? position : last + (time - lastStart) / lastWidth + tolerance;
+  };
+}

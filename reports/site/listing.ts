@@ -1,7 +1,7 @@
 /** The data of the index page: the recorded commands, newest first, and how each result changed. */
 import { type Change, changesOf } from '../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
-import { verdictTone, verdictLabel } from '../html/head.ts';
+import { verdictTone, verdictLabel } from '../html/verdict-section.ts';
 import type { Tone } from '../html/marks.ts';
 import { notRunIn } from '../rows/gaps.ts';
 

@@ -1,13 +1,16 @@
 /** Renders the index page of a results folder: the current status of each plan, its trends, and all results. */
+import { readBundle } from '../html/read-bundle.ts';
 import { renderDocument } from '../html/document.ts';
 import { html } from '../html/markup.ts';
-import { type Listing } from './listing.ts';
-import { pageScript } from './page-script.ts';
+import type { Listing } from './listing.ts';
 import { results } from './results.ts';
 import { running } from './running.ts';
-import { recentPlans, needingAttention, statusSection } from './standing.ts';
+import { recentPlans, needingAttention, statusSection } from './status.ts';
 import { stylesheet } from './style.ts';
 import { trends } from './trends.ts';
+
+/** The bundled page script. */
+export const pageScript: string = readBundle(new URL('./client-bundle.js', import.meta.url));
 
 export interface IndexPage {
   readonly listing: Listing;

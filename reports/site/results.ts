@@ -1,15 +1,16 @@
-/** The results section: all results by day, newest first. */
+/**
+ * The results section: all results by day, newest first. A matrix is shown as a grid with a row per system and option
+ * set, and a column per nemesis.
+ */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
-import type { CommandRecord } from '../../src/report/run-summary.ts';
+import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
+import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
-import { mark } from '../html/marks.ts';
 import { sentenceOf } from '../rows/brief.ts';
 import { groupsOf, notRunIn } from '../rows/gaps.ts';
 import { day, duration, seedsText, versionText } from '../wording.ts';
-import { changeBadge } from './change-mark.ts';
+import { changeBadge } from './change-badge.ts';
 import { filterBar, filterAttributes } from './filter.ts';
-import { grid } from './grid.ts';
-import { groupBy } from './grouped.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
 
 export function results(listing: Listing): Markup {
@@ -163,4 +164,79 @@ function formatElapsed(seconds: number): string {
   const minutes = Math.round(seconds / 60);
   if (seconds < 100) return duration(seconds * 1e9);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+/** Formats a row heading: `raft` or `quorum (read=1), counter`. */
+const formatSystem = ({ system, set, workload }: RunSummary): string =>
+  `${system}${set === '' ? '' : ` (${set})`}${workload === 'register' ? '' : `, ${workload}`}`;
+
+export function grid(rows: readonly ListedRow[], label: string): Markup {
+  const nemeses = [...new Set(rows.map(({ row }) => row.nemesis))];
+  const systems = groupBy(rows, ({ row }) => formatSystem(row));
+  return html`<div class="scroll" role="region" aria-label="${label}" tabindex="0">
+    <table class="grid">
+      <thead>
+        <tr>
+          <th scope="col">System</th>
+          ${nemeses.map((nemesis) => html`<th scope="col">${swatch(nemesis)}${nemesisTitle(nemesis)}</th>`)}
+        </tr>
+      </thead>
+      <tbody>
+        ${[...systems].map(
+          ([system, cells]) =>
+            html`<tr>
+              <th scope="row">${system}</th>
+              ${nemeses.map((nemesis) =>
+                cell(
+                  nemesis,
+                  cells.filter(({ row }) => row.nemesis === nemesis),
+                ),
+              )}
+            </tr>`,
+        )}
+      </tbody>
+    </table>
+  </div>`;
+}
+
+const nemesisTitle = (nemesis: string): string => (nemesis === 'none' ? 'no faults' : nemesis);
+
+const swatch = (nemesis: string): Content =>
+  nemesis !== 'none' &&
+  html`<span class="swatch ${faultClass(nemesis.replace(/[:,].*$/s, ''))}" aria-hidden="true"></span>`;
+
+/** Renders one grid cell, which may be empty. A planted bug and its control run share a cell. */
+function cell(nemesis: string, found: readonly ListedRow[]): Markup {
+  return html`<td data-label="${nemesisTitle(nemesis)}">
+    ${found.length === 0 ? html`<span class="none">not run</span>` : found.map(gridResult)}
+  </td>`;
+}
+
+function gridResult(one: ListedRow): Markup {
+  const { row, tone, page } = one;
+  const { served, recovery } = row.figures;
+  const figures = [
+    ...(served.all === 0 ? [] : [`availability ${formatPercent(served.ok, served.all)}`]),
+    ...(recovery === null ? [] : [`recovery ${duration(recovery)}`]),
+  ];
+  return html`<div class="result ${tone}" ${filterAttributes(one)}>
+    <p>
+      ${mark(tone)}<span
+        >${page === null ? row.brief : html`<a href="${page}">${row.brief}</a>`} ${changeBadge(one.change)}</span
+      >
+    </p>
+    ${row.bug !== null && html`<small>bug ${row.bug}</small>`}
+    <small>${figures.map((figure) => html`<span>${figure}</span> `)}</small>
+  </div>`;
+}
+
+/** Groups items by key, in order of first appearance. */
+function groupBy<Key, Item>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
+  const groups = new Map<Key, Item[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
 }

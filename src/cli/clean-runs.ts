@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildListing } from '../../reports/site/listing.ts';
-import { latestPerPlan } from '../../reports/site/standing.ts';
+import { latestPerPlan } from '../../reports/site/status.ts';
 import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';

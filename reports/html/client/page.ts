@@ -1,11 +1,12 @@
+import type { RunOperations } from '../../operations/run-operations.ts';
+import { unpack } from '../../operations/unpack.ts';
 import { enableCopyButtons } from './copy-buttons.ts';
-import type { PageElement, PageWindow } from './dom.ts';
+import type { PageElement, PageWindow, PageDocument } from './dom.ts';
 import type { Tooltip } from './drawing/drawing.ts';
 import { followLinks } from './go-to.ts';
 import { IncidentView } from './incident-view.ts';
-import { listOperations } from './operations/list-operations.ts';
-import { showPlots } from './plots/show-plots.ts';
-import { loadOperations } from './run-data.ts';
+import { listOperations } from './operations/operations-view.ts';
+import { showPlots } from './plots/plots-view.ts';
 import { applyTheme } from './theme.ts';
 
 /** Initializes the page: theme, tooltips, Copy buttons, incidents, operations and plots. */
@@ -67,4 +68,10 @@ export class Page {
     tooltip.style.setProperty('left', `${left}px`);
     tooltip.style.setProperty('top', `${below ? at.bottom + 8 : Math.max(8, at.top - height - 8)}px`);
   }
+}
+
+/** Unpacks the operations embedded in the page. Returns null if there are none or the browser cannot unpack them. */
+async function loadOperations(document: PageDocument): Promise<RunOperations | null> {
+  const packed = document.querySelector('[data-run]')?.textContent ?? '';
+  return packed === '' || typeof DecompressionStream === 'undefined' ? null : unpack(packed);
 }

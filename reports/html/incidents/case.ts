@@ -7,13 +7,11 @@ import { formatCount } from '../../../src/core/format.ts';
 import type { Evidence, Incident, OperationEvidence } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { call, moment } from '../../wording.ts';
-import { type Content, type Markup, dataElement, html } from '../markup.ts';
 import { functionClass } from '../marks.ts';
-import { orderCards } from '../order.ts';
-import { drawnOperations, operationLabeler } from './operation-lanes.ts';
-import { counterexampleDetails } from './proof.ts';
-import { numberReasons } from './reasons.ts';
-import { buildScene } from './scene-of.ts';
+import { type Content, type Markup, dataElement, html } from '../markup.ts';
+import { orderCards, counterexampleDetails } from './counterexample.ts';
+import { drawnOperations, operationLabeler, numberReasons } from './operation-lanes.ts';
+import { buildScene } from './build-scene.ts';
 
 const maxReasons = 24;
 

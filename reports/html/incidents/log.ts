@@ -6,7 +6,7 @@ import { faultsOf } from '../../incidents.ts';
 import { call, clip, moment, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
-import { reportsLostRecords } from './last-change.ts';
+import { reportsLostRecords } from './context.ts';
 
 const maxLineLength = 400;
 

@@ -3,10 +3,9 @@ import { type Operation, printable } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
 import { call, clip, duration, moment, shownKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
-import { numberReasons } from './reasons.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 
-export const maxOperations = 24;
+const maxOperations = 24;
 const maxWithOtherKeys = 8;
 /**
  * Further impossible operations are drawn up to this number, and only if they start within this fraction of the
@@ -133,4 +132,22 @@ export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
 function formatGap({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {
   const gap = (byId.get(after)?.invokedAt ?? 0) - (byId.get(before)?.completedAt ?? Infinity);
   return rule === 'real-time' && gap > 0 ? `${duration(gap)} earlier` : '';
+}
+
+export interface NumberedReason extends Reason {
+  readonly number: number;
+}
+
+/** Numbers the ordering constraints of an incident. Constraints on the same two operations are merged into one. */
+export function numberReasons(reasons: readonly Reason[]): readonly NumberedReason[] {
+  const pairs = new Map<string, Reason>();
+  for (const reason of reasons) {
+    const pair = `${reason.before} ${reason.after}`;
+    const known = pairs.get(pair);
+    const why = clip(reason.why, 400);
+    // Prefer any other rule to reads-from, which explains least about why a read is illegal.
+    const rule = known === undefined || known.rule === 'reads-from' ? reason.rule : known.rule;
+    pairs.set(pair, { ...reason, rule, why: known === undefined ? why : `${known.why} ${why}` });
+  }
+  return [...pairs.values()].map((reason, index) => ({ ...reason, number: index + 1 }));
 }

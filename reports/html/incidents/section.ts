@@ -9,10 +9,10 @@ import { incidentsOf } from '../../incidents.ts';
 import { clip, modelTitle, moment, shown, shownKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
-import { incidentContext } from './circumstances.ts';
+import { incidentContext } from './context.ts';
 import { nodeLog } from './log.ts';
 
-const limits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
+const sectionLimits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
 export const hasIncidents = (run: RunReport): boolean => incidentsOf(run).length > 0;
 
@@ -22,9 +22,9 @@ export const incidentsTitle = (run: RunReport): string =>
 
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
   const all = incidentsOf(run);
-  const [first, ...others] = all.slice(0, limits.incidents);
+  const [first, ...others] = all.slice(0, sectionLimits.incidents);
   if (first === undefined) return null;
-  const left = all.length - limits.incidents;
+  const left = all.length - sectionLimits.incidents;
   return html`<section id="incidents" aria-labelledby="incidents-title">
     <div class="section-head">
       <div>
@@ -33,14 +33,15 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
       </div>
     </div>
     <article class="card" data-incident aria-label="${formatTitle(first)}">
-      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`} ${body(first, run, history, limits.log)}
+      ${!first.promised && html`<p class="sentence">${first.sentence}</p>`}
+      ${body(first, run, history, sectionLimits.log)}
     </article>
     ${others.map(
       (incident) =>
         html`<details class="card other" data-incident>
           <summary><b>${formatTitle(incident)}</b> <span>${clip(incident.sentence, 400)}</span></summary>
           <article aria-label="${formatTitle(incident)}">
-            ${incidentContext(incident, run)} ${body(incident, run, history, limits.logOfOthers)}
+            ${incidentContext(incident, run)} ${body(incident, run, history, sectionLimits.logOfOthers)}
           </article>
         </details>`,
     )}
@@ -79,7 +80,7 @@ function otherKeys(incident: Incident, { models }: RunReport): readonly Incident
     .filter(({ model }) => incident.models.includes(model))
     .flatMap(({ counterexamples }) => counterexamples)
     .filter(({ key }) => own.has(valueId(key)))
-    .slice(0, limits.cases - 1)
+    .slice(0, sectionLimits.cases - 1)
     .map((counterexample) => ({ ...incident, evidence: keyEvidence(counterexample) }));
 }
 

@@ -1,5 +1,5 @@
 /** Incident drawings: operations and nodes as bars on a timeline. */
-import { sizes } from '../client/drawing/texts.ts';
+import { sizes } from '../client/drawing/labels.ts';
 
 const css = String.raw;
 

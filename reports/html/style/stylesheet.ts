@@ -1,11 +1,11 @@
 /** The complete stylesheet of the page of a run. */
 import { baseStyle } from './base.ts';
 import { frameStyle } from './frame.ts';
-import { headStyle } from './head.ts';
+import { verdictStyle } from './verdict.ts';
 import { drawingStyle } from './drawing.ts';
 import { nodeLogStyle } from './node-log.ts';
 import { palette } from './palette.ts';
-import { marksStyle } from './signs.ts';
+import { marksStyle } from './marks.ts';
 import { incidentsStyle } from './incidents.ts';
 import { operationsStyle } from './operations.ts';
 import { plotsStyle } from './plots.ts';
@@ -16,7 +16,7 @@ export const stylesheet: string = [
   baseStyle,
   marksStyle,
   frameStyle,
-  headStyle,
+  verdictStyle,
   incidentsStyle,
   drawingStyle,
   nodeLogStyle,

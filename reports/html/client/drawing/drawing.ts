@@ -1,9 +1,8 @@
 /** Draws the scene of an incident as SVG. All text is set through textContent. */
 import type { Item, Scene } from '../../incidents/scene.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
-import { layOut } from './layout.ts';
-import type { Picture, PlacedArrow, PlacedBar, PlacedFault } from './picture.ts';
-import type { PlacedText, TextStyle } from './texts.ts';
+import type { PlacedText, TextStyle } from './labels.ts';
+import { layOut, type Picture, type PlacedArrow, type PlacedBar, type PlacedFault } from './layout.ts';
 
 /** Shows `lines` in a tooltip while `element` is hovered or focused. */
 export type Tooltip = (element: PageElement, lines: readonly string[]) => void;

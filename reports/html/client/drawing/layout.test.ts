@@ -1,12 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { incidentRuns } from '../../../testing/fixtures.ts';
 import { hostile } from '../../../testing/hostile.ts';
+import { buildScene } from '../../incidents/build-scene.ts';
 import type { Scene } from '../../incidents/scene.ts';
-import { buildScene } from '../../incidents/scene-of.ts';
-import { layOut } from './layout.ts';
-import type { Box } from './occupied.ts';
-import type { Picture } from './picture.ts';
-import { type Measure, textBox, sizes } from './texts.ts';
+import { type Box, type Measure, textBox, sizes } from './labels.ts';
+import { layOut, type Picture } from './layout.ts';
 
 const measure: Measure = (text, style) => text.length * sizes[style] * 0.6;
 const widths = [1118, 702, 352];

@@ -1,6 +1,6 @@
 /** Finds the clients that had an operation in flight at any time of the run. */
 import type { OperationColumns } from '../../../operations/columns.ts';
-import { lowerBound } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { Row } from './rows.ts';
 
 /** The maximum number of clients that fit side by side. */

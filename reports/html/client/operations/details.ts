@@ -1,7 +1,7 @@
-import type { RunOperations } from '../../../operations/run-operations.ts';
+/** Describes operations for the list and the plots. */
+import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
+import type { RunOperations, LeaderSpan } from '../../../operations/run-operations.ts';
 import { duration } from '../../../wording.ts';
-import { leadersAt } from './leaders-at.ts';
-import { displayOutcome } from './outcome.ts';
 
 /** Describes an operation in full, including the details that do not fit in its row. */
 export function describeOperation({ operations, leaders, faults }: RunOperations, index: number): string {
@@ -25,3 +25,22 @@ export function describeOperation({ operations, leaders, faults }: RunOperations
     ...(active.length === 0 ? [] : [`during ${active.join(' and ')}`]),
   ].join(' · ');
 }
+
+export interface ShownOutcome {
+  readonly mark: 'ok' | 'fail' | 'info' | 'stale' | 'impossible';
+  readonly label: string;
+}
+
+const outcomeLabels = { ok: 'ok', fail: 'failed', info: 'indeterminate' } as const;
+
+export function displayOutcome({ type, marked }: OperationColumns, index: number): ShownOutcome {
+  const outcome = outcomes[type[index] as number] ?? 'info';
+  const flagged = marked[index] as number;
+  if ((flagged & flags.impossible) !== 0) return { mark: 'impossible', label: 'impossible' };
+  if ((flagged & flags.stale) !== 0) return { mark: 'stale', label: 'stale' };
+  return { mark: outcome, label: outcomeLabels[outcome] };
+}
+
+/** Returns the nodes that considered themselves leader at `time`. */
+export const leadersAt = (leaders: readonly LeaderSpan[], time: number): readonly LeaderSpan[] =>
+  leaders.filter(({ from, to }) => from <= time && time < (to ?? Infinity));

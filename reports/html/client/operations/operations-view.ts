@@ -2,16 +2,31 @@
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { flags } from '../../../operations/columns.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import type { PageElement, PageWindow } from '../dom.ts';
+import type { PageWindow, PageElement } from '../dom.ts';
 import { parseOperationId } from '../go-to.ts';
 import { Clients, maxClients } from './clients.ts';
 import { describeOperation } from './details.ts';
-import { type ClusterEvent, clusterEvents } from './events.ts';
 import { FilterView } from './filter-view.ts';
 import { type Filter, noFilter, applyFilter, relaxFilter } from './filter.ts';
 import { ListView } from './list-view.ts';
 import { RowView } from './row-view.ts';
-import { type Row, Rows } from './rows.ts';
+import { type ClusterEvent, clusterEvents, type Row, Rows } from './rows.ts';
+
+/** Shows the list once its data is unpacked, or the fallback text if there is no data. */
+export async function listOperations(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
+  const root = page.document.querySelector('[data-operations]');
+  const fallback = page.document.querySelector('[data-fallback]');
+  if (root === null || fallback === null) return;
+  const show = (hasList: boolean): void => {
+    root.hidden = !hasList;
+    fallback.hidden = hasList;
+  };
+  // Show the empty list right away, so that the content below it does not move later.
+  show(true);
+  const run = await data;
+  show(run !== null);
+  if (run !== null) new OperationsView(page, root, run).start();
+}
 
 export class OperationsView {
   readonly #page: PageWindow;

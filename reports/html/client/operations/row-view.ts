@@ -1,15 +1,13 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
-import { lowerBound } from '../../../operations/first-from.ts';
+import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
 import { duration } from '../../../wording.ts';
 import { faultClass, functionClass } from '../../marks.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { Clients } from './clients.ts';
-import type { ClusterEvent } from './events.ts';
+import { leadersAt, displayOutcome } from './details.ts';
 import { FaultRail } from './fault-rail.ts';
-import { leadersAt } from './leaders-at.ts';
-import { displayOutcome } from './outcome.ts';
-import type { Row } from './rows.ts';
+import type { ClusterEvent, Row } from './rows.ts';
 
 export class RowView {
   readonly #document: PageDocument;

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import { clusterEvents } from './events.ts';
-import { Rows } from './rows.ts';
+import { clusterEvents, Rows } from './rows.ts';
 
 const invoked = Float64Array.of(0, 1, 2, 3, 4, 5);
 

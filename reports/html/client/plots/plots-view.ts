@@ -1,23 +1,35 @@
 /**
  * Controls the plots of the page. All plots show the same time range, and clicking a point navigates to its operation.
  */
+import type { RunOperations } from '../../../operations/run-operations.ts';
+import { rowHeight, annotationAt, type Annotation, annotationRows } from '../../../plots/annotations.ts';
 import type { Plot, View } from '../../../plots/frame.ts';
 import { latencyPlot } from '../../../plots/latency-plot.ts';
-import type { Appearance } from '../../../plots/look.ts';
-import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
+import type { Appearance } from '../../../plots/appearance.ts';
+import type { Outline, PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
 import { quantilesPlot } from '../../../plots/quantiles-plot.ts';
 import { ratePlot } from '../../../plots/rate-plot.ts';
-import { type Annotation, annotationRows } from '../../../plots/surroundings.ts';
-import { rowHeight, annotationAt } from '../../../plots/surroundings-plugin.ts';
-import { describeOperation } from '../operations/details.ts';
 import { sans } from '../../style/fonts.ts';
-import type { PageElement, PageEvent, PageWindow } from '../dom.ts';
+import type { PageWindow, PageElement, PageEvent } from '../dom.ts';
 import { goTo } from '../go-to.ts';
-import { type PageChart, createChart } from './charts.ts';
+import { describeOperation } from '../operations/details.ts';
+import { type PageChart, createChart, type NearestPoint, findNearestPoint } from './charts.ts';
 import { Gestures, type Plots } from './gestures.ts';
-import { type NearestPoint, findNearestPoint } from './nearest-spot.ts';
-import { describeTime, describeView } from './texts.ts';
+import { describeTime, describeView } from './status-line.ts';
 import { padRange, clampRange } from './time-range.ts';
+
+/** Draws the plots once the operations are unpacked. If that is not possible, the fallback text stays visible. */
+export async function showPlots(page: PageWindow, data: Promise<RunOperations | null>): Promise<void> {
+  const root = page.document.querySelector('[data-plots]');
+  const outline = page.document.querySelector('[data-outline]')?.textContent;
+  const run = await data;
+  if (root === null || run === null || outline == null) return;
+  const { summary, ...rest } = JSON.parse(outline) as Outline;
+  root.hidden = false;
+  const isWhole = run.operations.length === rest.total;
+  new PlotsView(page, root, { ...run, ...rest, summary: isWhole ? null : summary }).start();
+  for (const element of page.document.querySelectorAll('[data-no-plots]')) element.hidden = true;
+}
 
 /** The plots from top to bottom. */
 const definitions: readonly ((run: PlottedRun, view: View) => Plot)[] = [latencyPlot, quantilesPlot, ratePlot];

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+import type { Incident } from '../../../src/report/incident.ts';
+import { reportsLostRecords, describeLastChange } from './context.ts';
+
+const incident = (log: Incident['log']): Incident =>
+  ({ window: { from: 0, to: 9e9 }, nodes: ['n3'], log }) as unknown as Incident;
+
+it('prefers records lost by the offending node to role changes', () => {
+  const log = [
+    { at: 3e9, node: 'n1', text: '0 of 30 records survived' },
+    { at: 3e9, node: 'n3', text: '2 of 33 records survived' },
+    { at: 4e9, node: 'n3', text: 'ready' },
+  ];
+  const leader = { at: 5e9, node: 'n3', role: 'leader', term: 2, leads: true };
+  expect(describeLastChange(incident(log), [leader])).toBe('n3 at 3.0000 s: 2 of 33 records survived');
+  expect(describeLastChange(incident(log.slice(2)), [leader])).toBe('n3: leader, term 2, since 5.0000 s');
+  expect(describeLastChange(incident(log.slice(2)), [])).toBe('n3 at 4.0000 s: ready');
+});
+
+it('reports no loss if all records survived or the total is unknown', () => {
+  expect(['33 of 33 records survived', '0 records survived'].map(reportsLostRecords)).toEqual([false, false]);
+});

@@ -1,0 +1,143 @@
+/** Summarizes the context of an incident: the nodes involved, the faults at the time, and the likely cause. */
+import { printable } from 'knossos-ts';
+import { pluralize } from '../../../src/core/format.ts';
+import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
+import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
+import { faultsOf } from '../../incidents.ts';
+import { call, clip, duration, moment, tally, faultName } from '../../wording.ts';
+import { faultClass } from '../marks.ts';
+import { type Content, type Markup, html } from '../markup.ts';
+
+const limits = { faults: 3, nodes: 9 } as const;
+
+export function incidentContext(incident: Incident, run: RunReport): Markup {
+  const { window, nodes } = incident;
+  const change = describeLastChange(incident, run.roles ?? []);
+  const other = describePrevious(incident);
+  const faults = faultsOf(incident, run);
+  const others = faults.length - limits.faults;
+  return contextList(
+    html`<dt>${nodesTitle(incident)}</dt>
+      <dd>
+        ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}<small
+          >${incident.deposed === undefined ? 'at' : 'detected at'} ${moment(window.to)}</small
+        >
+      </dd>
+      ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
+      ${change !== null && html`<dd class="more" data-context="change"><small>${change}</small></dd>`}`,
+    html`<dt>${faults.length > 1 ? 'Faults' : 'Fault'}</dt>
+      ${faults.length === 0 && html`<dd>none<small>No fault was active or recently healed.</small></dd>`}
+      ${faults.slice(0, limits.faults).map((fault) => html`<dd>${faultLabel(fault)}<small>${formatFaultTime(fault, window.to)}</small></dd>`)}
+      ${others > 0 && html`<dd class="more"><small>and ${pluralize(others, 'more fault')}</small></dd>`}`,
+    incident.likelyCause,
+  );
+}
+
+/** Returns the heading for the nodes. The node that returned an impossible result did not necessarily cause it. */
+function nodesTitle({ nodes, evidence, deposed }: Incident): string {
+  if ('operations' in evidence && deposed === undefined) return 'Observed on';
+  return nodes.length === 1 ? 'Node' : 'Nodes';
+}
+
+/** Describes the last successful operation before the impossible one, if a different node served it. */
+function describePrevious({ evidence, deposed }: Incident): string | null {
+  if (evidence.kind !== 'key') return null;
+  const wrong = evidence.operations.find(({ id }) => id === evidence.impossible);
+  const before = evidence.operations.findLast((one) => one.type === 'ok' && one.completedAt <= (wrong?.invokedAt ?? 0));
+  if (before?.node === undefined || before.node === wrong?.node) return null;
+  if (deposed !== undefined)
+    return before.node === deposed.node ? `had served ${call(before, 24)} at ${moment(before.completedAt)}` : null;
+  return `after ${call(before, 24)} on ${clip(printable(before.node), 40)}`;
+}
+
+/** Renders the nodes and faults of a run without an incident. */
+export function runContext({ plan, faults }: RunReport): Markup {
+  const confirmed = faults.filter(({ proof }) => proof.held).length;
+  const healed = faults.filter((fault) => fault.healed.held).length;
+  const faultSummary =
+    confirmed === faults.length && healed === faults.length
+      ? `${faults.length} injected, ${faults.length === 1 ? '' : 'all '}confirmed and healed`
+      : `${faults.length} injected, ${confirmed} confirmed, ${healed} healed`;
+  return contextList(
+    html`<dt>Nodes</dt>
+      <dd>${formatNodes(plan.nodes)}<small>environment ${plan.environment}</small></dd>`,
+    html`<dt>Faults</dt>
+      <dd>
+        ${faults.length === 0 ? 'none' : tally(faults.map(({ nemesis }) => nemesis))}<small
+          >${faults.length === 0 ? 'no faults were injected' : faultSummary}</small
+        >
+      </dd>`,
+  );
+}
+
+const contextList = (nodes: Markup, fault: Markup, cause?: string): Markup =>
+  html`<dl class="context">
+    <div data-context="nodes">${nodes}</div>
+    <div data-context="fault">${fault}</div>
+    ${
+      cause !== undefined &&
+      html`<div class="cause" data-context="cause">
+        <dt>Likely cause, based on the known behavior of this store</dt>
+        <dd>${clip(printable(cause), 600)}</dd>
+      </div>`
+    }
+  </dl>`;
+
+function formatNodes(nodes: readonly string[]): Content {
+  const left = nodes.length - limits.nodes;
+  const names = nodes.slice(0, limits.nodes).map((node) => clip(printable(node), 40));
+  return `${names.join(' ')}${left > 0 ? ` and ${left} more` : ''}`;
+}
+
+const faultLabel = (fault: FaultReport): Markup =>
+  html`<span class="swatch ${faultClass(fault.kind)}" aria-hidden="true"></span> ${clip(faultName(fault), 180)}`;
+
+function formatFaultTime({ begunAt, endedAt }: FaultReport, at: number): string {
+  if (endedAt === null) return `since ${moment(begunAt, 2)}, not healed`;
+  const from = `${moment(begunAt, 2)} to ${moment(endedAt, 2)}`;
+  return endedAt <= at
+    ? `${from}, ended ${duration(at - endedAt)} earlier`
+    : `${from}, started ${duration(at - begunAt)} earlier`;
+}
+
+/**
+ * Describes the last change in the cluster before the end of an incident, which is often its cause: lost records, a new
+ * leader, or a restarted node. If nothing changed and no cause is known, it falls back to the last log line of an
+ * offending node.
+ */
+export function describeLastChange(incident: Incident, roles: readonly RoleChange[]): string | null {
+  const { window, nodes, log, deposed, likelyCause } = incident;
+  if (deposed !== undefined) {
+    const [node, successor] = [deposed.node, deposed.successor].map((name) => clip(printable(name), 40));
+    return `${node} still served as leader after ${successor} had taken over at ${moment(deposed.since)}`;
+  }
+  const loss = log.findLast(({ node, text }) => nodes.includes(node) && reportsLostRecords(text));
+  if (loss !== undefined) return formatLogLine(loss);
+  // The role `up` only means that the store did not respond to an inspection. It counts as a change only if the node
+  // was down before.
+  const isChange = ({ node, role }: RoleChange, index: number): boolean =>
+    role !== 'up' || roles.slice(0, index).findLast((change) => change.node === node)?.role === '';
+  const inWindow = roles.filter((one, index) => one.at >= window.from && one.at < window.to && isChange(one, index));
+  const change =
+    inWindow.findLast(({ leads }) => leads) ?? inWindow.findLast(({ node }) => nodes.includes(node)) ?? inWindow.at(-1);
+  if (change !== undefined)
+    return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${moment(change.at)}`;
+  if (likelyCause !== undefined) return null;
+  const line = log.findLast(({ node, at }) => at <= window.to && nodes.includes(node)) ?? log.at(-1);
+  return line === undefined ? null : formatLogLine(line);
+}
+
+const formatLogLine = ({ node, at, text }: LogLine): string =>
+  `${clip(printable(node), 40)} at ${moment(at)}: ${clip(text, 100)}`;
+
+/** Whether a log line reports that a node restarted with fewer records than it had written. */
+export function reportsLostRecords(text: string): boolean {
+  const [, survived, written] = /^(\d+) of (\d+) records survived/.exec(text) ?? [];
+  return survived !== undefined && Number(survived) < Number(written);
+}
+
+/** Formats a role: `leader, term 3` or `down`. */
+export function formatRole({ role, term }: Pick<RoleChange, 'role' | 'term'>): string {
+  if (role === '') return 'down';
+  return `${clip(printable(role), 30)}${term === null ? '' : `, term ${term}`}`;
+}

@@ -1,0 +1,91 @@
+/** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
+import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
+import { incidentsOf } from '../incidents.ts';
+import { type Judged, type Verdict, reasonsOf, verdictOf } from '../verdict.ts';
+import { modelTitle, standingOf } from '../wording.ts';
+import { runContext, incidentContext } from './incidents/context.ts';
+import { type Content, type Markup, html } from './markup.ts';
+import { type Tone, mark } from './marks.ts';
+
+const verdictLabels: { readonly [verdict in Verdict]: string } = {
+  valid: 'Valid',
+  violated: 'Invalid',
+  unknown: 'Undecided',
+  inconclusive: 'Inconclusive',
+  finding: 'Finding',
+  found: 'Planted bug found',
+  missed: 'Planted bug not found',
+};
+
+const tones: { readonly [verdict in Verdict]: Tone } = {
+  valid: 'ok',
+  violated: 'bad',
+  unknown: 'open',
+  inconclusive: 'open',
+  finding: 'finding',
+  found: 'found',
+  missed: 'open',
+};
+
+export const verdictTone = (run: Judged): Tone => tones[verdictOf(run)];
+
+export const verdictLabel = (run: Judged): string => verdictLabels[verdictOf(run)];
+
+export function verdictSection(run: RunReport): Markup {
+  const reasons = reasonsOf(run);
+  const incident = incidentsOf(run).find(({ promised }) => promised);
+  return html` <section class="verdict" aria-labelledby="headline">
+    <span class="pill ${verdictTone(run)}">${mark(verdictTone(run))}${verdictLabel(run)}</span>
+    <h1 id="headline">${run.outcome.headline}</h1>
+    <p class="lede">${incident?.sentence ?? sentences(reasons)}</p>
+    ${incident === undefined ? runContext(run) : incidentContext(incident, run)}
+    <div class="command card" role="group" aria-label="Command to reproduce this run">
+      <span>Reproduce this run</span><code>${wrapFlags(run.command)}</code
+      ><button class="button noprint" type="button" data-copy>Copy</button>
+    </div>
+    ${claimList(run)} ${incident !== undefined && html`<p class="sub">${sentences(reasons)}</p>`}
+  </section>`;
+}
+
+/** Wraps each flag in a span, because browsers would otherwise break the line after its dashes. */
+const wrapFlags = (command: string): Content =>
+  command
+    .split(/(?<= )(--[a-z-]{1,30})(?= |$)/)
+    .map((part, at) => (at % 2 === 1 ? html`<span class="flag">${part}</span>` : html`<span>${part}</span>`));
+
+const sentences = (reasons: readonly string[]): Content => reasons.slice(0, 8).map((reason) => html`${reason} `);
+
+/** Lists the claimed models and the strongest other models that held. The models section has the full list. */
+function claimList(run: RunReport): Content {
+  const { models, consistency } = run;
+  const claimed = models.filter((model) => model.claimed);
+  const holds = consistency?.holds ?? models.filter(({ valid }) => valid === true).map(({ model }) => model);
+  const others = holds.filter((model) => !claimed.some((one) => one.model === model));
+  if (models.length === 0) return null;
+  return html`<ul class="claims" aria-label="Claimed consistency models">
+    ${claimed.map((model) => claimItem(model, run))}
+    ${
+      others.length > 0 &&
+      html`<li class="claim ok">
+        ${mark('ok')}<span>Strongest satisfied: <b>${others.join(', ')}</b></span>
+      </li>`
+    }
+  </ul>`;
+}
+
+function claimItem(model: ModelReport, run: RunReport): Markup {
+  const [tone, word] = claimStatus(model, run);
+  return html`<li class="claim ${tone}">
+    ${mark(tone)}<span
+      ><b>${modelTitle(model.model)}</b> <span class="word">${word}</span> <small>${model.summary}</small></span
+    >
+  </li>`;
+}
+
+function claimStatus(model: ModelReport, run: RunReport): readonly [Tone, string] {
+  const { judged, valid } = model;
+  const claim = `${standingOf(model, run)}, `;
+  if (valid === true) return ['ok', `${claim}satisfied`];
+  if (valid === 'unknown') return ['open', `${claim}unknown`];
+  return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `${claim}violated`];
+}

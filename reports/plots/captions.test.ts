@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { outcomes } from '../operations/columns.ts';
+import { partition } from '../testing/faults.ts';
+import { latencyCaption, quantilesCaption, rateCaption } from './captions.ts';
+import { plotted, read, write } from './testing/plotted.ts';
+
+const operations = [
+  read(1, 1, 1.002),
+  read(2, 1, 1.004),
+  read(3, 1, 1.006),
+  write(4, 1, 1.01),
+  write(5, 4, 4.5, 'fail'),
+  write(6, 4, 9, 'info'),
+  read(1, 5, 5.9),
+];
+const faults = [{ from: 4, to: 6, kind: 'partition', name: 'partition n1 | n2' }];
+const nothing = plotted([read(1, 1, 2, 'fail')]);
+
+test('latency: the median per operation type, and the number of indeterminate operations', () => {
+  expect(latencyCaption(plotted(operations))).toMatchInlineSnapshot(
+    `"Half of the reads took 4.00 ms or less, half of the writes 10.0 ms; 1 operation got no answer."`,
+  );
+  expect(latencyCaption(nothing)).toBe('No operation succeeded.');
+});
+
+test('quantiles: compares periods with and without faults', () => {
+  expect(quantilesCaption(plotted(operations, { faults }))).toMatchInlineSnapshot(
+    `"99 % of the successful operations took 10.0 ms or less without faults, and 900 ms or less during them."`,
+  );
+  expect(quantilesCaption(plotted(operations))).toMatchInlineSnapshot(
+    `"99 % of the successful operations took 900 ms or less."`,
+  );
+  expect(
+    quantilesCaption(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] })),
+  ).toMatchInlineSnapshot(`"99 % of the successful operations took 900 ms or less, all of them during faults."`);
+  expect(quantilesCaption(nothing)).toBe('No operation succeeded.');
+});
+
+test('rate: the worst kind of fault for writes, and the longest stall', () => {
+  const withWrites = (ok: number, all: number) => ({ ...partition, writes: { ok, all, againAfter: null } });
+  const run = plotted(operations, { faults });
+  expect(
+    rateCaption(run, [withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
+  ).toMatchInlineSnapshot(
+    `"31.0 % of the writes succeeded during partitions. Clients waited up to 3.10 s without any success, from 5.90 s on."`,
+  );
+  const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
+  expect(rateCaption(run, [{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
+  expect(rateCaption(run, [withWrites(0, 3)])).toMatchInlineSnapshot(
+    `"Clients waited up to 3.10 s without any success, from 5.90 s on."`,
+  );
+  const quiet = [read(1, 1, 1.1), read(1, 5, 5.6), read(1, 8, 8.1)];
+  expect(rateCaption(plotted(quiet), [])).toMatchInlineSnapshot(
+    `"Clients waited up to 600 ms without any success, from 5.00 s on."`,
+  );
+  expect(rateCaption(plotted([read(1, 1, 1.1)]), [])).toMatchInlineSnapshot(
+    `"Successes were never more than 100 ms apart."`,
+  );
+  expect(rateCaption(nothing, [])).toBe('No operation succeeded.');
+});
+
+test('reads each operation only a few times, even if clients are idle between operations', () => {
+  const length = 2_000;
+  let reads = 0;
+  const latency = new Proxy(Array<number>(length).fill(0.001), { get: (all, at) => (reads++, Reflect.get(all, at)) });
+  const type = new Uint8Array(length).fill(outcomes.indexOf('ok'));
+  const columns = { invoked: Float64Array.from({ length }, (_, second) => second), latency, type };
+
+  const sentence = rateCaption(
+    { operations: columns, end: length } as unknown as Parameters<typeof rateCaption>[0],
+    [],
+  );
+
+  expect(sentence).toMatchInlineSnapshot(`"Successes were never more than 1.00 ms apart."`);
+  expect(reads).toBeLessThan(5 * length);
+});

@@ -1,0 +1,159 @@
+/** The captions that summarize each plot. */
+import { formatPercent, pluralize } from '../../src/core/format.ts';
+import type { FaultReport } from '../../src/report/run-report.ts';
+import { type OperationColumns, outcomes } from '../operations/columns.ts';
+import type { FaultSpan } from '../operations/run-operations.ts';
+import { duration, moment } from '../wording.ts';
+import { plottedFunctions } from './appearance.ts';
+import type { PlottedRun } from './plotted-run.ts';
+import { quantile } from './summary.ts';
+
+const [ok, info] = [outcomes.indexOf('ok'), outcomes.indexOf('info')] as const;
+
+/**
+ * Returns a caption such as `Median latency: 2.10 ms for reads, 3.40 ms for writes. 58 operations were indeterminate.`
+ */
+export function latencyCaption({ operations }: PlottedRun): string {
+  const byFunction = plottedFunctions(operations.f).flatMap(({ name, index }) => {
+    const median = quantile(
+      successes(operations, (at) => operations.f.index[at] === index),
+      0.5,
+    );
+    return median === null ? [] : [[plural(name), duration(median * 1e9)] as const];
+  });
+  if (byFunction.length === 0) return 'No operation succeeded.';
+  const medians = byFunction.slice(0, 4).map(([name, time]) => `${time} for ${name}`);
+  let unknown = 0;
+  for (const type of operations.type) if (type === info) unknown++;
+  const end = unknown === 0 ? '' : ` ${pluralize(unknown, 'operation was', 'operations were')} indeterminate.`;
+  return `Median latency: ${medians.join(', ')}.${end}`;
+}
+
+/** Returns a caption such as `p99 latency: 5.00 ms without faults, 3.30 s during faults.` */
+export function quantilesCaption({ operations, faults }: PlottedRun): string {
+  const isFaulty = faultDetector(faults);
+  const p99 = (wanted: boolean): string | null => {
+    const part = successes(operations, (at) => isFaulty(operations.invoked[at] as number) === wanted);
+    const time = quantile(part, 0.99);
+    return time === null ? null : duration(time * 1e9);
+  };
+  const [healthy, faulty] = [p99(false), p99(true)];
+  if (healthy === null && faulty === null) return 'No operation succeeded.';
+  if (faulty === null) return `p99 latency: ${healthy}.`;
+  return healthy === null
+    ? `p99 latency: ${faulty}. All successful operations ran during faults.`
+    : `p99 latency: ${healthy} without faults, ${faulty} during faults.`;
+}
+
+/**
+ * Returns a caption such as `31.0 % of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
+ * 5.51 s.`
+ */
+export function rateCaption({ operations, end }: PlottedRun, faults: readonly FaultReport[]): string {
+  const worst = worstKind(faults);
+  const gap = longestGap(operations, end);
+  if (gap === null) return 'No operation succeeded.';
+  const writesText = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
+  const { from, to } = gap;
+  const length = duration((to - from) * 1e9);
+  return to - from < minStall
+    ? `${writesText}Clients never waited more than ${length} for the next success.`
+    : `${writesText}The longest stall lasted ${length}, starting at ${moment(from * 1e9, 2)}.`;
+}
+
+/** A gap of at least this many seconds counts as a stall. */
+const minStall = 0.2;
+
+const plurals: { readonly [f: string]: string | undefined } = { read: 'reads', write: 'writes' };
+const plural = (f: string): string => plurals[f] ?? `${f} operations`;
+
+/** Returns the sorted latencies of the successful operations that `isWanted` selects. */
+const successes = ({ type, latency }: OperationColumns, isWanted: (index: number) => boolean): Float64Array =>
+  sortedValues(
+    (index) => latency[index] as number,
+    latency.length,
+    (index) => type[index] === ok && isWanted(index),
+  );
+
+/** Returns the sorted values of the selected operations. It avoids `filter`, which would box every number. */
+function sortedValues(
+  numberOf: (index: number) => number,
+  length: number,
+  isWanted: (index: number) => boolean,
+): Float64Array {
+  const found = new Float64Array(length);
+  let count = 0;
+  for (let index = 0; index < length; index++) if (isWanted(index)) found[count++] = numberOf(index);
+  const wanted = found.subarray(0, count);
+  wanted.sort();
+  return wanted;
+}
+
+/** Returns a function that reports whether a fault was active at a time. It must be called with ascending times. */
+function faultDetector(faults: readonly FaultSpan[]): (time: number) => boolean {
+  let next = 0;
+  let until = -Infinity;
+  return (time) => {
+    for (let fault = faults[next]; fault !== undefined && fault.from <= time; fault = faults[++next]) {
+      until = Math.max(until, fault.to ?? Infinity);
+    }
+    return time < until;
+  };
+}
+
+const faultPhrases: { readonly [kind: string]: string | undefined } = {
+  partition: 'during partitions',
+  kill: 'while nodes were killed',
+  pause: 'while nodes were paused',
+  clock: 'during clock faults',
+  packets: 'during packet faults',
+  disk: 'during disk faults',
+  membership: 'during membership changes',
+};
+
+/** The minimum number of writes for a meaningful success rate. */
+const minWrites = 20;
+
+interface Worst {
+  readonly when: string;
+  readonly ok: number;
+  readonly all: number;
+}
+
+/** Returns the kind of fault with the lowest success rate for writes. */
+function worstKind(faults: readonly FaultReport[]): Worst | null {
+  const kinds = [...new Set(faults.map(({ kind }) => kind))].map((kind): Worst => {
+    const writes = faults
+      .filter((fault) => fault.kind === kind)
+      .map(({ served, writes: known }) => served?.writes ?? known);
+    const sum = (of: 'ok' | 'all'): number => writes.reduce((total, one) => total + one[of], 0);
+    return { when: faultPhrases[kind] ?? `during ${kind} faults`, ok: sum('ok'), all: sum('all') };
+  });
+  const known = kinds.filter(({ all }) => all >= minWrites);
+  return known.toSorted((one, other) => one.ok / one.all - other.ok / other.all)[0] ?? null;
+}
+
+/**
+ * Returns the longest interval in which operations were in flight and none succeeded, or null if none ever succeeded.
+ */
+function longestGap(operations: OperationColumns, end: number): { from: number; to: number } | null {
+  const { invoked, latency, type } = operations;
+  const ended = (index: number): number => (invoked[index] as number) + (latency[index] as number);
+  const successTimes = sortedValues(ended, invoked.length, (index) => type[index] === ok);
+  if (successTimes.length === 0) return null;
+  let lastEnd = 0;
+  for (let index = 0; index < invoked.length; index++) lastEnd = Math.max(lastEnd, ended(index));
+  let longest = { from: 0, to: 0 };
+  let last = -Infinity;
+  // The number of operations invoked up to the previous success, and their latest completion time.
+  let [started, waitingUntil] = [0, -Infinity];
+  for (let next = 0; next <= successTimes.length; next++) {
+    for (; (invoked[started] ?? Infinity) <= last; started++) waitingUntil = Math.max(waitingUntil, ended(started));
+    const to = successTimes[next] ?? Math.min(lastEnd, end);
+    // If no operation is in flight, the gap starts at the next invocation.
+    const from = waitingUntil > last ? last : Math.min(invoked[started] ?? to, to);
+    if (to - from > longest.to - longest.from) longest = { from, to };
+    last = to;
+  }
+  return longest;
+}

@@ -1,4 +1,0 @@
-import { readBundle } from '../html/bundle-text.ts';
-
-/** The bundled page script. */
-export const pageScript: string = readBundle(new URL('./client-bundle.js', import.meta.url));

@@ -1,0 +1,177 @@
+/** The summary at the top of the index page: the current status of every plan. */
+import { pluralize } from '../../src/core/format.ts';
+import { changeTexts } from '../rows/change-words.ts';
+import { sentenceOf } from '../rows/brief.ts';
+import { notRunIn } from '../rows/gaps.ts';
+import { type Content, type Markup, html } from '../html/markup.ts';
+import { type Tone, mark } from '../html/marks.ts';
+import { day } from '../wording.ts';
+import { changeBadge } from './change-badge.ts';
+import type { ListedRow, Listing } from './listing.ts';
+
+/** A plan is left out of the summary if it last ran more than this many days before the newest run. */
+const freshDays = 14;
+
+/**
+ * Returns the latest row of each plan, newest first. Partial reruns are ignored, since one passing seed does not clear
+ * the failures of many.
+ */
+export function latestPerPlan({ commands }: Listing): readonly ListedRow[] {
+  const last = new Map<string, ListedRow>();
+  for (const { rows } of commands)
+    for (const one of rows)
+      if (one.change.verdict.kind !== 'partial' && !last.has(one.change.line)) last.set(one.change.line, one);
+  return [...last.values()];
+}
+
+/** Like `latestPerPlan`, but only for plans that ran recently. */
+export function recentPlans(listing: Listing): readonly ListedRow[] {
+  const last = latestPerPlan(listing);
+  const times = last.map(({ row }) => Date.parse(row.startedAt));
+  const oldest = times.reduce((one, other) => Math.max(one, other), 0) - freshDays * 86_400_000;
+  return last.filter((_, index) => (times[index] ?? 0) >= oldest);
+}
+
+/** Ranks a row by how urgently it needs attention, with 0 as the most urgent. Returns null if it needs none. */
+function urgency({ tone, change, row }: ListedRow): number | null {
+  const isNew = change.verdict.kind === 'new';
+  if (row.exitCode === 1 && row.bug === null) return isNew ? 0 : 1;
+  if (tone === 'open') return isNew ? 2 : 3;
+  if (change.verdict.kind === 'recovered') return 4;
+  if (change.drifts.length > 0) return change.drifts.some(({ isWorse }) => isWorse) ? 5 : 6;
+  return row.exitCode === 1 ? 7 : null;
+}
+
+export const needingAttention = (latest: readonly ListedRow[]): readonly ListedRow[] =>
+  latest
+    .flatMap((one) => {
+      const at = urgency(one);
+      return at === null ? [] : [{ one, at }];
+    })
+    .toSorted((one, other) => one.at - other.at)
+    .map(({ one }) => one);
+
+export function statusSection(listing: Listing): Markup {
+  const latest = recentPlans(listing);
+  const notable = needingAttention(latest);
+  const { tone, headline } = buildHeadline(latest, listing);
+  const hasSameTitle = (one: ListedRow): boolean =>
+    latest.some((other) => other !== one && other.row.title === one.row.title);
+  return html`<section class="verdict" aria-labelledby="headline">
+    <span class="pill ${tone}">${mark(tone)}${statusLabels[tone] ?? ''}</span>
+    <h1 id="headline">${headline}</h1>
+    <p class="lede">${summary(listing, latest)}</p>
+    ${
+      notable.length > 0 &&
+      html`<ul class="notable card" aria-label="Needs attention">
+        ${notable.slice(0, maxNotable).map((one) => notableItem(one, lastFailure(one, listing), hasSameTitle(one)))}
+      </ul>`
+    }
+    ${notable.length > maxNotable && html`<p class="sub">${pluralize(notable.length - maxNotable, 'more plan')} not shown.</p>`}
+  </section>`;
+}
+
+const maxNotable = 25;
+
+function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]): string {
+  const planted = latest.filter(({ row }) => row.bug !== null);
+  const found = planted.filter(({ row }) => row.exitCode === 1);
+  const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
+  const last = newest === undefined ? '' : ` The latest command started on ${day(newest.record.startedAt)}.`;
+  return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
+}
+
+const statusLabels: { readonly [tone in Tone]?: string } = {
+  bad: 'Failing',
+  found: 'Planted bug found',
+  open: 'Undecided',
+  ok: 'Passing',
+  quiet: 'Empty',
+};
+
+function buildHeadline(
+  latest: readonly ListedRow[],
+  { commands }: Listing,
+): { readonly tone: Tone; readonly headline: string } {
+  const failing = latest.filter(({ row }) => row.exitCode === 1 && row.bug === null);
+  const fresh = failing.filter(({ change }) => change.verdict.kind === 'new');
+  const open = latest.filter(({ tone }) => tone === 'open');
+  const recovered = latest.filter(({ change }) => change.verdict.kind === 'recovered');
+  const [first] = fresh.length > 0 ? fresh : failing;
+  if (first !== undefined) {
+    if (failing.length === 1)
+      return { tone: 'bad', headline: `${first.row.title} ${fresh.length === 1 ? 'fails' : 'still fails'}.` };
+    const isNew =
+      fresh.length === 0
+        ? 'none of them new'
+        : fresh.length === failing.length
+          ? 'all of them new'
+          : `${fresh.length} of them new`;
+    return { tone: 'bad', headline: `${failing.length} plans fail, ${isNew}.` };
+  }
+  if (open.length > 0) {
+    const isMissed = open.every(({ row }) => row.kind === 'valid');
+    const problem = isMissed ? 'did not find the planted bug' : `${open.length === 1 ? 'is' : 'are'} inconclusive`;
+    return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${problem}.` };
+  }
+  const [last] = commands;
+  const left = last === undefined ? 0 : notRunIn(last.record).length;
+  if (left > 0) {
+    const cells = `${pluralize(left, 'cell')} of the last matrix`;
+    const headline =
+      last?.record.isOpen === true
+        ? `Nothing fails so far, with ${cells} still to run.`
+        : `Nothing fails, but ${cells} did not run.`;
+    return { tone: 'open', headline };
+  }
+  if (latest.length === 0) return { tone: 'quiet', headline: 'No runs have finished yet.' };
+  const found = latest.filter(({ tone }) => tone === 'found').length;
+  if (found > 0) {
+    const bugs = found === 1 ? 'The planted bug was found' : 'The planted bugs were found';
+    return { tone: 'found', headline: found === latest.length ? `${bugs}.` : `${bugs}, and everything else passes.` };
+  }
+  const worse = latest.filter(({ change }) => change.drifts.some(({ isWorse }) => isWorse)).length;
+  if (worse > 0)
+    return { tone: 'ok', headline: `Everything passes, but ${pluralize(worse, 'plan')} performed worse than usual.` };
+  const [back] = recovered;
+  if (back === undefined) return { tone: 'ok', headline: 'Everything passes.' };
+  const who = recovered.length === 1 ? `${back.row.title} has` : `${recovered.length} plans have`;
+  return { tone: 'ok', headline: `Everything passes: ${who} recovered.` };
+}
+
+/** Returns the last failure of a plan that has recovered, or undefined for any other plan. */
+function lastFailure({ change }: ListedRow, { commands }: Listing): ListedRow | undefined {
+  if (change.verdict.kind !== 'recovered') return undefined;
+  const rows = commands.flatMap((command) => command.rows);
+  return rows.find(({ row, change: { line } }) => line === change.line && row.exitCode !== 0);
+}
+
+/**
+ * Renders a plan that needs attention. If `hasSameTitle`, another plan shares its title, so the options are shown too.
+ */
+function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle: boolean): Markup {
+  const { row, tone, page } = one;
+  return html`<li class="${tone}">
+    ${mark(tone)}
+    <div>
+      <p>
+        <b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>
+        <span class="word">${row.brief}</span> ${changeBadge(one.change)}
+      </p>
+      ${row.sentence !== null && html`<p>${sentenceOf(row)}</p>`}
+      ${row.during !== null && html`<p class="sub">Faults: ${row.during}</p>`}
+      ${
+        before !== undefined &&
+        html`<p class="sub">
+          ${before.page === null ? 'Last failure' : html`<a href="${before.page}">Last failure</a>`} on
+          ${day(before.row.startedAt)}: ${before.row.brief}. ${sentenceOf(before.row)}
+        </p>`
+      }
+      ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
+      ${row.exitCode !== 0 && html`<p class="repeat"><code>${row.repeat}</code><button class="button noprint" type="button" data-copy>Copy</button></p>`}
+    </div>
+  </li>`;
+}
+
+const drifts = ({ change }: ListedRow): Content =>
+  change.drifts.length > 0 && html`<p>${changeTexts({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;
