@@ -12,7 +12,7 @@ import {
   type PidScope,
   type ProcessIdentity,
   compareScopes,
-  livenessOf,
+  checkLiveness,
   ownIdentity,
   pidScope,
 } from '../environments/real/process-table.ts';
@@ -127,7 +127,7 @@ function testsIn(path: string): readonly RunningTest[] {
 const contentOf = (path: string): v.InferOutput<typeof file> => v.parse(file, JSON.parse(readFileSync(path, 'utf8')));
 
 const livenessIn = (content: v.InferOutput<typeof file>): Liveness =>
-  compareScopes(content.scope, pidScope()) === 'same' ? livenessOf(content.process) : 'unknown';
+  compareScopes(content.scope, pidScope()) === 'same' ? checkLiveness(content.process) : 'unknown';
 
 /** Deletes the files of tests that were killed on this machine. */
 function deleteLeft(folder: string): void {

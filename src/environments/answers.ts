@@ -4,7 +4,7 @@ export const failure = (error: string): { readonly ok: false; readonly error: st
 
 export const success = <T>(value: T): Result<T> => ({ ok: true, value });
 
-/** Combines the answers about several nodes or links: all proofs, or all errors if there are any. */
+/** Combines the results for several nodes or links. Joins the errors if there are any, and the values otherwise. */
 export function combineResults(answers: readonly Result<string>[]): Result<string> {
   const errors = answers.flatMap((answer) => (answer.ok ? [] : [answer.error]));
   if (errors.length > 0) return failure(errors.join('; '));

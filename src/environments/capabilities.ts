@@ -1,30 +1,30 @@
 /**
- * What an environment supports on this machine, with this engine and this kernel. It is found out by trying, because
- * containers may not be allowed to use every feature of the kernel.
+ * Describes what an environment supports on this machine, as reported by `harness doctor`. Capabilities are detected by
+ * trying each fault, because containers may be denied features that the kernel has.
  */
 import type { EnvironmentName } from './environment.ts';
 
 export interface Capabilities {
   readonly environment: EnvironmentName;
-  /** Whether nodes can run in it at all. */
+  /** Whether the environment can run nodes at all. */
   readonly usable: boolean;
-  /** One sentence: what was observed, or why the environment cannot be used. */
+  /** One sentence that states what was observed, or why the environment is unusable. */
   readonly summary: string;
-  /** How to make it usable. Null if it is. */
+  /** How to make the environment usable. Null if it already is. */
   readonly advice: string | null;
   /** Additional facts, one sentence each. */
   readonly facts: readonly string[];
-  /** Empty if the environment cannot be used. */
+  /** Empty if the environment is unusable. */
   readonly faults: readonly FaultSupport[];
 }
 
 export interface FaultSupport {
-  /** The name of the nemesis, such as `partition`, or of one variant, such as `packets:delay`. */
+  /** The name of a nemesis, such as `partition`, or of a variant, such as `packets:delay`. */
   readonly fault: string;
   readonly can: boolean;
-  /** What was observed: the proof, or the error. */
+  /** The evidence that the fault works, or the error. */
   readonly seen: string;
-  /** How to make it available. Null if it is. */
+  /** How to enable the fault. Null if it is already supported. */
   readonly advice: string | null;
 }
 
@@ -37,7 +37,7 @@ export const unsupported = (fault: string, seen: string, advice: string): FaultS
   advice,
 });
 
-/** The result for an environment in which nodes cannot run. */
+/** Returns the capabilities of an environment that cannot run nodes. */
 export const unusable = (
   environment: EnvironmentName,
   summary: string,

@@ -1,4 +1,7 @@
-/** The interface of environments, in which clusters run: simulated, as local processes, or in containers. */
+/**
+ * The interface that every environment implements. An environment runs a cluster: in the simulation, as local processes
+ * or in containers. It can also attach to a cluster that is already running.
+ */
 import type { NodeId } from '../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../core/time.ts';
 import type { Attempt } from '../protocol/client.ts';
@@ -9,24 +12,22 @@ import type { FaultKind, Faults, FaultVariant } from './faults.ts';
 
 export type EnvironmentName = 'sim' | 'local' | 'docker' | 'attached';
 
+/** Maps an unsupported fault kind or variant to an explanation and a fix, in whole sentences. */
 export type Limitations = ReadonlyMap<FaultKind | FaultVariant, string>;
 
 export interface Environment {
   readonly name: EnvironmentName;
-  /** The kinds of faults that it supports. */
+  /** The supported fault kinds. */
   readonly faults: ReadonlySet<FaultKind>;
-  /**
-   * Parts of these kinds that it does not support, and kinds for which there is a remedy. The values explain why and what
-   * to do, in whole sentences.
-   */
+  /** Unsupported variants of those kinds, and unsupported kinds that the user can enable. */
   readonly limitations?: Limitations;
-  /** Kinds that it supports for services only. */
+  /** Fault kinds that are supported for services only. */
   readonly serviceFaults?: ReadonlySet<FaultKind>;
-  /** What it does not support for services in addition. A function, because finding out takes a moment. */
+  /** Additional limitations that apply to services. It is a function because detecting them takes time. */
   readonly serviceLimitations?: () => Limitations;
   /**
-   * Starts the nodes. If a node cannot be started, rejects with the end of its log. A node that crashed or was ended by
-   * somebody else is reported by the cluster (`findings`, `troubles`) instead.
+   * Starts the nodes. If a node fails to start, rejects with the tail of its log. Crashes and external kills do not
+   * reject; the cluster reports them through `findings` and `failures`.
    */
   deploy(deployment: Deployment, signal: AbortSignal): Promise<Cluster>;
 }
@@ -37,42 +38,47 @@ export interface Deployment {
   readonly bug: Bug | null;
   readonly nodes: readonly NodeId[];
   readonly seed: number;
-  /**
-   * Number of clients that are connected at the same time. An environment checks that it can open enough connections.
-   */
+  /** Number of concurrent clients. The environment checks that it can open enough connections for them. */
   readonly clients?: number;
-  /** Whether there will be partitions. Some environments only prepare for them if needed. */
+  /** Whether the run injects partitions. Some environments skip the required setup otherwise. */
   readonly hasPartitions?: boolean;
-  /** Whether disks of nodes will lose power, fill or slow down. Only supported by local processes of a store. */
+  /**
+   * Whether the run injects power failures, full disks or slow disks. Applies only to stores run as local processes.
+   */
   readonly hasDiskFaults?: boolean;
-  /** Whether clocks will be wrong. Only needed by local processes of a store. */
+  /** Whether the run injects clock faults. Applies only to stores run as local processes. */
   readonly hasClockFaults?: boolean;
-  /** The folder for logs and data, with a subfolder per node. Null if nothing is kept on disk. */
+  /** The folder for logs and data, with a subfolder per node. Null if nothing is saved. */
   readonly directory: string | null;
-  /** Whether faults are observed only for a moment, so that they can be short. Only supported by the simulation. */
+  /** Confirms faults with brief checks, which allows very short faults. Simulation only. */
   readonly quickChecks?: boolean;
-  /** Normal network conditions between the nodes. Only supported by the simulation, which has defaults. */
+  /** Overrides the default network conditions between nodes. Simulation only. */
   readonly networkProfile?: Partial<NetworkProfile>;
 }
 
-/** Network conditions without faults, which apply to each frame independently. Shares are from 0 to 1. */
+/**
+ * Network conditions in the absence of faults. They apply to each frame independently. Probabilities are from 0 to 1.
+ */
 export interface NetworkProfile {
   /** The normal delay of a frame, uniformly distributed in this range. */
   readonly delay: readonly [least: Duration, most: Duration];
-  /** The share of frames that take up to `slowest` instead. */
+  /** The probability that a frame is delayed by up to `slowest` instead. */
   readonly slowShare: number;
   readonly slowest: Duration;
   readonly loss: number;
   readonly duplication: number;
-  /** The share of frames of which another copy arrives up to `oldest` later. */
+  /** The probability that a second copy of a frame arrives up to `oldest` later. */
   readonly oldShare: number;
   readonly oldest: Duration;
-  /** The share of requests of clients that arrive up to `latest` late. */
+  /** The probability that a client request is delayed by up to `latest`. */
   readonly lateShare: number;
   readonly latest: Duration;
-  /** How likely a node that starts, or changes its role or term, gets again what it got in that situation before. */
+  /**
+   * The probability that old frames are replayed to a node when it starts or changes its role or term. See
+   * simulation/echoes.ts.
+   */
   readonly echoShare: number;
-  /** How long after its arrival a frame may come again in this way. */
+  /** How long after its arrival a frame may be replayed. */
   readonly echoWithin: Duration;
 }
 
@@ -81,33 +87,33 @@ export interface Cluster extends AsyncDisposable {
   readonly world: World;
   readonly faults: Faults;
   /**
-   * Calls `start` once, which schedules everything else through `world`, and resolves when `finish` is called. The
+   * Calls `start` once and resolves when `finish` is called. `start` schedules all further work through `world`. The
    * simulation runs its event loop here; the other environments only wait. After an abort, `world` keeps working until
-   * `finish`.
+   * `finish` is called.
    */
   run(start: (finish: () => void) => void): Promise<void>;
-  /** Failures of the system itself, such as an exception in a step or an unexpected exit of a node. */
+  /** Returns the failures of the system under test, such as an exception in a step or an unexpected exit of a node. */
   findings(): readonly Finding[];
   /**
-   * Failures of the environment, in whole sentences, such as an engine that stopped or a container that did not start.
-   * They are never the system's fault. The first one ends the run, which is then inconclusive.
+   * Returns the failures of the environment in whole sentences, for example that the container engine stopped. They do
+   * not count against the system. The first one ends the run as inconclusive.
    */
   failures?(): readonly string[];
-  /** Asks the nodes of a store for the version of their program. Missing or null for systems that are written for harness. */
+  /** Queries the nodes of a store for their version. Absent or null for systems that are implemented as a protocol. */
   storeVersion?(signal: AbortSignal): Promise<StoreVersion | null>;
-  /** The number of simulated events and the hash of their trace. Null in other environments. */
+  /** Returns the number of simulated events and the hash of their trace, or null outside the simulation. */
   trace(): { readonly events: number; readonly hash: string } | null;
   /**
-   * How often each kind of input reached a node in each role, for example `append > follower`. Optional: only where
-   * counting is cheap.
+   * Returns how often nodes handled each kind of input in each role, keyed like `append > follower`. Only environments
+   * that can count cheaply implement it.
    */
   inputs?(): { readonly [pair: string]: number };
 }
 
 export interface StoreVersion {
-  /** Different versions are separated by commas. Null if no node reported one. */
+  /** The distinct versions, separated by commas. Null if no node reported a version. */
   readonly version: string | null;
-  /** Why a node could not be asked, in whole sentences. */
+  /** Explanations of failed version requests, in whole sentences. */
   readonly warnings: readonly string[];
 }
 
@@ -119,11 +125,11 @@ export interface Finding {
   readonly text: string;
 }
 
-/** Clock and connections of the control node. Operations are only timed by its monotonic clock. */
+/** The control node's clock and connections. Operations are timed only by this monotonic clock. */
 export interface World {
   now(): Instant;
   after(delay: Duration, fire: () => void): Cancel;
-  /** Connects one client to all nodes. Nothing is received after `close`. */
+  /** Connects one client to all nodes. The receiver is not called after `close`. */
   connect(client: ClientId, receive: ClientReceiver): ClientConnection;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The faults that environments can inject. A fault is begun and ended by its id. Both answer within a deadline: with an
- * observed proof (a probe that was dropped, a process that is gone), or with an error. Faults may overlap: a link stays
- * cut, and a node down or paused, until the last fault that requires it has ended.
+ * The faults that environments can inject. A fault is injected and healed by id. Both calls report within a deadline,
+ * either with evidence of the effect (a dropped probe, a process that has exited) or with an error. Faults may overlap:
+ * a link stays cut, and a node stays down or paused, until the last fault that affects it is healed.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -9,25 +9,28 @@ import type { Json } from '../core/json.ts';
 import type { Duration } from '../core/time.ts';
 import type { Inspection } from '../core/inspection.ts';
 
-/** Frames from the first node to the second. The opposite direction is a separate link. */
+/** A one-way link from the first node to the second. The opposite direction is a separate link. */
 export type Link = readonly [from: NodeId, to: NodeId];
 
 export type Fault =
-  /** With `severs`, frames that are on their way are lost, too; only in simulation. */
+  /** `severs` also drops the frames that are in flight. Only the simulation supports it. */
   | { readonly kind: 'partition'; readonly cut: readonly Link[]; readonly severs?: true }
-  /** With `power`, its disk also loses what was not flushed, as in a power failure. */
+  /** `power` also discards unflushed writes, as a power failure does. */
   | { readonly kind: 'kill'; readonly nodes: readonly NodeId[]; readonly power?: true }
-  /** With `shuffles`, a node takes its timers and the frames that have waited in any order; only in simulation. */
+  /**
+   * `shuffles` makes a resumed node handle its pending timers and frames in random order. Only the simulation supports
+   * it.
+   */
   | { readonly kind: 'pause'; readonly nodes: readonly NodeId[]; readonly shuffles?: true }
   | { readonly kind: 'clock'; readonly nodes: readonly NodeId[]; readonly skew: ClockSkew }
   | { readonly kind: 'packets'; readonly links: readonly Link[]; readonly weather: PacketInterference }
   | { readonly kind: 'disk'; readonly nodes: readonly NodeId[]; readonly trouble: DiskProblem }
   /**
-   * Removes the node from the cluster's configuration, and adds it again at the end. With `leads`, transfers the
-   * leadership to the node instead, and there is nothing to undo. Both are requests to the system itself.
+   * Removes the node from the cluster's configuration; healing adds it back. With `leads`, the fault transfers
+   * leadership to the node instead, and healing does nothing. Both are requests to the system itself.
    *
-   * With `hasty`, the operator does not wait until a change is certain: it stops asking as soon as a leader shows it, and the
-   * next leader may undo it. Such a fault may also begin by asking to add the node (`adds`).
+   * With `hasty`, the request is not retried once a leader reports the new configuration, even if it is uncommitted and
+   * the next leader may revert it. With `adds`, a hasty fault requests to add the node instead of removing it.
    */
   | {
       readonly kind: 'membership';
@@ -38,45 +41,50 @@ export type Fault =
     };
 
 /**
- * `bump` steps the wall clock once. `strobe` steps it back and forth. `rewind` sets it back repeatedly, and corrects it
- * at the end. `drift` makes both clocks run faster or slower, or only the wall clock if the environment cannot change
- * the other one.
+ * A change to a node's clock.
+ *
+ * - `bump` steps the wall clock once.
+ * - `strobe` steps it back and forth.
+ * - `rewind` steps it back repeatedly; healing corrects it.
+ * - `drift` changes the rate of the wall clock and, if the environment supports it, of the monotonic clock.
  */
 export type ClockSkew =
   | { readonly type: 'bump'; readonly by: Duration }
   | { readonly type: 'strobe'; readonly by: Duration; readonly period: Duration }
   | { readonly type: 'rewind'; readonly by: Duration; readonly period: Duration }
-  /** A fraction: 0.01 is a clock that gains 1%, -0.01 one that loses 1%. */
+  /** `rate` is a fraction: at 0.01 the clock runs 1% fast, and at -0.01 it runs 1% slow. */
   | { readonly type: 'drift'; readonly rate: number };
 
 /**
- * Only some kinds of messages, such as votes, on some links; only in simulation. Each kind on each link is concerned with
- * the probability `share`. The same `draw` gives the same choice again.
+ * Restricts a packet fault to some message types, such as votes. Each message type on each link is selected with
+ * probability `share`, using `draw` as the seed. Simulation only.
  */
 export interface MessageFilter {
   readonly share: number;
   readonly draw: number;
-  /** If set, the same kinds are chosen on all links, and only this share of their frames is concerned. */
+  /** If set, the same message types are selected on all links, and only this fraction of their frames is affected. */
   readonly frames?: number;
 }
 
-/** Interference with frames, on top of normal network behaviour. Shares are from 0 to 1. */
+/** The effect of a packet fault, on top of the network profile. `share` is a probability from 0 to 1. */
 export type PacketInterference =
   | { readonly type: 'delay'; readonly delay: Duration; readonly jitter: Duration; readonly only?: MessageFilter }
   | { readonly type: 'loss'; readonly share: number }
   | { readonly type: 'duplicate'; readonly share: number }
-  /** Each frame is delayed separately by up to `within`, so that frames overtake each other. */
+  /** Delays each affected frame independently by up to `within`, so that frames overtake each other. */
   | { readonly type: 'reorder'; readonly share: number; readonly within: Duration }
-  /** Frames are held until the fault ends, and are then released all at once. */
+  /** Holds frames until the fault is healed, then releases them all at once. */
   | { readonly type: 'hold'; readonly only?: MessageFilter }
-  /** Limits the bandwidth of a link. Frames beyond it have to wait. */
+  /** Limits the bandwidth of a link. Excess frames are queued. */
   | { readonly type: 'rate'; readonly bytesPerSecond: number };
 
 /**
- * `torn`: the node is killed during a write, which leaves a torn record, and restarts when the fault ends. `slow`:
- * every sync takes at least `sync`. `sync-error`: the next write fails, which is fatal to the node; it restarts when
- * the fault ends. `full`: every write fails until the fault ends; each failure is fatal to the node, which is restarted
- * each time.
+ * The effect of a disk fault.
+ *
+ * - `torn` kills the node during a write, leaving a torn record. Healing restarts the node.
+ * - `slow` makes every sync take at least `sync`.
+ * - `sync-error` fails the next write, which crashes the node. Healing restarts the node.
+ * - `full` fails every write until the fault is healed. The node crashes and is restarted after each failure.
  */
 export type DiskProblem =
   | { readonly type: 'torn' }
@@ -86,7 +94,7 @@ export type DiskProblem =
 
 export type FaultKind = Fault['kind'];
 
-/** A part of a fault kind that an environment or a system may not support although it supports the kind. */
+/** A variant of a fault kind. An environment or system may support a kind without supporting all of its variants. */
 export type FaultVariant =
   | `packets:${PacketInterference['type']}`
   | `disk:${DiskProblem['type']}`
@@ -100,53 +108,62 @@ export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok
 
 export type Done<T> = (answer: Result<T>) => void;
 
-/** A step of a node after which a fault is likely to matter. */
+/** A node's step after which a fault is likely to expose a bug. */
 export type Trigger =
-  /** Its role has changed, or whether it leads, or a list that it shows as a leader, such as its members. */
+  /** The node changed its role, gained or lost leadership, or is a leader and changed a list such as its members. */
   | { readonly kind: 'turn'; readonly node: NodeId; readonly before: Inspection; readonly after: Inspection }
-  /** `counted`: it has ended a countdown. `setback`: a field that seldom falls has fallen, as when a log is cut. */
+  /**
+   * `counted`: the step completed a countdown. `setback`: a field that rarely decreases did so, as when a log is
+   * truncated.
+   */
   | { readonly kind: 'counted' | 'setback'; readonly nodes: readonly NodeId[] }
-  /** It is of a kind that this run favours. `draw` is from 0 to 1, and the same for all steps of that kind. */
+  /** The step is of a kind that this run favors. `draw` is a random number from 0 to 1, fixed for each kind. */
   | { readonly kind: 'rarity'; readonly nodes: readonly NodeId[]; readonly draw: number };
 
-/** A number of steps. Those that take the request of a client do not count. */
+/** A number of steps to wait for. Steps that handle a client request are not counted. */
 export interface Countdown {
   readonly steps: number;
-  /** Only the steps that change the inspection of this node count. Null: those of all nodes do. */
+  /** Counts only the steps that change this node's inspection. If null, counts the steps of all nodes. */
   readonly changesOf: NodeId | null;
 }
 
 export interface Faults {
   readonly kinds: ReadonlySet<FaultKind>;
-  /** Answers with the proof that the fault took effect, as text for people. */
+  /** Injects the fault and reports human-readable evidence that it took effect. */
   inject(id: FaultId, fault: Fault, done: Done<string>): void;
-  /** Undoes the fault and answers with the proof that it is undone. */
+  /** Heals the fault and reports evidence that its effect is gone. */
   heal(id: FaultId, done: Done<string>): void;
   inspect(node: NodeId, done: Done<Inspection>): void;
   /**
-   * Answers when a node has just taken an input of a certain kind, with the node and the sender, if that is a node. Each kind
-   * that was seen before is as likely as any other, so that rare moments are met as often as ordinary ones. Only the
-   * latest call is answered. Default: the environment does not see such moments.
+   * Picks a kind of input and calls `done` right after a node has handled one. The arguments are that node and, for a
+   * message, its sender. All kinds seen so far are equally likely, so rare inputs are targeted as often as common ones.
+   * A new call cancels the previous one. Absent if the environment cannot observe inputs.
    */
   awaitInput?(random: Random, done: (nodes: readonly NodeId[]) => void): void;
   /**
-   * Answers for every cue from now on. Its `nodes` are those of a moment. `favoured`: about which share of the kinds of steps
-   * are rarities. Default: the environment does not see steps.
+   * Calls `done` for every trigger from now on. A trigger's `nodes` are as in `awaitInput`. `favoured` is roughly the
+   * fraction of step kinds that fire `rarity` triggers. Absent if the environment cannot observe steps.
    */
-  watchTriggers?(favoured: number, done: (cue: Trigger) => void): void;
-  /** Brings the cue `counted`. Replaces the previous countdown. */
+  watchTriggers?(favoured: number, done: (trigger: Trigger) => void): void;
+  /** Starts a countdown that fires a `counted` trigger. Replaces the previous countdown. */
   countSteps?(countdown: Countdown): void;
   peek(node: NodeId, key: string, done: Done<Json>): void;
 }
 
-/** The nodes of a fault. A node may occur several times. */
+/** Returns the nodes that a fault affects. The list may contain duplicates. */
 export function affectedNodes(fault: Fault): readonly NodeId[] {
   if (fault.kind === 'partition') return fault.cut.flat();
   if (fault.kind === 'packets') return fault.links.flat();
   return fault.kind === 'membership' ? [fault.node] : fault.nodes;
 }
 
-/** Whether the fault cuts a link but not the opposite direction. */
+/** Reports whether the fault cuts some link without cutting the opposite direction. */
 export const isOneWay = (fault: Fault): boolean =>
   fault.kind === 'partition' &&
   fault.cut.some(([from, to]) => !fault.cut.some(([source, target]) => source === to && target === from));
+
+/** Formats a time in nanoseconds with three significant digits, for the evidence of a fault: `125 ms`, `1.5 s`. */
+export function formatElapsed(time: number): string {
+  const ms = Number((time / 1e6).toPrecision(3));
+  return Math.abs(ms) < 1000 ? `${ms} ms` : `${ms / 1000} s`;
+}

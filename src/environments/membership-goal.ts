@@ -1,68 +1,69 @@
-/** Requests to change the members or the leader of a system, and how to verify that they were carried out. */
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { AnyProtocolSystem } from '../protocol/system.ts';
 import type { RequestBody } from '../protocol/wire.ts';
 import type { Result } from './faults.ts';
 
-/** The leader of the highest term, and the members that it reports. */
+/** The leader with the highest term, and the members that it reports. */
 export interface Leader {
   readonly node: NodeId;
   readonly term: number;
   readonly members: readonly NodeId[];
 }
 
+/** A request to change the members or the leader, and a way to check that it took effect. */
 export interface MembershipGoal {
   readonly request: RequestBody;
-  /** Whether the request must not be repeated once the goal has been reached. */
+  /** Whether the request must not be retried once the goal has been reached. */
   readonly isOnce: boolean;
-  /** The error if the goal is not reached, without the time. */
+  /** The error message for a timeout. The caller appends the duration. */
   readonly failure: string;
-  /**
-   * Must be called with the current leader before the first request. Returns an error if there is nothing to request.
-   */
-  begin(leader: Leader | null): string | null;
-  /** Returns the answer once the goal has been reached or can no longer be reached. Null until then. */
-  judge(leader: Leader | null, mayBeUnderWay: boolean): Result<string> | null;
+  /** Must be called with the current leader before the first request. Returns an error if there is nothing to do. */
+  start(leader: Leader | null): string | null;
+  /** Returns the result once the goal is reached or has become unreachable, and null until then. */
+  check(leader: Leader | null, mayHaveStarted: boolean): Result<string> | null;
 }
 
-type Able = NonNullable<AnyProtocolSystem['membership']>;
+type MembershipApi = NonNullable<AnyProtocolSystem['membership']>;
 
-/** The goal to add or remove a member. The request is sent even if the members are already as requested. */
-export function changeGoal(able: Able, type: 'add' | 'remove', node: NodeId): MembershipGoal {
-  const where = type === 'add' ? 'is a member again' : 'is no member any more';
+/** Returns the goal of adding or removing a member. The request is sent even if it would change nothing. */
+export function changeGoal(api: MembershipApi, type: 'add' | 'remove', node: NodeId): MembershipGoal {
+  const action = type === 'add' ? 'added' : 'removed';
   return {
-    request: able.change({ type, node }),
+    request: api.change({ type, node }),
     isOnce: false,
-    failure: `${node} was not taken ${type === 'add' ? 'in again' : 'out'}`,
-    begin: () => null,
-    judge(leader) {
+    failure: `${node} was not ${action}`,
+    start: () => null,
+    check(leader) {
       if (leader === null || leader.members.includes(node) !== (type === 'add')) return null;
-      return { ok: true, value: `${node} ${where}: the leader ${leader.node} shows ${leader.members.join(' ')}` };
+      return {
+        ok: true,
+        value: `${node} was ${action}: leader ${leader.node} reports members ${leader.members.join(' ')}`,
+      };
     },
   };
 }
 
 /**
- * The goal to transfer the leadership to a node. It does not count if the node became leader before any transfer can
- * have begun.
+ * Returns the goal of transferring leadership to a node. The goal fails if the node wins an election before any
+ * transfer can have started.
  */
-export function transferGoal(able: Able, node: NodeId): MembershipGoal {
+export function transferGoal(api: MembershipApi, node: NodeId): MembershipGoal {
   let before: Leader | null = null;
-  invariant(able.transfer !== undefined, () => 'a transfer was asked for where there is none');
+  invariant(api.transfer !== undefined, () => 'the system does not support leadership transfer');
   return {
-    request: able.transfer(node),
+    request: api.transfer(node),
     isOnce: true,
-    failure: `${node} did not take the leadership over`,
-    begin(leader) {
+    failure: `leadership was not transferred to ${node}`,
+    start(leader) {
       before = leader;
-      return leader?.node === node ? `${node} led already, so nobody was asked to hand over to it` : null;
+      return leader?.node === node ? `${node} is already the leader, so no transfer was requested` : null;
     },
-    judge(leader, mayBeUnderWay) {
+    check(leader, mayBeUnderWay) {
       if (leader?.node !== node || leader.term <= (before?.term ?? -1)) return null;
-      if (!mayBeUnderWay) return { ok: false, error: `${node} came to lead before anybody handed over to it` };
-      const former = before === null ? '' : `; before, ${before.node} led term ${before.term}`;
-      return { ok: true, value: `${node} leads term ${leader.term} after it was handed over to it${former}` };
+      if (!mayBeUnderWay) return { ok: false, error: `${node} became leader before the transfer started` };
+      const former = before === null ? '' : ` from ${before.node} (term ${before.term})`;
+      return { ok: true, value: `leadership was transferred${former} to ${node} (term ${leader.term})` };
     },
   };
 }

@@ -28,33 +28,34 @@ const hint = (leader: NodeId): ResponseBody => errorBody(11, `ask ${leader}`, { 
 
 interface Script {
   /**
-   * The reply to a request, by the number of requests so far. Null: no reply. A text: the node could not be reached.
+   * Returns the reply to a request, given the number of requests so far. Null means no reply, and a string means that
+   * the node is unreachable.
    */
   readonly answer: (node: NodeId, count: number) => ResponseBody | string | null;
-  /** The leader after this many requests, and the members that it reports. */
+  /** Returns the leader after this many requests, and the members that it reports. */
   readonly leader: (
     count: number,
   ) => { readonly node: NodeId; readonly members: readonly NodeId[]; readonly term?: number } | null;
 }
 
-/** Removes n3, and returns the requests, the answer and the time in seconds. */
-const remove = (script: Script): Played => play(script, { kind: 'membership', node: n3 });
+/** Removes n3. Returns the requests sent, the result and the elapsed time in seconds. */
+const remove = (script: Script): Outcome => runFault(script, { kind: 'membership', node: n3 });
 
 /** Transfers the leadership to n3. */
-const lead = (script: Script): Played => play(script, { kind: 'membership', node: n3, leads: true });
+const lead = (script: Script): Outcome => runFault(script, { kind: 'membership', node: n3, leads: true });
 
-interface Played {
-  asked: string[];
+interface Outcome {
+  requests: string[];
   result: Result<string> | null;
   seconds: number;
   open: number;
 }
 
-function play({ answer, leader }: Script, fault: MembershipFault): Played {
+function runFault({ answer, leader }: Script, fault: MembershipFault): Outcome {
   const queue = new Heap<() => void>();
   let now = instant(0);
   let open = 0;
-  const asked: string[] = [];
+  const requests: string[] = [];
   const world: World = {
     now: () => now,
     after: (delay, fire) => {
@@ -66,17 +67,17 @@ function play({ answer, leader }: Script, fault: MembershipFault): Played {
       open++;
       return {
         request: (attempt, node, body) => {
-          asked.push(`${node} ${body.type} ${body['node'] as NodeId}`);
-          const said = answer(node, asked.length);
-          if (typeof said === 'string') queue.push(now, () => receive.undeliverable(attempt, 'before', said));
-          else if (said !== null) queue.push(now, () => receive.reply(attempt, said));
+          requests.push(`${node} ${body.type} ${body['node'] as NodeId}`);
+          const reply = answer(node, requests.length);
+          if (typeof reply === 'string') queue.push(now, () => receive.undeliverable(attempt, 'before', reply));
+          else if (reply !== null) queue.push(now, () => receive.reply(attempt, reply));
         },
         close: () => open--,
       };
     },
   };
   const inspect = (node: NodeId, report: (answer: Result<Inspection>) => void): void => {
-    const known = leader(asked.length);
+    const known = leader(requests.length);
     queue.push(now, () =>
       report({
         ok: true,
@@ -95,44 +96,44 @@ function play({ answer, leader }: Script, fault: MembershipFault): Played {
     now = instant(fire);
     queue.pop()?.();
   }
-  return { asked, result, seconds: endedAt / 1e9, open };
+  return { requests, result, seconds: endedAt / 1e9, open };
 }
 
 const out = { node: n2, members: [n1, n2] };
-const value = 'n3 is no member any more: the leader n2 shows n1 n2';
+const value = 'n3 was removed: leader n2 reports members n1 n2';
 
-test('the leader is asked, and the members that it then shows are the proof', () => {
-  const played = remove({ answer: () => done, leader: (count) => (count === 0 ? { node: n2, members: nodes } : out) });
-  expect(played).toEqual({ asked: ['n2 remove n3'], result: { ok: true, value }, seconds: 0, open: 0 });
+test('sends the request to the leader and confirms it from the reported members', () => {
+  const outcome = remove({ answer: () => done, leader: (count) => (count === 0 ? { node: n2, members: nodes } : out) });
+  expect(outcome).toEqual({ asked: ['n2 remove n3'], result: { ok: true, value }, seconds: 0, open: 0 });
 });
 
-test('hints are followed, and nodes that point at each other are not followed for ever', () => {
-  const { asked, result } = remove({
+test('follows leader hints, but not indefinitely when nodes point at each other', () => {
+  const { requests, result } = remove({
     answer: (node, count) => (count > 4 && node === n2 ? done : hint(node === n1 ? n3 : n1)),
     leader: (count) => (count > 4 ? out : null),
   });
-  expect(asked.slice(0, 4)).toEqual(['n1 remove n3', 'n3 remove n3', 'n1 remove n3', 'n3 remove n3']);
-  expect(asked.at(-1)).toBe('n2 remove n3');
-  expect(asked).toHaveLength(5);
+  expect(requests.slice(0, 4)).toEqual(['n1 remove n3', 'n3 remove n3', 'n1 remove n3', 'n3 remove n3']);
+  expect(requests.at(-1)).toBe('n2 remove n3');
+  expect(requests).toHaveLength(5);
   expect(result).toEqual({ ok: true, value });
 });
 
-test('a node that refuses, cannot be reached or says nothing is left for the next one', () => {
-  const { asked, result, seconds } = remove({
+test('tries the next node after an error, a refused connection or a timeout', () => {
+  const { requests, result, seconds } = remove({
     answer: (_node, count) =>
       count === 3 ? null : ([errorBody(13, 'crashed'), 'connection refused'][count - 1] ?? done),
     leader: (count) => (count < 4 ? null : out),
   });
-  expect(asked).toEqual(['n1', 'n2', 'n3', 'n1'].map((node) => `${node} remove n3`));
+  expect(requests).toEqual(['n1', 'n2', 'n3', 'n1'].map((node) => `${node} remove n3`));
   expect(result).toEqual({ ok: true, value });
   expect(seconds).toBeCloseTo(1.3, 5);
 });
 
-test('a request that is not carried out in time is an error with its reason, and leaves nothing open', () => {
+test('reports the last error on timeout and closes its connection', () => {
   const { result, seconds, open } = remove({ answer: () => errorBody(11, 'no leader is known'), leader: () => null });
   expect(result).toEqual({
     ok: false,
-    error: expect.stringMatching(/^n3 was not taken out within 20 s: n\d: no leader is known$/) as string,
+    error: expect.stringMatching(/^n3 was not removed within 20 s: n\d: no leader is known$/) as string,
   });
   expect(seconds).toBeGreaterThanOrEqual(20);
   expect(seconds).toBeLessThan(22);
@@ -146,18 +147,18 @@ test('a reported success that no leader confirms is not accepted', () => {
 
 const led = (node: NodeId, term: number) => ({ node, members: nodes, term });
 
-test('the leader is asked to hand over, and who leads a later term is the proof', () => {
-  const played = lead({ answer: () => done, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)) });
-  const words = 'n3 leads term 5 after it was handed over to it; before, n2 led term 4';
-  expect(played).toEqual({ asked: ['n2 hand over to n3'], result: { ok: true, value: words }, seconds: 0, open: 0 });
+test('requests a transfer from the leader and confirms it from the leader of a later term', () => {
+  const outcome = lead({ answer: () => done, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)) });
+  const text = 'leadership was transferred from n2 (term 4) to n3 (term 5)';
+  expect(outcome).toEqual({ asked: ['n2 hand over to n3'], result: { ok: true, value: text }, seconds: 0, open: 0 });
 });
 
-test('a transfer that did not succeed is repeated', () => {
-  const { asked, result, seconds } = lead({
+test('retries a failed transfer', () => {
+  const { requests, result, seconds } = lead({
     answer: () => done,
     leader: (count) => (count < 2 ? led(n2, 4 + count) : led(n3, 6)),
   });
-  expect(asked).toMatchInlineSnapshot(`
+  expect(requests).toMatchInlineSnapshot(`
     [
       "n2 hand over to n3",
       "n2 hand over to n3",
@@ -167,7 +168,7 @@ test('a transfer that did not succeed is repeated', () => {
   expect(seconds).toBeCloseTo(1.1, 5);
 });
 
-test('a node that already leads, or became leader without a transfer, proves nothing', () => {
+test('a transfer is not confirmed if the node already leads or wins an election first', () => {
   expect(lead({ answer: () => done, leader: () => led(n3, 4) })).toMatchInlineSnapshot(`
     {
       "asked": [],
@@ -185,20 +186,20 @@ test('a node that already leads, or became leader without a transfer, proves not
   });
   expect(refused).toMatchObject({
     asked: ['n2 hand over to n3'],
-    result: { ok: false, error: 'n3 came to lead before anybody handed over to it' },
+    result: { ok: false, error: 'n3 became leader before the transfer started' },
   });
-  // Where nobody can say whether it was begun, it may have been.
+  // A request without a reply may have started the transfer.
   const silent = lead({ answer: () => null, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)) });
   expect(silent).toMatchObject({ asked: ['n2 hand over to n3'], result: { ok: true } });
 });
 
-test('a leader of the same term, and one that stays, prove nothing', () => {
+test('a transfer is not confirmed if the term or the leader stays the same', () => {
   const same = lead({ answer: () => done, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 4)) });
   expect(same).toMatchObject({ result: { ok: false } });
   const { result, seconds, open } = lead({ answer: () => errorBody(11, 'busy'), leader: () => led(n2, 4) });
   expect(result).toEqual({
     ok: false,
-    error: expect.stringMatching(/^n3 did not take the leadership over within 20 s: n\d: busy$/) as string,
+    error: expect.stringMatching(/^leadership was not transferred to n3 within 20 s: n\d: busy$/) as string,
   });
   expect(seconds).toBeGreaterThanOrEqual(20);
   expect(seconds).toBeLessThan(22);
@@ -207,10 +208,10 @@ test('a leader of the same term, and one that stays, prove nothing', () => {
 
 const hasty = { kind: 'membership', node: n3, hasty: true } as const;
 
-test('a hasty operator needs no answer if the leader shows the change, and does not ask again', () => {
-  let looks = 0;
-  const leader: Script['leader'] = () => (++looks > 2 * nodes.length ? out : { node: n2, members: nodes });
-  expect(play({ answer: () => null, leader }, hasty)).toEqual({
+test('a hasty change completes without a reply or retry once the leader reports it', () => {
+  let inspections = 0;
+  const leader: Script['leader'] = () => (++inspections > 2 * nodes.length ? out : { node: n2, members: nodes });
+  expect(runFault({ answer: () => null, leader }, hasty)).toEqual({
     asked: ['n2 remove n3'],
     result: { ok: true, value },
     seconds: 0.001,
@@ -218,19 +219,22 @@ test('a hasty operator needs no answer if the leader shows the change, and does 
   });
 });
 
-test('a hasty operator does not take a node that was missing anyway for the proof of its request', () => {
-  const { asked, result } = play({ answer: (_node, count) => (count < 3 ? null : done), leader: () => out }, hasty);
-  expect(asked).toHaveLength(3);
+test('a hasty removal is not confirmed by a node that was already missing', () => {
+  const { requests, result } = runFault(
+    { answer: (_node, count) => (count < 3 ? null : done), leader: () => out },
+    hasty,
+  );
+  expect(requests).toHaveLength(3);
   expect(result).toEqual({ ok: true, value });
 });
 
-test('an heir that comes to lead by itself is asked to hand over, if the operator is hasty', () => {
+test('a hasty transfer moves on to the next node if the target wins an election first', () => {
   const script: Script = {
     answer: (_node, count) => (count === 1 ? errorBody(11, 'not now') : done),
     leader: (count) => ({ node: [n2, n3][count] ?? n1, members: nodes, term: 2 + count }),
   };
-  expect(play(script, { ...hasty, leads: true })).toMatchObject({
+  expect(runFault(script, { ...hasty, leads: true })).toMatchObject({
     asked: ['n2 hand over to n3', 'n3 hand over to n1'],
-    result: { ok: true, value: 'n1 leads term 4 after it was handed over to it; before, n3 led term 3' },
+    result: { ok: true, value: 'leadership was transferred from n3 (term 3) to n1 (term 4)' },
   });
 });

@@ -1,7 +1,7 @@
 /**
- * Removes a node from the system's configuration and adds it again, or transfers the leadership to it. Like an
- * operator, it sends the request to any node, which may name another one to ask. The request is repeated until a node
- * reports success. The proof is what the leader reports afterwards (membership-goal.ts).
+ * Membership faults for protocol systems: removes a node from the configuration and adds it back, or transfers
+ * leadership to it. Like a human operator, the fault sends its request to a node, follows redirects, and retries until
+ * a node reports success. It then confirms the change by inspecting the leader.
  */
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
@@ -23,22 +23,25 @@ export interface MembershipParts {
 
 type MembershipFault = Extract<Fault, { kind: 'membership' }>;
 
-type Able = NonNullable<AnyProtocolSystem['membership']>;
+type MembershipApi = NonNullable<AnyProtocolSystem['membership']>;
 
-/** Other faults may prevent a majority for a while, at most until all of them have ended. */
+/** The deadline for one change. It is long because other faults may prevent a quorum until they are healed. */
 const timeout = seconds(20);
 const attemptTimeout = seconds(1);
-const pause = milliseconds(100);
-/** Timeout until the leader reports the change, before the request is repeated. */
-const showTimeout = seconds(1);
-/** Added to `timeout`, it must stay below the time for which a schedule waits. */
-const passOn = seconds(4);
-/** The pauses between the looks of a hasty operator at the leader, after each request. */
-const glances = [1, 4, 16, 64].map(milliseconds);
+const backoff = milliseconds(100);
+/** How long to wait for the leader to report an acknowledged change before retrying. */
+const confirmTimeout = seconds(1);
+/**
+ * How long a hasty transfer keeps trying other targets. `timeout` plus this window must stay below the time that the
+ * fault scheduler waits for a result.
+ */
+const retargetWindow = seconds(4);
+/** The delays between inspections of the leader after each hasty request. */
+const pollDelays = [1, 4, 16, 64].map(milliseconds);
 
 export class Membership {
   readonly #parts: MembershipParts;
-  /** By node: the number of active faults that change whether it is a member. */
+  /** The number of active faults that change each node's membership. */
   readonly #changing = new Map<NodeId, number>();
   #changes = 0;
 
@@ -47,181 +50,192 @@ export class Membership {
   }
 
   /**
-   * Answers within about twenty seconds. A change that is already in effect is not an error, except if the node already
-   * leads.
+   * Reports within about 20 s. A membership change that is already in effect succeeds, but a transfer to the current
+   * leader fails.
    */
   inject({ node, leads, hasty, adds }: MembershipFault, done: Done<string>): void {
     if (leads === true)
-      return this.#transfer(node, hasty === true ? plus(this.#parts.world.now(), passOn) : null, done);
+      return this.#transfer(node, hasty === true ? plus(this.#parts.world.now(), retargetWindow) : null, done);
     this.#changing.set(node, (this.#changing.get(node) ?? 0) + 1);
-    this.#ask((able) => changeGoal(able, adds === true ? 'add' : 'remove', node), done, hasty === true);
+    this.#request((api) => changeGoal(api, adds === true ? 'add' : 'remove', node), done, hasty === true);
   }
 
-  /** Answers within about twenty seconds. */
+  /** Reports within about 20 s. */
   heal({ node, leads }: MembershipFault, done: Done<string>): void {
-    if (leads === true) return done({ ok: true, value: 'nothing to undo: who leads from now on is up to the system' });
+    if (leads === true) return done({ ok: true, value: 'nothing to undo after a leadership transfer' });
     const left = (this.#changing.get(node) ?? 1) - 1;
     this.#changing.set(node, left);
-    if (left > 0) done({ ok: true, value: `${node} stays under another fault` });
-    else this.#ask((able) => changeGoal(able, 'add', node), done);
+    if (left > 0) done({ ok: true, value: `${node} is still affected by another fault` });
+    else this.#request((api) => changeGoal(api, 'add', node), done);
   }
 
-  /** Other faults may make the heir the leader first. Until `until`, it is then asked to hand over to the next node. */
-  #transfer(heir: NodeId, until: Instant | null, done: Done<string>): void {
+  /**
+   * Transfers leadership to `target`. Other faults may get it elected first; a failed transfer is therefore retried
+   * with the next node until the time `until`.
+   */
+  #transfer(target: NodeId, until: Instant | null, done: Done<string>): void {
     const { nodes, world } = this.#parts;
-    const next = nodes[(nodes.indexOf(heir) + 1) % nodes.length] ?? heir;
-    this.#ask(
-      (able) => transferGoal(able, heir),
+    const next = nodes[(nodes.indexOf(target) + 1) % nodes.length] ?? target;
+    this.#request(
+      (api) => transferGoal(api, target),
       (answer) =>
         answer.ok || until === null || world.now() > until ? done(answer) : this.#transfer(next, until, done),
     );
   }
 
-  #ask(goal: (able: Able) => MembershipGoal, done: Done<string>, isHasty = false): void {
+  #request(goal: (api: MembershipApi) => MembershipGoal, done: Done<string>, isHasty = false): void {
     const { system } = this.#parts;
-    const able = system.kind === 'protocol' ? system.membership : undefined;
-    if (able === undefined) return done({ ok: false, error: `${system.name} cannot change its membership` });
-    new Operator(this.#parts, able, goal(able), `members-${++this.#changes}` as ClientId, done).begin(isHasty);
+    const api = system.kind === 'protocol' ? system.membership : undefined;
+    if (api === undefined) return done({ ok: false, error: `${system.name} does not support membership changes` });
+    new Operator(this.#parts, api, goal(api), `members-${++this.#changes}` as ClientId, done).start(isHasty);
   }
 }
 
-/** Sends one request until its goal is reached. */
+/** Retries one request until its goal is reached. */
 class Operator {
   readonly #parts: MembershipParts;
-  readonly #able: Able;
+  readonly #api: MembershipApi;
   readonly #goal: MembershipGoal;
   readonly #done: Done<string>;
   readonly #deadline: Instant;
   readonly #connection: ClientConnection;
   #attempt = 0;
   #target: NodeId | undefined;
-  /** The index of the next node to ask when there is no hint. Hints do not change it. */
-  #turn = 0;
-  /** Number of hints that were followed without a pause. It is limited, because nodes may point at each other. */
+  /** The index of the node to try when there is no leader hint. Following a hint does not change it. */
+  #nextIndex = 0;
+  /** Number of consecutive hints followed without backoff. It is limited because nodes may point at each other. */
   #hints = 0;
-  #lastError = 'nobody answered';
-  /** Whether some node may have started to carry out the request. */
-  #mayBeUnderWay = false;
+  #lastError = 'no node responded';
+  /** Whether some node may have started to execute the request. */
+  #mayHaveStarted = false;
   #isHasty = false;
   #cancel: Cancel = () => {};
 
-  constructor(parts: MembershipParts, able: Able, goal: MembershipGoal, client: ClientId, done: Done<string>) {
+  constructor(parts: MembershipParts, api: MembershipApi, goal: MembershipGoal, client: ClientId, done: Done<string>) {
     this.#parts = parts;
-    this.#able = able;
+    this.#api = api;
     this.#goal = goal;
     this.#done = done;
     this.#deadline = plus(parts.world.now(), timeout);
     this.#connection = parts.world.connect(client, {
       reply: (attempt, body) => {
-        if (attempt === this.#attempt) this.#answered(body);
+        if (attempt === this.#attempt) this.#onReply(body);
       },
       undeliverable: (attempt, when, why) => {
-        if (attempt === this.#attempt) this.#rest(why, when === 'before');
+        if (attempt === this.#attempt) this.#retryLater(why, when === 'before');
       },
     });
   }
 
-  /** Asks the leader first, because only it can carry out the request. */
-  begin(isHasty: boolean): void {
+  /** Sends the first request to the leader, because only the leader can execute it. */
+  start(isHasty: boolean): void {
     this.#isHasty = isHasty;
-    this.#look((leader) => {
-      const hopeless = this.#goal.begin(leader);
-      if (hopeless !== null) return this.#end({ ok: false, error: hopeless });
+    this.#findLeader((leader) => {
+      const error = this.#goal.start(leader);
+      if (error !== null) return this.#finish({ ok: false, error: error });
       this.#target = leader?.node ?? this.#parts.nodes[0];
-      this.#ask();
+      this.#request();
     });
   }
 
-  #ask(): void {
+  #request(): void {
     const { nodes, world } = this.#parts;
     const target = this.#target ?? nodes[0];
     if (world.now() >= this.#deadline || target === undefined) return this.#verify(world.now());
     this.#attempt++;
-    this.#cancel = world.after(attemptTimeout, () => this.#rest(`${target} did not answer`, false));
+    this.#cancel = world.after(attemptTimeout, () => this.#retryLater(`${target} did not respond`, false));
     this.#connection.request(this.#attempt, target, this.#goal.request);
-    if (this.#isHasty) this.#glance(this.#attempt, 0);
+    if (this.#isHasty) this.#pollForChange(this.#attempt, 0);
   }
 
-  /** Ends without an answer if the leader begins to show the change. What it showed before the request does not count. */
-  #glance(attempt: number, count: number): void {
-    this.#look((leader) => {
+  /**
+   * Polls the leader and finishes without waiting for a reply once it reports the change. The first poll cannot finish,
+   * because it may show the state from before the request.
+   */
+  #pollForChange(attempt: number, count: number): void {
+    this.#findLeader((leader) => {
       if (attempt !== this.#attempt) return;
-      const [answer, wait] = [this.#goal.judge(leader, true), glances[count]];
-      if (answer === null && wait !== undefined) this.#parts.world.after(wait, () => this.#glance(attempt, count + 1));
+      const [answer, wait] = [this.#goal.check(leader, true), pollDelays[count]];
+      if (answer === null && wait !== undefined)
+        this.#parts.world.after(wait, () => this.#pollForChange(attempt, count + 1));
       if (answer === null || count === 0 || leader?.node !== this.#target) return;
       this.#attempt++;
       this.#cancel();
-      this.#end(answer);
+      this.#finish(answer);
     });
   }
 
-  #answered(body: ResponseBody): void {
+  #onReply(body: ResponseBody): void {
     if (body.type !== 'error') {
-      this.#mayBeUnderWay = true;
-      return this.#verify(plus(this.#parts.world.now(), showTimeout));
+      this.#mayHaveStarted = true;
+      return this.#verify(plus(this.#parts.world.now(), confirmTimeout));
     }
     const { code, text, leader } = body as ErrorBody & { readonly leader?: unknown };
     const hint = this.#parts.nodes.find((node) => node === leader && node !== this.#target);
     if (code !== codes.temporarilyUnavailable || hint === undefined || this.#hints >= this.#parts.nodes.length)
-      return this.#rest(`${this.#target}: ${text}`, classOf(code) !== 'indefinite');
+      return this.#retryLater(`${this.#target}: ${text}`, classOf(code) !== 'indefinite');
     this.#hints++;
     this.#target = hint;
     this.#cancel();
-    this.#ask();
+    this.#request();
   }
 
-  /** Gives up the current attempt, and asks the next node after a pause. */
-  #rest(error: string, isDefinitelyNot: boolean): void {
+  /** Abandons the current attempt and tries the next node after a backoff. */
+  #retryLater(error: string, isDefiniteFailure: boolean): void {
     const { nodes, world } = this.#parts;
-    if (!isDefinitelyNot) this.#mayBeUnderWay = true;
+    if (!isDefiniteFailure) this.#mayHaveStarted = true;
     this.#attempt++;
     this.#lastError = error;
     this.#hints = 0;
     this.#cancel();
-    this.#target = nodes[++this.#turn % nodes.length];
-    this.#cancel = world.after(pause, () => this.#askUnlessDone());
+    this.#target = nodes[++this.#nextIndex % nodes.length];
+    this.#cancel = world.after(backoff, () => this.#retryUnlessDone());
   }
 
-  /** If the request must not be repeated, first checks whether its goal has been reached. */
-  #askUnlessDone(): void {
-    if (!this.#goal.isOnce) return this.#ask();
-    this.#look((leader) => {
-      const answer = this.#goal.judge(leader, this.#mayBeUnderWay);
-      if (answer !== null) this.#end(answer);
-      else this.#ask();
+  /** Retries the request. If it must not be repeated, first checks whether the goal has been reached. */
+  #retryUnlessDone(): void {
+    if (!this.#goal.isOnce) return this.#request();
+    this.#findLeader((leader) => {
+      const answer = this.#goal.check(leader, this.#mayHaveStarted);
+      if (answer !== null) this.#finish(answer);
+      else this.#request();
     });
   }
 
   /**
-   * Checks the leader after a node has reported success, or when the time is over. For a moment there may be no leader.
+   * Inspects the leader after a node has reported success or the deadline has passed. Keeps polling until the time
+   * `until`, because the cluster may briefly have no leader.
    */
   #verify(until: Instant): void {
     this.#attempt++;
     this.#cancel();
-    this.#look((leader) => {
+    this.#findLeader((leader) => {
       const { world } = this.#parts;
-      const answer = this.#goal.judge(leader, this.#mayBeUnderWay);
-      if (answer !== null) return this.#end(answer);
+      const answer = this.#goal.check(leader, this.#mayHaveStarted);
+      if (answer !== null) return this.#finish(answer);
       if (world.now() >= this.#deadline)
-        return this.#end({ ok: false, error: `${this.#goal.failure} within ${timeout / 1e9} s: ${this.#lastError}` });
-      if (world.now() >= until) this.#rest('A node reported success, but no leader confirms it', false);
-      else this.#cancel = world.after(pause, () => this.#verify(until));
+        return this.#finish({
+          ok: false,
+          error: `${this.#goal.failure} within ${timeout / 1e9} s: ${this.#lastError}`,
+        });
+      if (world.now() >= until) this.#retryLater('a node reported success, but no leader confirmed it', false);
+      else this.#cancel = world.after(backoff, () => this.#verify(until));
     });
   }
 
-  #end(answer: Result<string>): void {
+  #finish(answer: Result<string>): void {
     this.#connection.close();
     this.#done(answer);
   }
 
   /** Finds the node with the highest term that claims to lead, and the members that it reports. */
-  #look(done: (leader: Leader | null) => void): void {
+  #findLeader(done: (leader: Leader | null) => void): void {
     const seen: Leader[] = [];
     let open = this.#parts.nodes.length;
     for (const node of this.#parts.nodes)
       this.#parts.faults.inspect(node, (answer) => {
         if (answer.ok && isLeading(answer.value))
-          seen.push({ node, term: answer.value.term ?? 0, members: this.#able.members(answer.value) });
+          seen.push({ node, term: answer.value.term ?? 0, members: this.#api.members(answer.value) });
         if (--open > 0) return;
         done(seen.toSorted((one, other) => other.term - one.term)[0] ?? null);
       });

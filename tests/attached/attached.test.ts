@@ -1,4 +1,4 @@
-/** A cluster that runs already, as a user tests it. */
+/** End-to-end tests against a cluster that is already running. */
 import { readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => running[Symbol.asyncDispose]());
 
-const words = (...more: readonly string[]): readonly string[] => [
+const testArgs = (...more: readonly string[]): readonly string[] => [
   'test',
   '--system',
   './store.mjs',
@@ -22,9 +22,9 @@ const words = (...more: readonly string[]): readonly string[] => [
   ...more,
 ];
 
-test('a correct store passes while the script kills and pauses its nodes, and runs as before at the end', async () => {
+test('a correct store passes under kills and pauses, and all faults are healed at the end', async () => {
   const { code, out } = await running.place.harness(
-    ...words('--faults', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
+    ...testArgs('--faults', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
   );
   expect(out).toContain('Faults in the environment attached: kill, pause. Left out: clock, ');
   expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
@@ -34,29 +34,29 @@ test('a correct store passes while the script kills and pauses its nodes, and ru
   expect(calls.filter((call) => call.startsWith('begin'))).toHaveLength(calls.length / 2);
 });
 
-test('a script that fails makes the run inconclusive, shows its output, and does not count against the store', async () => {
+test('a failing script makes the run inconclusive, and its output is shown', async () => {
   running.script(
     'broken.sh',
     '#!/bin/sh\n[ $1 = list ] && echo kill && exit\n[ $1 = end ] || { echo no key for $3; exit 5; }\n',
   );
   const { code, out } = await running.place.harness(
-    ...words('--faults', './broken.sh', '--nemesis', 'kill:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
+    ...testArgs('--faults', './broken.sh', '--nemesis', 'kill:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
   );
-  expect(out).toMatch(/was not confirmed: "\.\/broken\.sh begin kill (127\S+)" ended with exit code 5: no key for \1/);
+  expect(out).toMatch(/was not confirmed: "\.\/broken\.sh begin kill (127\S+)" failed with exit code 5: no key for \1/);
   expect(code).toBe(2);
 });
 
-test('a script that only claims to pause a node proves nothing', async () => {
+test('a pause is not confirmed if the script has no effect', async () => {
   running.script('idle.sh', '#!/bin/sh\necho pause\n');
   const { code, out } = await running.place.harness(
-    ...words('--faults', './idle.sh', '--nemesis', 'pause:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
+    ...testArgs('--faults', './idle.sh', '--nemesis', 'pause:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
   );
-  expect(out).toMatch(/n\d still answers reads although it is paused\. The script said: pause/);
+  expect(out).toMatch(/n\d still responds to reads after the pause\. Script output: pause/);
   expect(code).toBe(2);
 });
 
-test('faults end even if harness is killed', async () => {
-  const args = words(
+test('faults are healed even if harness is killed', async () => {
+  const args = testArgs(
     '--faults',
     './faults.sh',
     '--nemesis',

@@ -1,4 +1,4 @@
-/** examples/faults/drop-packets.sh against a real TCP connection, in a network namespace of its own. */
+/** Tests examples/faults/drop-packets.sh against a real TCP connection in a separate network namespace. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -17,7 +17,9 @@ const withConnection = `
         .on('exit', (code) => process.exit(code)));
   });`;
 
-/** The script is `$cut` in the command. Its ping is replaced: it makes the peer send while the script is watching. */
+/**
+ * Runs a command in which `$cut` is the script. A fake `ping` makes the peer send data while the script is watching.
+ */
 async function run(command: string, tools: { readonly [name: string]: string } = {}) {
   using place = new Workplace();
   for (const [name, body] of Object.entries({ ping: 'echo data >&3', ...tools }))

@@ -1,4 +1,4 @@
-/** The scripts in examples/faults, with mock tools that record their arguments and give fixed answers. */
+/** Tests the scripts in examples/faults with mock tools that record their arguments and print fixed output. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -8,15 +8,15 @@ import { root } from '../layers/program.ts';
 
 const nodes = ['kv-0.kv:8081', 'kv-1.kv:8082', 'kv-2.kv:8083'] as const;
 
-/** Calls a script whose tool is a mock. `answers`: the branches of a shell `case` over the tool's arguments. */
-async function call(tool: 'docker' | 'kubectl' | 'ssh', answers: string, ...words: readonly string[]) {
+/** Calls a script with a mock tool. `answers` contains the branches of a shell `case` over the tool's arguments. */
+async function call(tool: 'docker' | 'kubectl' | 'ssh', answers: string, ...testArgs: readonly string[]) {
   using place = new Workplace();
   const log = place.path('calls');
   writeFileSync(log, '');
   writeFileSync(place.path(tool), `#!/bin/sh\necho $* >>${log}\ncase "$*" in ${answers} esac\n`, { mode: 0o755 });
   const script = join(root, 'examples/faults', tool === 'docker' ? 'docker-compose.sh' : `${tool}.sh`);
   const env = { PATH: `${place.folder}:/usr/bin:/bin`, TOOLS_IMAGE: 'tools' };
-  const { exitCode, all } = await execa(script, words, { env, all: true, reject: false });
+  const { exitCode, all } = await execa(script, testArgs, { env, all: true, reject: false });
   return { exitCode, output: all, calls: readFileSync(log, 'utf8').trim().split('\n') };
 }
 
@@ -36,7 +36,7 @@ describe('docker-compose.sh', () => {
     });
   });
 
-  it('touches nothing if the project lacks the service', async () => {
+  it('does nothing if the project has no such service', async () => {
     expect(await call('docker', '', 'begin', 'kill', nodes[0])).toMatchInlineSnapshot(`
       {
         "calls": [
@@ -81,7 +81,7 @@ describe('kubectl.sh', () => {
     ]);
   });
 
-  it('leaves the firewall of the machine alone', async () => {
+  it('refuses to change the firewall of the host', async () => {
     expect(await call('kubectl', '*hostNetwork*) echo true ;;', 'begin', 'partition', ...nodes)).toMatchObject({
       exitCode: 1,
       output: 'kv-0 uses hostNetwork, so the rules would cut off its whole machine',

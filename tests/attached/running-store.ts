@@ -1,4 +1,6 @@
-/** A small store that runs before harness does: three processes that share a folder, and a script that breaks them. */
+/**
+ * A small store that is started before the harness: three processes that share a folder, and a fault script for them.
+ */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -87,7 +89,7 @@ export class RunningStore implements AsyncDisposable {
     chmodSync(this.place.path(name), 0o755);
   }
 
-  /** The state of each process, as in /proc; `gone` if there is none. */
+  /** Returns the state of each process as /proc reports it, or `gone` if the process does not exist. */
   states(): readonly string[] {
     return this.#pids().map((pid) => {
       try {
@@ -103,13 +105,13 @@ export class RunningStore implements AsyncDisposable {
       try {
         if (pid > 1) process.kill(pid, 'SIGKILL');
       } catch {
-        // A test has killed it.
+        // The test already killed this process.
       }
     await eventually(() => this.states().every((state) => 'gone Z'.includes(state)));
     this.place[Symbol.dispose]();
   }
 
-  /** 0 for a node that is being started. */
+  /** Returns the pid of each node, or 0 while the node is starting. */
   #pids(): readonly number[] {
     return this.#ports.map((port) => {
       const file = join(this.place.folder, `${port}.pid`);

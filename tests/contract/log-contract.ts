@@ -1,4 +1,4 @@
-/** What the logs of nodes look like. They are the same in every environment. */
+/** The contract of node logs, which look the same in every environment. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,24 +7,24 @@ import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { logReader } from '../../src/core/log-lines.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { theatre } from './stage.ts';
+import { clusterFixture } from './stage.ts';
 
 const [n1] = nodeNames(1) as [NodeId];
 
 export function logContract(name: string, environment: () => Environment): void {
-  const { deploy, play } = theatre(environment);
+  const { deploy, run: play } = clusterFixture(environment);
   let directory = '';
   beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'logs-'))));
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-  test(`the log of a node in the ${name} environment has its lives, its roles and its own words`, async () => {
+  test(`a node log in the ${name} environment records restarts, roles and the protocol's own events`, async () => {
     const cluster = await deploy({ directory });
     await play(cluster, async (stage) => {
-      const pause = await stage.begin({ kind: 'pause', nodes: [n1] });
-      await stage.end(pause.id);
-      const kill = await stage.begin({ kind: 'kill', nodes: [n1] });
-      await stage.end(kill.id);
-      await stage.ask(n1, { type: 'enter', key: 'k', value: 7 });
+      const pause = await stage.inject({ kind: 'pause', nodes: [n1] });
+      await stage.heal(pause.id);
+      const kill = await stage.inject({ kind: 'kill', nodes: [n1] });
+      await stage.heal(kill.id);
+      await stage.request(n1, { type: 'enter', key: 'k', value: 7 });
     });
     await cluster[Symbol.asyncDispose]();
     const lines = readFileSync(join(directory, 'n1/node.log'), 'utf8').trimEnd().split('\n').map(logReader(n1, 0));

@@ -1,4 +1,4 @@
-/** The cluster of ledgers that the contracts of environments run on. */
+/** The test cluster of ledger nodes on which the environment contracts run. */
 import { afterEach, expect } from 'vitest';
 import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
@@ -14,8 +14,8 @@ import { ledger } from '../fixtures/ledger.ts';
 
 export type Reply = { readonly [field: string]: Json } | `undeliverable ${'before' | 'after'}` | 'silence';
 
-/** The cluster as tests use it. Promises settle in the cluster's own time. */
-export class Stage {
+/** Wraps a cluster in a promise API for tests. Promises settle in the cluster's time, which may be virtual. */
+export class TestCluster {
   readonly cluster: Cluster;
   #fault = 0;
   #attempt = 0;
@@ -29,8 +29,8 @@ export class Stage {
     return new Promise((resolve) => this.cluster.world.after(milliseconds(ms), resolve));
   }
 
-  /** Sends a request with a new client. Resolves to `silence` if no answer arrives within `timeoutMs`. */
-  ask(node: NodeId, body: RequestBody, timeoutMs = 2_000): Promise<Reply> {
+  /** Sends a request from a new client. Resolves to `silence` if no response arrives within `timeoutMs`. */
+  request(node: NodeId, body: RequestBody, timeoutMs = 2_000): Promise<Reply> {
     return new Promise((resolve) => {
       const attempt = ++this.#attempt;
       const finish = (reply: Reply): void => {
@@ -46,12 +46,12 @@ export class Stage {
     });
   }
 
-  begin(fault: Fault): Promise<{ readonly id: number; readonly answer: Result<string> }> {
+  inject(fault: Fault): Promise<{ readonly id: number; readonly answer: Result<string> }> {
     const id = ++this.#fault;
     return new Promise((resolve) => this.cluster.faults.inject(id, fault, (answer) => resolve({ id, answer })));
   }
 
-  end(id: number): Promise<Result<string>> {
+  heal(id: number): Promise<Result<string>> {
     return new Promise((resolve) => this.cluster.faults.heal(id, resolve));
   }
 
@@ -63,20 +63,20 @@ export class Stage {
     return new Promise((resolve) => this.cluster.faults.peek(node, key, resolve));
   }
 
-  /** The nodes that receive a note that `from` sends to all. Lost notes are sent again. */
+  /** Returns the nodes that receive a broadcast from `from`. The broadcast is repeated to mask random loss. */
   async reachedFrom(from: NodeId): Promise<readonly NodeId[]> {
     const text = `note ${++this.#attempt}`;
-    for (let time = 0; time < 4; time++) await this.ask(from, { type: 'note', text });
+    for (let time = 0; time < 4; time++) await this.request(from, { type: 'note', text });
     await this.sleep(150);
     const reached: NodeId[] = [];
     for (const node of this.cluster.nodes) {
-      const reply = await this.ask(node, { type: 'notes' });
+      const reply = await this.request(node, { type: 'notes' });
       if (typeof reply === 'object' && (reply['notes'] as string[]).includes(`${from} ${text}`)) reached.push(node);
     }
     return reached;
   }
 
-  /** Waits until all nodes are connected, except where a fault prevents it. */
+  /** Waits until every node can reach every other node. */
   async connected(): Promise<void> {
     for (let turn = 0; turn < 40; turn++) {
       const counts = await Promise.all(this.cluster.nodes.map((node) => this.reachedFrom(node)));
@@ -90,7 +90,7 @@ export const ok = (text: RegExp): unknown => ({ ok: true, value: expect.stringMa
 
 export const failed = (text: RegExp): unknown => ({ ok: false, error: expect.stringMatching(text) as unknown });
 
-interface Cast {
+interface DeployOptions {
   readonly count?: number;
   readonly seed?: number;
   readonly values?: SystemOptions['values'];
@@ -98,14 +98,14 @@ interface Cast {
   readonly directory?: string | null;
 }
 
-export interface Theatre {
-  /** Deploys three ledgers by default. They are removed after the test. */
-  readonly deploy: (cast?: Cast) => Promise<Cluster>;
-  /** Runs a scenario in the cluster's own time. */
-  readonly play: (cluster: Cluster, scenario: (stage: Stage) => Promise<void>) => Promise<void>;
+export interface ClusterFixture {
+  /** Deploys a cluster, by default of three ledger nodes. It is disposed of after the test. */
+  readonly deploy: (options?: DeployOptions) => Promise<Cluster>;
+  /** Runs a scenario in the cluster's time. */
+  readonly run: (cluster: Cluster, scenario: (stage: TestCluster) => Promise<void>) => Promise<void>;
 }
 
-export function theatre(environment: () => Environment): Theatre {
+export function clusterFixture(environment: () => Environment): ClusterFixture {
   let clusters: Cluster[] = [];
   afterEach(async () => {
     const open = clusters;
@@ -120,10 +120,10 @@ export function theatre(environment: () => Environment): Theatre {
       clusters.push(cluster);
       return cluster;
     },
-    play: async (cluster, scenario) => {
+    run: async (cluster, scenario) => {
       let failure: unknown = null;
       await cluster.run((finish) => {
-        const stage = new Stage(cluster);
+        const stage = new TestCluster(cluster);
         const keepAlive = (): void => void cluster.world.after(milliseconds(5), keepAlive);
         keepAlive();
         void scenario(stage)

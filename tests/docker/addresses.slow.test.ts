@@ -8,7 +8,7 @@ import type { Environment } from '../../src/environments/environment.ts';
 import { translateAddress } from '../../src/protocol/service.ts';
 import type { System } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Stage } from '../contract/stage.ts';
+import { TestCluster } from '../contract/stage.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
 import { ledgerNode } from '../local/programs.ts';
@@ -71,11 +71,11 @@ describe.skipIf(possibleEngine === null)('a node in a container', () => {
   test('can redirect a client through a tunnel, and ends with any of its programs', async () => {
     const environment = await openDocker(engine, ledgerNode, { reach: 'tunnels' });
     await using cluster = await deploy(environment, redirecting, [n1, n2]);
-    const stage = new Stage(cluster);
+    const stage = new TestCluster(cluster);
     await expect
-      .poll(() => stage.ask(n2, { type: 'read', key: 'k' }))
+      .poll(() => stage.request(n2, { type: 'read', key: 'k' }))
       .toEqual({ type: 'read_ok', value: '127.0.0.1', answered_by: n1 });
-    await stage.ask(n1, { type: 'write', key: 'k', value: 1 }, 60_000);
+    await stage.request(n1, { type: 'write', key: 'k', value: 1 }, 60_000);
     await expect
       .poll(() => cluster.findings()[0]?.text)
       .toMatch(/^n1 exited with code 3: Error: the program agent exited with status 3\./);

@@ -63,7 +63,7 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
       value: '4 of 4 cut links dropped their probes; no link was left open to compare',
     });
     await end(cluster, 2);
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: runs (life 2) and answers' });
+    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
     expect(await begin(cluster, 4, { kind: 'partition', cut: isolated(n2) })).toEqual({
       ok: true,
       value: '4 of 4 cut links dropped their probes; 2 of 2 open links delivered theirs',
@@ -81,7 +81,7 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
     await expect.poll(async () => (await flush.inspect()).ExitCode).toBe(0);
     expect(await end(cluster, 1)).toEqual({
       ok: false,
-      error: 'it did not last: 1 of 1 cut links still delivered a probe',
+      error: 'the fault ended early: 1 of 1 cut links still delivered a probe',
     });
   });
 
@@ -129,7 +129,7 @@ describe.skipIf(possibleEngine === null)('in containers', () => {
     expect(await end(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.failures()).toHaveLength(2);
     expect(cluster.failures()[0]).toMatch(
-      /^n2 could not be started: The network holder \S+ has ended \(\d+\.\d s after the start\)\.$/,
+      /^n2 could not be started: The network holder \S+ has ended \(\d+\.\d s into the run\)\.$/,
     );
     expect(cluster.findings()).toEqual([]);
   });

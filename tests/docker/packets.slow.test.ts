@@ -6,7 +6,7 @@ import { milliseconds } from '../../src/core/time.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import type { Fault, PacketInterference } from '../../src/environments/faults.ts';
-import { failed, ok, type Stage, theatre } from '../contract/stage.ts';
+import { failed, ok, type TestCluster, clusterFixture } from '../contract/stage.ts';
 import { Workplace } from '../integration/harness-program.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';
@@ -22,18 +22,18 @@ beforeAll(() => {
 });
 afterAll(() => place[Symbol.dispose]());
 
-const { deploy, play } = theatre(() => environment);
+const { deploy, run: play } = clusterFixture(() => environment);
 
 /** From n1 to n2 only. */
 const weather = (how: PacketInterference): Fault => ({ kind: 'packets', links: [[n1, n2]], weather: how });
 
 /** Lets n1 send a note of this many characters to all, and returns the nodes that have it after a while. */
-async function reached(stage: Stage, length: number, within: number): Promise<readonly NodeId[]> {
+async function reached(stage: TestCluster, length: number, within: number): Promise<readonly NodeId[]> {
   const text = `${length} ${'x'.repeat(length)}`;
-  await stage.ask(n1, { type: 'note', text });
+  await stage.request(n1, { type: 'note', text });
   await stage.sleep(within);
   const has = async (node: NodeId): Promise<boolean> => {
-    const { notes } = (await stage.ask(node, { type: 'notes' })) as { notes: readonly string[] };
+    const { notes } = (await stage.request(node, { type: 'notes' })) as { notes: readonly string[] };
     return notes.includes(`${n1} ${text}`);
   };
   return [...((await has(n2)) ? [n2] : []), ...((await has(n3)) ? [n3] : [])];
@@ -45,13 +45,13 @@ describe.skipIf(engine === null)('packets between containers', () => {
     await play(await deploy(), async (stage) => {
       await stage.connected();
       expect(await reached(stage, 40_000, 200)).toEqual([n2, n3]);
-      const { id, answer } = await stage.begin(weather({ type: 'rate', bytesPerSecond: 20_000 }));
+      const { id, answer } = await stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       expect(answer).toEqual(
         ok(/^a volley of 8000 bytes over n1>n2 took \d{3,4} ms, while the link carried \d{4,5} bytes in \d{3,4} ms$/),
       );
       expect(await reached(stage, 40_001, 200)).toEqual([n3]);
       expect(await stage.reachedFrom(n2)).toEqual([n1, n3]);
-      expect(await stage.end(id)).toEqual(ok(/^a volley of 8000 bytes over n1>n2 took \d{1,3} ms again$/));
+      expect(await stage.heal(id)).toEqual(ok(/^a volley of 8000 bytes over n1>n2 took \d{1,3} ms again$/));
       await stage.connected();
       expect(await reached(stage, 40_002, 200)).toEqual([n2, n3]);
     });
@@ -60,24 +60,24 @@ describe.skipIf(engine === null)('packets between containers', () => {
   test('a narrow link that its nodes keep busy is proved by what it carries', async () => {
     await play(await deploy(), async (stage) => {
       await stage.connected();
-      const begun = stage.begin(weather({ type: 'rate', bytesPerSecond: 20_000 }));
+      const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       for (let length = 40_003; length < 40_015; length++) await reached(stage, length, 50);
       const { id, answer } = await begun;
       expect(answer).toMatchObject({ ok: true });
-      expect(await stage.end(id)).toMatchObject({ ok: true });
+      expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
   });
 
   test('a link that is cut as well is narrow again when the cut ends', async () => {
     await play(await deploy(), async (stage) => {
       await stage.connected();
-      const cut = await stage.begin({ kind: 'partition', cut: [[n1, n2]] });
-      const begun = stage.begin(weather({ type: 'rate', bytesPerSecond: 20_000 }));
+      const cut = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
+      const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       await stage.sleep(1_000);
-      expect(await stage.end(cut.id)).toMatchObject({ ok: true });
+      expect(await stage.heal(cut.id)).toMatchObject({ ok: true });
       const { id, answer } = await begun;
       expect(answer).toEqual(ok(/over n1>n2 took/));
-      expect(await stage.end(id)).toMatchObject({ ok: true });
+      expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
   });
 
@@ -87,9 +87,9 @@ describe.skipIf(engine === null)('packets between containers', () => {
       await play(await deploy(), async (stage) => {
         await stage.connected();
         const delay = { type: 'delay', delay: milliseconds(200), jitter: milliseconds(20) } as const;
-        const { id, answer } = await stage.begin(weather(delay));
+        const { id, answer } = await stage.inject(weather(delay));
         expect(answer).toEqual(ok(/^a volley of 5 bytes over n1>n2 took [2-4]\d\d ms$/));
-        expect(await stage.end(id)).toMatchObject({ ok: true });
+        expect(await stage.heal(id)).toMatchObject({ ok: true });
       });
     });
   else
@@ -112,7 +112,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
 
   test('what containers cannot show is no fault of theirs', async () => {
     await play(await deploy({ count: 2 }), async (stage) => {
-      const { answer } = await stage.begin(weather({ type: 'loss', share: 0.5 }));
+      const { answer } = await stage.inject(weather({ type: 'loss', share: 0.5 }));
       expect(answer).toEqual(failed(/^containers know slow and narrow links only, for messages of every kind$/));
     });
   });

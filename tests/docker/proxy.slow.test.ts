@@ -4,13 +4,13 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { theatre } from '../contract/stage.ts';
+import { clusterFixture } from '../contract/stage.ts';
 import { splittingProxy } from '../fixtures/splitting-proxy.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';
 
 let environment: Environment;
-const { deploy, play } = theatre(() => environment);
+const { deploy, run: play } = clusterFixture(() => environment);
 
 describe.skipIf(engine === null)('an engine that reads the head of a request first', () => {
   test('gives nodes nothing but their configuration, in every life', async () => {
@@ -20,8 +20,8 @@ describe.skipIf(engine === null)('an engine that reads the head of a request fir
     await using cluster = await deploy();
     await play(cluster, async (stage) => {
       const [n1 = expect.fail()] = nodeNames(1);
-      const { id } = await stage.begin({ kind: 'kill', nodes: [n1] });
-      expect(await stage.end(id)).toEqual({ ok: true, value: 'n1: runs (life 2) and answers' });
+      const { id } = await stage.inject({ kind: 'kill', nodes: [n1] });
+      expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2) and responding' });
     });
     expect({ findings: cluster.findings(), troubles: cluster.failures?.() }).toEqual({ findings: [], troubles: [] });
     expect(new Set(proxy.bodiesOfUpgrades)).toEqual(new Set(['']));

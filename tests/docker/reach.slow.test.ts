@@ -8,7 +8,7 @@ import { type Engine, requireEngine } from '../../src/environments/docker/engine
 import { Holder } from '../../src/environments/docker/holder/holder.ts';
 import { TunnelEntrance } from '../../src/environments/docker/tunnel-entrance.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { type Stage, theatre } from '../contract/stage.ts';
+import { type TestCluster, clusterFixture } from '../contract/stage.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine } from './engine.ts';
@@ -17,24 +17,24 @@ const engine = possibleEngine as Engine;
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 let environment: Environment;
-const { deploy, play } = theatre(() => environment);
+const { deploy, run: play } = clusterFixture(() => environment);
 
-async function everythingWorks(stage: Stage): Promise<void> {
+async function everythingWorks(stage: TestCluster): Promise<void> {
   await stage.connected();
-  expect(await stage.ask(n1, { type: 'enter', key: 'k', value: 'x'.repeat(100_000) })).toMatchObject({
+  expect(await stage.request(n1, { type: 'enter', key: 'k', value: 'x'.repeat(100_000) })).toMatchObject({
     type: 'enter_ok',
   });
-  const { id, answer } = await stage.begin({ kind: 'partition', cut: [[n1, n2]] });
+  const { id, answer } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
   expect(answer).toMatchObject({ ok: true });
   expect(await stage.reachedFrom(n1)).toEqual([n3]);
-  expect(await stage.end(id)).toMatchObject({ ok: true });
-  const open = stage.ask(n1, { type: 'never' });
+  expect(await stage.heal(id)).toMatchObject({ ok: true });
+  const open = stage.request(n1, { type: 'never' });
   await stage.sleep(100);
-  const kill = await stage.begin({ kind: 'kill', nodes: [n1] });
+  const kill = await stage.inject({ kind: 'kill', nodes: [n1] });
   // The relay has accepted the connection, so it is unknown whether a request was passed on.
   expect(await open).toBe('undeliverable after');
-  expect(await stage.ask(n1, { type: 'drawn' })).toMatch(/^undeliverable/);
-  expect(await stage.end(kill.id)).toMatchObject({ ok: true });
+  expect(await stage.request(n1, { type: 'drawn' })).toMatch(/^undeliverable/);
+  expect(await stage.heal(kill.id)).toMatchObject({ ok: true });
   expect(await stage.peek(n1, 'k')).toEqual({ ok: true, value: 'x'.repeat(100_000) });
 }
 

@@ -18,7 +18,7 @@ import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { redisIn } from '../fixtures/redis.ts';
-import { Stage } from '../contract/stage.ts';
+import { TestCluster } from '../contract/stage.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, ledgers } from './engine.ts';
 
@@ -66,11 +66,11 @@ afterEach(async () => {
   cluster = null;
 });
 
-const deploy = async (of = system, nodeCount = 1, within = environment): Promise<Stage> => {
+const deploy = async (of = system, nodeCount = 1, within = environment): Promise<TestCluster> => {
   const options = { bug: null, values: {} };
   const deployment = { system: of, options, bug: null, nodes: nodeNames(nodeCount), seed: 1, directory: null };
   cluster = await within.deploy(deployment, new AbortController().signal);
-  return new Stage(cluster);
+  return new TestCluster(cluster);
 };
 
 /** The command line of the process; empty if this machine does not have it. */
@@ -88,21 +88,21 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
   test('answers in its own language, and keeps acknowledged writes after a kill', async () => {
     const stage = await deploy();
     expect(await stage.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
-    expect(await stage.ask(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok', value: 7 });
-    const { id, answer } = await stage.begin({ kind: 'kill', nodes: [n1] });
+    expect(await stage.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok', value: 7 });
+    const { id, answer } = await stage.inject({ kind: 'kill', nodes: [n1] });
     expect(answer).toMatchObject({ ok: true });
-    expect(await stage.ask(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
-    expect(await stage.end(id)).toEqual({ ok: true, value: 'n1: runs (life 2)' });
-    await expect.poll(() => stage.ask(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
+    expect(await stage.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
+    expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
+    await expect.poll(() => stage.request(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
     await expect.poll(() => stage.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
   });
 
   test('is silent while it is paused, and what was asked then is of unknown fate until it answers', async () => {
     const stage = await deploy();
-    const { id } = await stage.begin({ kind: 'pause', nodes: [n1] });
-    const asked = stage.ask(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
-    expect(await stage.ask(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
-    expect(await stage.end(id)).toEqual({ ok: true, value: 'n1: runs again' });
+    const { id } = await stage.inject({ kind: 'pause', nodes: [n1] });
+    const asked = stage.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
+    expect(await stage.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
+    expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
     expect(await asked).toEqual({ type: 'write_ok', value: 1 });
   });
 
@@ -132,7 +132,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
   test('that uses more memory than it was given is a finding that names the limit', async () => {
     const memory = 64 * 2 ** 20;
     const stage = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
-    const asked = stage.ask(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
+    const asked = stage.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
     expect(await asked).toBe('undeliverable after');
     await expect.poll(() => cluster?.findings()).toHaveLength(1);
     expect(cluster?.findings()[0]?.text).toMatch(
@@ -145,20 +145,20 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     const stage = await deploy(system, 2);
     const [, n2] = nodeNames(2) as [NodeId, NodeId];
     // n2 has connected to n1, and receives the writes of n1 on that connection.
-    const write = (value: number): Promise<unknown> => stage.ask(n1, { type: 'write', key: 'k', value });
+    const write = (value: number): Promise<unknown> => stage.request(n1, { type: 'write', key: 'k', value });
     const copied = (): Promise<unknown> => stage.peek(n2, 'k');
     await write(1);
     await expect.poll(copied).toEqual({ ok: true, value: 1 });
     const cut: readonly Link[] = [[n1, n2], [n2, n1]]; // prettier-ignore
-    expect(await stage.begin({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
-      answer: { ok: false, error: expect.stringMatching(/^a service is cut off both ways or not at all/) as string },
+    expect(await stage.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
+      answer: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
     });
-    const { id, answer } = await stage.begin({ kind: 'partition', cut });
+    const { id, answer } = await stage.inject({ kind: 'partition', cut });
     expect(answer).toMatchObject({ ok: true });
     expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
     await stage.sleep(1_000);
     expect(await copied()).toEqual({ ok: true, value: 1 });
-    expect(await stage.end(id)).toMatchObject({ ok: true });
+    expect(await stage.heal(id)).toMatchObject({ ok: true });
     await expect.poll(copied).toEqual({ ok: true, value: 2 });
   });
 

@@ -46,7 +46,7 @@ test('a node that somebody kills while the cluster is set up leaves the run with
     ({ nodes }) => process.kill(nodes[0] as number, 'SIGKILL'),
   );
   expect(out).toMatch(
-    /^ {2}The environment failed: n\d was ended by SIGKILL, which harness did not send \(\d+\.\d s after the start\)\.$/m,
+    /^ {2}The environment failed: n\d was killed by SIGKILL, which harness did not send \(\d+\.\d s into the run\)\.$/m,
   );
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });

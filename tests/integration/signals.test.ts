@@ -18,7 +18,7 @@ test('SIGTERM to all processes of a run at once ends it with what was recorded, 
     },
   );
   expect(out).toMatch(/^\? Inconclusive: /m);
-  expect(out).toMatch(/n1 was ended by SIGTERM, which harness did not send \(\d+\.\d s after the start\)/);
+  expect(out).toMatch(/n1 was killed by SIGTERM, which harness did not send \(\d+\.\d s into the run\)/);
   expect(out).toMatch(/✓ linearizable +holds \(claimed\)/);
   expect(err).toContain('The harness received SIGTERM. Interrupted: ');
   expect({ code, left }).toEqual({ code: 2, left: [] });

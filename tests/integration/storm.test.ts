@@ -23,7 +23,7 @@ test('a run that was ended as a storm is a finding, and its operations are repor
   });
   expect(report.outcome).toMatchObject({ kind: 'finding', exitCode: 1 });
   expect(report.outcome.reasons[0]).toMatch(
-    /^storm: the machines took 5,000 steps within one second of virtual time: they answer messages with more messages/,
+    /^storm: the nodes took 5,000 steps within one second of virtual time, so the run was aborted/,
   );
   expect(report.counts.ok).toBeGreaterThan(100);
 });

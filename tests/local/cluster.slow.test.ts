@@ -85,7 +85,7 @@ describe('faults on local processes', () => {
     `);
     expect(await begin(cluster, 3, { kind: 'pause', nodes: [n2] })).toMatchInlineSnapshot(`
       {
-        "error": "nothing to pause: n2 killed by another fault",
+        "error": "cannot pause n2: already killed by another fault",
         "ok": false,
       }
     `);
@@ -93,10 +93,10 @@ describe('faults on local processes', () => {
     expect(await end(cluster, 2)).toMatchInlineSnapshot(`
       {
         "ok": true,
-        "value": "n1, n3: runs again and answers; n2: is not in the process table",
+        "value": "n1, n3: resumed and responding; n2: is not in the process table",
       }
     `);
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: runs (life 2) and answers' });
+    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
     expect(await end(cluster, 1)).toEqual({ ok: false, error: 'fault 1 is not active' });
     expect(cluster.findings()).toEqual([]);
   });
@@ -107,7 +107,7 @@ describe('faults on local processes', () => {
     process.kill(cluster.pids().get(n2) as number, 'SIGCONT');
     expect(await end(cluster, 1)).toMatchInlineSnapshot(`
       {
-        "error": "it did not last: n2 came back on its own",
+        "error": "the fault ended early: n2 was running again before it was healed",
         "ok": false,
       }
     `);
@@ -161,7 +161,7 @@ describe('a local node', () => {
     const cluster = (await environment.deploy(deployment, new AbortController().signal)) as LocalCluster;
     closing.push(() => cluster[Symbol.asyncDispose]());
     await begin(cluster, 1, { kind: 'kill', nodes: [n2] });
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: runs (life 2) and answers' });
+    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
   });
 
   test('that somebody else sends a signal is trouble and no finding, and names the signal', async () => {
@@ -172,13 +172,13 @@ describe('a local node', () => {
     const texts = cluster.failures().map((text) => text.replace(/\d+\.\d/, 'T'));
     expect(texts.toSorted()).toEqual(
       signals.map(
-        (signal, index) => `n${index + 1} was ended by ${signal}, which harness did not send (T s after the start).`,
+        (signal, index) => `n${index + 1} was killed by ${signal}, which harness did not send (T s into the run).`,
       ),
     );
     expect(cluster.findings()).toEqual([]);
     expect(await begin(cluster, 1, { kind: 'pause', nodes: [n1] })).toMatchInlineSnapshot(`
       {
-        "error": "n1 is not running: it was ended by SIGTERM, which harness did not send",
+        "error": "n1 is not running: it was killed by SIGTERM, which harness did not send",
         "ok": false,
       }
     `);
@@ -194,7 +194,7 @@ describe('a local node', () => {
     ]);
     await expect.poll(() => cluster.failures()).toHaveLength(1);
     expect(cluster.failures()[0]).toMatch(
-      /^n2 was paused by somebody else, and not by harness \(\d+\.\d s after the start\)\.$/,
+      /^n2 was paused by something other than harness \(\d+\.\d s into the run\)\.$/,
     );
     expect(await end(cluster, 1)).toMatchObject({ ok: true });
     expect(cluster.findings()).toEqual([]);

@@ -40,7 +40,7 @@ const deploy = (directory: string | null) =>
 
 /** Removes the time at the end. */
 const withoutTime = (troubles: readonly string[] | undefined): string[] =>
-  (troubles ?? []).map((text) => text.replace(/ \([\d.]+ s after the start\)\.$/, ''));
+  (troubles ?? []).map((text) => text.replace(/ \([\d.]+ s into the run\)\.$/, ''));
 
 test('a node that was killed does not start without its data, which somebody has deleted meanwhile', async () => {
   const directory = join(temporary, 'nodes');

@@ -84,7 +84,7 @@ describe('a node with several programs', () => {
     using node = start(place, { one: sleeper(place, 'one'), two: sleeper(place, 'two') });
     const other = await pidOf(place, 'one');
     process.kill(await pidOf(place, 'two'), signal);
-    const how = `was ended by ${signal}, which harness did not send`;
+    const how = `was killed by ${signal}, which harness did not send`;
     expect(await node.life.exited).toMatchObject({ how, isEnvironmentFailure: true });
     await expect.poll(() => identify(other)).toBeNull();
   });

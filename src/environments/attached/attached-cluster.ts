@@ -1,4 +1,4 @@
-/** A cluster that somebody else has started. harness connects to its nodes, and leaves it as it was. */
+/** A cluster that is already running. The harness connects to its nodes and heals all faults before it disconnects. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { HarnessError, type UsageError, messageOf } from '../../core/errors.ts';
@@ -9,17 +9,17 @@ import type { ClientId } from '../../protocol/wire.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
 import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.ts';
 import { Control } from '../real/control.ts';
-import { setUp, versionOf } from '../real/service-start.ts';
+import { setUp, queryVersion } from '../real/service-start.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { RealWorld } from '../real/real-world.ts';
 import { serviceChannels } from '../real/service-channel.ts';
 import { poll } from '../real/waiting.ts';
 import { AttachedFaults } from './attached-faults.ts';
-import { BegunFaults } from './begun-faults.ts';
+import { ScriptedFaults } from './begun-faults.ts';
 import type { FaultScript, ScriptedKind } from './fault-script.ts';
 import type { NodeAddress } from './node-addresses.ts';
 
-/** How long a paused node must be silent, in milliseconds. */
+/** A node counts as paused if it does not respond to a read within this time. */
 const silenceMs = 500;
 
 export class AttachedCluster implements Cluster {
@@ -29,10 +29,10 @@ export class AttachedCluster implements Cluster {
   readonly #system: ServiceSystem;
   readonly #addresses: ReadonlyMap<NodeId, NodeAddress>;
   readonly #control: Control;
-  readonly #begun: BegunFaults | null;
+  readonly #script: ScriptedFaults | null;
   readonly #restoreProxy: () => void;
-  /** What the user has to correct before any node can be asked. */
-  #misuse: UsageError | null = null;
+  /** A mistake in the store's definition that the user must fix before any request can succeed. */
+  #usageError: UsageError | null = null;
 
   constructor(
     { nodes, options, directory }: Deployment,
@@ -54,7 +54,7 @@ export class AttachedCluster implements Cluster {
         system,
         (node) => ({ kind: 'tcp', ...this.#addressOf(node) }),
         () => place,
-        (error) => (this.#misuse ??= error),
+        (error) => (this.#usageError ??= error),
         this.nodes,
       ),
     );
@@ -63,17 +63,17 @@ export class AttachedCluster implements Cluster {
       addresses.map(({ host }) => host),
       process.env,
     );
-    this.#begun = script === null ? null : new BegunFaults(script);
+    this.#script = script === null ? null : new ScriptedFaults(script);
     this.faults = new AttachedFaults({
       nodes: this.#addresses,
       control: this.#control,
       kinds,
-      script: this.#begun ?? noScript,
-      answers: (node) => this.#answers(node),
+      script: this.#script ?? noScript,
+      responds: (node) => this.#responds(node),
     });
   }
 
-  /** Waits until every node serves. Rejects if one does not. */
+  /** Waits until every node is ready, and rejects on timeout. */
   async start(signal: AbortSignal): Promise<void> {
     const within = inMilliseconds(this.#system.startWithin ?? seconds(30));
     await Promise.all(
@@ -84,7 +84,7 @@ export class AttachedCluster implements Cluster {
           return await this.#control.ready(node).then(
             () => true,
             (error: unknown) => {
-              if (this.#misuse !== null) throw this.#misuse;
+              if (this.#usageError !== null) throw this.#usageError;
               why = messageOf(error);
               return null;
             },
@@ -92,7 +92,7 @@ export class AttachedCluster implements Cluster {
         });
         if (ready === null)
           throw new HarnessError(
-            `${node} (${this.#addressOf(node).text}) does not serve after ${within / 1000} s: ${why}`,
+            `${node} (${this.#addressOf(node).text}) is not ready after ${within / 1000} s: ${why}`,
           );
       }),
     );
@@ -101,14 +101,14 @@ export class AttachedCluster implements Cluster {
   }
 
   async storeVersion(signal: AbortSignal): Promise<StoreVersion> {
-    return await versionOf(this.#system, this.#control, this.nodes, signal);
+    return await queryVersion(this.#system, this.#control, this.nodes, signal);
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {
     await new Promise<void>((resolve) => start(resolve));
   }
 
-  /** Nobody reports why a node that harness did not start has ended. */
+  /** Always empty, because the harness cannot observe the exits of nodes that it did not start. */
   findings(): readonly Finding[] {
     return [];
   }
@@ -121,12 +121,14 @@ export class AttachedCluster implements Cluster {
     try {
       await this.faults.close();
     } catch (error) {
-      throw new HarnessError(`Not every fault could be ended. End it yourself: ${messageOf(error)}`, { cause: error });
+      throw new HarnessError(`Some faults could not be healed. Undo them manually: ${messageOf(error)}`, {
+        cause: error,
+      });
     } finally {
       this.#control.close();
       this.world.close();
       this.#restoreProxy();
-      await this.#begun?.close();
+      await this.#script?.close();
     }
   }
 
@@ -134,8 +136,8 @@ export class AttachedCluster implements Cluster {
     return this.#addresses.get(node) as NodeAddress;
   }
 
-  /** False for clients without `read`, too. */
-  async #answers(node: NodeId): Promise<boolean> {
+  /** Reports whether the node responds to a read. Always false if the client has no `read` function. */
+  async #responds(node: NodeId): Promise<boolean> {
     return await new Promise((resolve) => {
       const connection = this.world.connect(`harness-${node}` as ClientId, {
         reply: (_attempt, { type }) => end(type === 'read_ok'),
@@ -152,7 +154,7 @@ export class AttachedCluster implements Cluster {
   }
 }
 
-const noScript: Pick<BegunFaults, 'begin' | 'end'> = {
+const noScript: Pick<ScriptedFaults, 'begin' | 'end'> = {
   begin: async () => await Promise.reject(new HarnessError('there is no fault script')),
   end: async () => '',
 };

@@ -1,4 +1,4 @@
-/** Which calls of the fault script overlapping faults lead to. The nodes are servers of this process. */
+/** Tests how overlapping faults translate to calls of the fault script. The nodes are servers in this process. */
 import { once } from 'node:events';
 import { type AddressInfo, type Server, type Socket, createServer } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -56,7 +56,7 @@ beforeEach(async () => {
         return '';
       },
     },
-    answers: async () => false,
+    responds: async () => false,
   });
 });
 afterEach(() => {
@@ -69,7 +69,7 @@ const begin = (id: number, fault: Fault): Promise<Result<string>> =>
   new Promise((resolve) => faults.inject(id, fault, resolve));
 const end = (id: number): Promise<Result<string>> => new Promise((resolve) => faults.heal(id, resolve));
 
-/** The calls since the last time. Those to different nodes have no order. */
+/** Returns the new calls, sorted because calls for different nodes are concurrent. */
 const called = (): readonly string[] => calls.splice(0).toSorted();
 
 const bothWays = (one: NodeId, other: NodeId): readonly Link[] => [
@@ -88,7 +88,7 @@ it('calls the script at both ends of each link', async () => {
   expect(called()).toEqual(['end partition n1', 'end partition n2', 'end partition n3']);
 });
 
-it('names all peers again when one of two partitions ends', async () => {
+it('passes the remaining peers when one of two partitions is healed', async () => {
   await begin(1, alone);
   await begin(2, { kind: 'partition', cut: bothWays(n2, n3) });
   called();
@@ -96,7 +96,7 @@ it('names all peers again when one of two partitions ends', async () => {
   expect(called()).toEqual(['begin partition n2 n3', 'begin partition n3 n2', 'end partition n1']);
 });
 
-it('cuts a node off again after a restart, and not while it is down', async () => {
+it('cuts off a node after its restart, but not while it is down', async () => {
   await begin(1, { kind: 'kill', nodes: [n1] });
   expect(called()).toEqual(['begin kill n1']);
   expect(await begin(2, alone)).toMatchInlineSnapshot(`
@@ -106,7 +106,7 @@ it('cuts a node off again after a restart, and not while it is down', async () =
     }
   `);
   expect(called()).toEqual([]);
-  expect(await end(1)).toEqual({ ok: true, value: 'n1: takes connections again' });
+  expect(await end(1)).toEqual({ ok: true, value: 'n1: accepts connections again' });
   expect(called()).toEqual([
     'begin partition n1 n2 n3',
     'begin partition n2 n1',
@@ -115,7 +115,7 @@ it('cuts a node off again after a restart, and not while it is down', async () =
   ]);
 });
 
-it('lets a paused node continue before it kills it, and pauses it again', async () => {
+it('resumes a paused node before killing it, and pauses it again afterwards', async () => {
   await begin(1, { kind: 'pause', nodes: [n2] });
   await begin(2, { kind: 'kill', nodes: [n2] });
   await end(2);
@@ -130,7 +130,7 @@ it('lets a paused node continue before it kills it, and pauses it again', async 
   ]);
 });
 
-it('ends a fault whose begin failed, and tries again at the end what did not end', async () => {
+it('heals a fault whose injection failed, and retries a failed heal on close', async () => {
   failing = 'begin pause n1';
   expect(await begin(1, { kind: 'pause', nodes: [n1] })).toEqual({ ok: false, error: 'no access' });
   failing = 'end pause n1';
@@ -141,7 +141,7 @@ it('ends a fault whose begin failed, and tries again at the end what did not end
   expect(calls).toEqual(['begin pause n1', 'end pause n1', 'end pause n1', 'end pause n1']);
 });
 
-it('does not believe a script that leaves a killed node alive', { timeout: 60_000 }, async () => {
+it('reports an error if the script leaves a killed node alive', { timeout: 60_000 }, async () => {
   const node = nodes.get(n3) as Node;
   node.stop = () => {};
   expect(await begin(1, { kind: 'kill', nodes: [n3] })).toMatchInlineSnapshot(`

@@ -1,4 +1,4 @@
-/** Faults on the nodes of a running cluster, made by the fault script. They may overlap and end in any order. */
+/** Injects faults into a running cluster through the fault script. Faults may overlap and be healed in any order. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
@@ -8,20 +8,20 @@ import { reportWithTimeout } from '../real/answer-in-time.ts';
 import type { Control } from '../real/control.ts';
 import type { NodeState } from '../real/real-node.ts';
 import { AttachedNode } from './attached-node.ts';
-import type { BegunFaults } from './begun-faults.ts';
+import type { ScriptedFaults } from './begun-faults.ts';
 import type { ScriptedKind } from './fault-script.ts';
 import type { NodeAddress } from './node-addresses.ts';
 
-/** Timeout for the answer of a fault: a call of the script, and the check of what it did. */
+/** The deadline for injecting or healing a fault, which covers the call of the script and the check of its effect. */
 const timeoutMs = 20_000;
 
 export interface AttachedParts {
   readonly nodes: ReadonlyMap<NodeId, NodeAddress>;
   readonly control: Pick<Control, 'inspect' | 'peek'>;
   readonly kinds: ReadonlySet<ScriptedKind>;
-  readonly script: Pick<BegunFaults, 'begin' | 'end'>;
-  /** Whether the node answers a read. */
-  answers(node: NodeId): Promise<boolean>;
+  readonly script: Pick<ScriptedFaults, 'begin' | 'end'>;
+  /** Reports whether the node responds to a read. */
+  responds(node: NodeId): Promise<boolean>;
 }
 
 export class AttachedFaults implements Faults {
@@ -43,7 +43,7 @@ export class AttachedFaults implements Faults {
           script,
           wanted: () => this.#wanted(name),
           wantedCuts: () => this.#cutFrom(name),
-          answers: () => parts.answers(name),
+          responds: () => parts.responds(name),
         }),
       ]),
     );
@@ -51,9 +51,9 @@ export class AttachedFaults implements Faults {
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
     if (!(this.kinds as ReadonlySet<string>).has(fault.kind))
-      return done(failure(`the fault script has no ${fault.kind}`));
-    if (isOneWay(fault)) return done(failure('connections to a store can only be cut both ways'));
-    if (this.#active.has(id)) return done(failure(`fault ${id} is active already`));
+      return done(failure(`the fault script does not support ${fault.kind}`));
+    if (isOneWay(fault)) return done(failure('one-way partitions are not supported for stores'));
+    if (this.#active.has(id)) return done(failure(`fault ${id} is already active`));
     this.#active.set(id, fault);
     reportWithTimeout(this.#settle(fault), timeoutMs, done);
   }
@@ -73,23 +73,23 @@ export class AttachedFaults implements Faults {
     reportWithTimeout(this.#control.peek(node, key).then(success), timeoutMs, done);
   }
 
-  /** Ends all faults. Rejects if that failed for one. */
+  /** Heals all faults. Rejects if any cannot be healed. */
   async close(): Promise<void> {
     this.#active.clear();
     const nodes = [...this.#nodes.values()];
     await Promise.all(nodes.map((node) => node.settle()));
-    const ended = combineResults(nodes.flatMap(({ run, links }) => [run, links]));
+    const ended = combineResults(nodes.flatMap(({ processResult: run, linkResult: links }) => [run, links]));
     if (!ended.ok) throw new Error(ended.error);
   }
 
-  /** Brings the nodes into the desired state, and answers with what was observed at those of the fault. */
+  /** Brings the nodes into their desired state, and describes the outcome for the nodes of this fault. */
   async #settle(fault: Fault): Promise<Result<string>> {
     const nodes = [...new Set(affectedNodes(fault))].map((name) => this.#nodes.get(name) as AttachedNode);
     await Promise.all(nodes.map((node) => node.settle()));
-    // Nodes that have just started again may have to be cut off from others.
+    // Cuts that involve a restarted node may have to be reapplied.
     if (fault.kind === 'kill') await Promise.all([...this.#nodes.values()].map((node) => node.settle()));
     return combineResults(
-      nodes.map(({ name, run, links }) => {
+      nodes.map(({ name, processResult: run, linkResult: links }) => {
         const seen = fault.kind === 'partition' ? links : run;
         return seen.ok ? success(`${name}: ${seen.value}`) : seen;
       }),
@@ -103,7 +103,7 @@ export class AttachedFaults implements Faults {
     return isUnder('pause') ? 'stopped' : 'running';
   }
 
-  /** The nodes from which this one must not receive anything. */
+  /** Returns the nodes whose packets this node must drop. */
   #cutFrom(node: NodeId): readonly AttachedNode[] {
     const links = [...this.#active.values()].flatMap((fault) => (fault.kind === 'partition' ? fault.cut : []));
     const senders = new Set(links.filter(([, to]) => to === node).map(([from]) => from));

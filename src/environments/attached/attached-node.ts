@@ -1,7 +1,7 @@
 /**
  * One node of a running cluster. Its desired state follows from the active faults, as in real-node.ts, but the fault
- * script makes the changes. They run one after the other, and always by way of the healthy state, so a script never has to
- * kill a paused node.
+ * script applies the changes. Changes are serialized and always pass through the running state, so a script never has
+ * to kill a paused node.
  */
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -9,38 +9,36 @@ import { failure, success } from '../answers.ts';
 import type { Result } from '../faults.ts';
 import type { NodeState } from '../real/real-node.ts';
 import { withTimeout, poll } from '../real/waiting.ts';
-import type { BegunFaults } from './begun-faults.ts';
+import type { ScriptedFaults } from './begun-faults.ts';
 import type { NodeAddress } from './node-addresses.ts';
-import { openConnection, takesConnections } from './open-connection.ts';
+import { openConnection, acceptsConnections } from './open-connection.ts';
 
 export interface AttachedNodeOptions {
   readonly name: NodeId;
   readonly address: NodeAddress;
-  readonly script: Pick<BegunFaults, 'begin' | 'end'>;
-  /** The desired state, according to the active faults. */
+  readonly script: Pick<ScriptedFaults, 'begin' | 'end'>;
+  /** Returns the desired state under the active faults. */
   wanted(): NodeState;
-  /** The nodes from which it must not receive anything. */
+  /** Returns the nodes whose packets this node must drop. */
   wantedCuts(): readonly AttachedNode[];
-  /** Whether the node answers a read. */
-  answers(): Promise<boolean>;
+  /** Reports whether the node responds to a read. */
+  responds(): Promise<boolean>;
 }
 
-/** Milliseconds. */
-const killTimeout = 4_000;
-/** Shorter than the timeout for a fault, less that for a call of the script. */
-const restartTimeout = 4_000;
+const killTimeoutMs = 4_000;
+/** Must be shorter than the deadline of a fault minus the timeout of a script call. */
+const restartTimeoutMs = 4_000;
 
 export class AttachedNode {
   readonly name: NodeId;
   readonly address: NodeAddress;
   readonly #options: AttachedNodeOptions;
   #state: NodeState = 'running';
-  /** Number of restarts. */
   #restarts = 0;
-  /** The cuts that the script has made, with the restarts of both nodes at that time. */
+  /** The cuts that the script has applied, each with the restart counts of both nodes at that time. */
   readonly #cuts = new Map<AttachedNode, string>();
-  #run: Result<string> = success('runs');
-  #links: Result<string> = success('is not cut off');
+  #processResult: Result<string> = success('is running');
+  #linkResult: Result<string> = success('is not cut off');
   #changes: Promise<void> = Promise.resolve();
 
   constructor(options: AttachedNodeOptions) {
@@ -57,26 +55,29 @@ export class AttachedNode {
     return this.#restarts;
   }
 
-  /** Brings the node and its links into the desired state. Never rejects: `run` and `links` have the results. */
+  /**
+   * Brings the node and its links into the desired state. Never rejects; the results are in `processResult` and
+   * `linkResult`.
+   */
   async settle(): Promise<void> {
     this.#changes = this.#changes.then(() => this.#change());
     await this.#changes;
   }
 
-  /** What was observed when it was last killed, paused, started or continued. */
-  get run(): Result<string> {
-    return this.#run;
+  /** The result of the last kill, pause, restart or resume. */
+  get processResult(): Result<string> {
+    return this.#processResult;
   }
 
-  /** What was observed when its links were last cut or restored. */
-  get links(): Result<string> {
-    return this.#state === 'down' ? success('is down') : this.#links;
+  /** The result of the last change to the node's links. */
+  get linkResult(): Result<string> {
+    return this.#state === 'down' ? success('is down') : this.#linkResult;
   }
 
   async #change(): Promise<void> {
     const wanted = this.#options.wanted();
     if (this.#state !== wanted)
-      this.#run = await answerOf(async () => {
+      this.#processResult = await toResult(async () => {
         let seen = '';
         if (this.#state === 'down') seen = await this.#restart();
         if (this.#state === 'stopped') seen = await this.#resume();
@@ -84,8 +85,8 @@ export class AttachedNode {
         if (wanted === 'stopped') seen = await this.#pause();
         return seen;
       });
-    // The script may not be able to reach the network of a node that does not run.
-    if (this.#state !== 'down' && !this.#isCutAsWanted()) this.#links = await answerOf(() => this.#cut());
+    // The script may be unable to reach the network of a node that is down.
+    if (this.#state !== 'down' && !this.#isCutAsWanted()) this.#linkResult = await toResult(() => this.#cut());
   }
 
   async #kill(): Promise<string> {
@@ -95,12 +96,11 @@ export class AttachedNode {
     try {
       this.#state = 'down';
       const output = await script.begin('kill', address.text, []);
-      // A process manager may have started the node again already, but the connection cannot have survived.
-      const isGone = (await withTimeout(killTimeout, Promise.resolve(closed))) ?? !(await takesConnections(address));
+      // A process manager may have restarted the node already, but an open connection cannot survive a kill.
+      const isGone =
+        (await withTimeout(killTimeoutMs, Promise.resolve(closed))) ?? !(await acceptsConnections(address));
       if (isGone) return output;
-      throw new HarnessError(
-        `${this.name} still has a connection from before it was killed. The script said: ${output}`,
-      );
+      throw new HarnessError(`A connection to ${this.name} survived the kill. Script output: ${output}`);
     } finally {
       open?.destroy();
     }
@@ -111,29 +111,29 @@ export class AttachedNode {
     const output = await script.end('kill', address.text);
     this.#state = 'running';
     this.#restarts++;
-    const serves = await poll(restartTimeout, async () => (await takesConnections(address)) || null);
-    if (serves === null) throw new HarnessError(`nobody listens on ${address.text} after the node was started again`);
-    return output === '' ? 'takes connections again' : output;
+    const serves = await poll(restartTimeoutMs, async () => (await acceptsConnections(address)) || null);
+    if (serves === null) throw new HarnessError(`nothing is listening on ${address.text} after the restart`);
+    return output === '' ? 'accepts connections again' : output;
   }
 
   async #pause(): Promise<string> {
     const { script, address } = this.#options;
     this.#state = 'stopped';
     const output = await script.begin('pause', address.text, []);
-    if (!(await this.#options.answers())) return output;
-    throw new HarnessError(`${this.name} still answers reads although it is paused. The script said: ${output}`);
+    if (!(await this.#options.responds())) return output;
+    throw new HarnessError(`${this.name} still responds to reads after the pause. Script output: ${output}`);
   }
 
   async #resume(): Promise<string> {
     const { script, address } = this.#options;
     const output = await script.end('pause', address.text);
     this.#state = 'running';
-    return output === '' ? 'continues' : output;
+    return output === '' ? 'resumed' : output;
   }
 
   /**
-   * Cuts have to be made again after a restart of either node, because a restarted container has a new network. A node that
-   * is down is cut off when it starts.
+   * Reports whether the applied cuts are up to date. A cut must be reapplied after either node restarts, because a
+   * restarted container has a new network. A node that is down is cut off once it starts.
    */
   #isCutAsWanted(): boolean {
     const wanted = this.#options.wantedCuts();
@@ -151,7 +151,7 @@ export class AttachedNode {
       this.#cuts.clear();
       return output === '' ? 'is no longer cut off' : output;
     }
-    // Before the call, because a script that fails may have cut some of them.
+    // Record the cuts before the call, because a failing script may have applied some of them.
     this.#cuts.clear();
     for (const peer of peers) this.#cuts.set(peer, this.#restartsWith(peer));
     const texts = peers.map((peer) => peer.address.text);
@@ -167,7 +167,7 @@ export class AttachedNode {
   }
 }
 
-async function answerOf(change: () => Promise<string>): Promise<Result<string>> {
+async function toResult(change: () => Promise<string>): Promise<Result<string>> {
   try {
     return success(await change());
   } catch (error) {

@@ -1,11 +1,11 @@
-/** The environment of clusters that run already (docs/running-clusters.md). */
+/** The environment for clusters that are already running (see docs/running-clusters.md). */
 import { invariant } from '../../core/errors.ts';
 import type { Environment } from '../environment.ts';
 import { AttachedCluster } from './attached-cluster.ts';
 import { FaultScript, type ScriptedKind, scriptedKinds } from './fault-script.ts';
 import { parseNodes, requireListening } from './node-addresses.ts';
 
-/** The values of `--nodes` and `--faults`. */
+/** The values of `--nodes` and `--fault-script`. */
 interface RunningCluster {
   readonly nodes: string;
   readonly faults: string | null;
@@ -20,7 +20,9 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
   return {
     name: 'attached',
     faults: kinds,
-    limitations: new Map(scriptedKinds.filter((kind) => !kinds.has(kind)).map((kind) => [kind, missing(kind, faults)])),
+    limitations: new Map(
+      scriptedKinds.filter((kind) => !kinds.has(kind)).map((kind) => [kind, explainMissing(kind, faults)]),
+    ),
     async deploy(deployment, signal) {
       const { system } = deployment;
       invariant(system.kind === 'service', () => `${system.name} cannot be reached from outside`);
@@ -36,12 +38,12 @@ export async function attached({ nodes, faults }: RunningCluster): Promise<Envir
   };
 }
 
-const missing = (kind: ScriptedKind, faults: string | null): string =>
+const explainMissing = (kind: ScriptedKind, faults: string | null): string =>
   faults === null
-    ? 'harness did not start these nodes, so it needs a script that breaks them. Add --faults ./faults.sh; examples/faults has some to copy.'
-    : `"${faults} list" does not name the fault ${kind}. Add it to the script, or leave it out of --nemesis.`;
+    ? 'harness did not start these nodes, so it needs a script to inject faults. Add --fault-script ./faults.sh; see examples/faults for templates.'
+    : `"${faults} list" does not include the fault ${kind}. Add it to the script, or remove it from --nemesis.`;
 
-/** For people: which node is which. */
+/** Formats the mapping from node names to addresses for the user. */
 export const describeAddresses = ({ nodes }: RunningCluster): string =>
   parseNodes(nodes)
     .map(({ text }, index) => `n${index + 1} is ${text}`)

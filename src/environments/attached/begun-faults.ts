@@ -1,13 +1,13 @@
 /**
- * Begins and ends faults through the fault script. Whatever has begun is registered with a supervisor, which ends it if
- * harness dies.
+ * Injects and heals faults through the fault script. Each injected fault is registered with a supervisor, which heals
+ * it if the harness dies.
  */
 import { HarnessError } from '../../core/errors.ts';
 import { Supervisor } from '../real/supervisor.ts';
-import type { Called, FaultScript, ScriptedKind } from './fault-script.ts';
+import type { CallResult, FaultScript, ScriptedKind } from './fault-script.ts';
 import type { SupervisorMessage } from './supervisor-program.ts';
 
-export class BegunFaults {
+export class ScriptedFaults {
   readonly #script: FaultScript;
   readonly #supervisor: Supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
 
@@ -16,51 +16,51 @@ export class BegunFaults {
   }
 
   /**
-   * Resolves to the output of the script, which is the proof. Rejects if there is none, or if the script fails. `peers`:
-   * for a partition, all nodes that the node is cut off from, instead of those of an earlier call.
+   * Resolves to the script's output, which is the evidence of the fault. Rejects if the script fails or prints nothing.
+   * For a partition, `peers` lists all nodes to cut off and replaces the list of any earlier call.
    */
   async begin(kind: ScriptedKind, node: string, peers: readonly string[]): Promise<string> {
-    const words = ['begin', kind, node, ...peers];
-    // Before the call, because the script may have done its work when harness dies.
+    const args = ['begin', kind, node, ...peers];
+    // Register before the call, because the harness may die after the script has injected the fault.
     this.#register(kind, node, null);
-    const called = await this.#script.call(words, (pid) => this.#register(kind, node, pid));
-    const output = this.#outputOf(words, called);
+    const called = await this.#script.call(args, (pid) => this.#register(kind, node, pid));
+    const output = this.#requireSuccess(args, called);
     if (output !== '') return output;
     throw new HarnessError(
-      `"${this.#script.name} ${words.join(' ')}" printed nothing. It must print what shows the fault.`,
+      `"${this.#script.name} ${args.join(' ')}" printed nothing. It must print evidence that the fault took effect.`,
     );
   }
 
   /** Resolves to the output of the script, which may be empty. Rejects if the script fails. */
   async end(kind: ScriptedKind, node: string): Promise<string> {
-    const words = ['end', kind, node];
-    const output = this.#outputOf(words, await this.#script.call(words));
-    const name = nameOf(kind, node);
+    const args = ['end', kind, node];
+    const output = this.#requireSuccess(args, await this.#script.call(args));
+    const name = faultKey(kind, node);
     this.#supervisor.forget(name, { kind: 'ended', name });
     return output;
   }
 
-  /** Faults that could not be ended are tried once more. */
+  /** Stops the supervisor, which first retries any fault that could not be healed. */
   async close(): Promise<void> {
     await this.#supervisor.close();
   }
 
   #register(kind: ScriptedKind, node: string, pid: number | null): void {
-    const name = nameOf(kind, node);
+    const name = faultKey(kind, node);
     const message: SupervisorMessage = {
       kind: 'begun',
       name,
       script: this.#script.path,
-      words: ['end', kind, node],
+      args: ['end', kind, node],
       pid,
     };
     this.#supervisor.register(name, message);
   }
 
-  #outputOf(words: readonly string[], { ok, output, how }: Called): string {
+  #requireSuccess(args: readonly string[], { ok, output, how }: CallResult): string {
     if (ok) return output;
-    throw new HarnessError(`"${this.#script.name} ${words.join(' ')}" ${how}`);
+    throw new HarnessError(`"${this.#script.name} ${args.join(' ')}" ${how}`);
   }
 }
 
-const nameOf = (kind: ScriptedKind, node: string): string => `${kind} ${node}`;
+const faultKey = (kind: ScriptedKind, node: string): string => `${kind} ${node}`;

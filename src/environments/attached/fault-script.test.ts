@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), 'harness-script-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const path = join(folder, 'faults.sh');
 
-async function kindsOf(text: string, mode = 0o755): Promise<unknown> {
+async function listKinds(text: string, mode = 0o755): Promise<unknown> {
   writeFileSync(path, text);
   chmodSync(path, mode);
   try {
@@ -19,37 +19,39 @@ async function kindsOf(text: string, mode = 0o755): Promise<unknown> {
   }
 }
 
-it('asks the script which faults it can do', async () => {
-  expect(await kindsOf('#!/bin/sh\necho "$1: kill" | cut -d: -f2; echo partition, pause')).toEqual([
+it('asks the script which faults it supports', async () => {
+  expect(await listKinds('#!/bin/sh\necho "$1: kill" | cut -d: -f2; echo partition, pause')).toEqual([
     'kill',
     'pause',
     'partition',
   ]);
 });
 
-it('says in one sentence or two why a script cannot be used, and what to do', async () => {
-  const must = 'It must print the faults that it can do: kill pause.';
-  expect(await kindsOf('#!/bin/sh\n')).toBe(`"${path} list" printed nothing. ${must}`);
-  expect(await kindsOf('#!/bin/sh\necho no access >&2; exit 3')).toBe(
-    `"${path} list" ended with exit code 3: no access. ${must}`,
+it('explains why a script cannot be used and what to do', async () => {
+  const must = 'It must print the faults that it supports, for example: kill pause.';
+  expect(await listKinds('#!/bin/sh\n')).toBe(`"${path} list" printed nothing. ${must}`);
+  expect(await listKinds('#!/bin/sh\necho no access >&2; exit 3')).toBe(
+    `"${path} list" failed with exit code 3: no access. ${must}`,
   );
-  expect(await kindsOf('#!/bin/sh\necho kil')).toBe(
+  expect(await listKinds('#!/bin/sh\necho kil')).toBe(
     `Unknown fault in the output of "${path} list" "kil". Did you mean kill? Known: kill, partition, pause.`,
   );
-  expect(await kindsOf('#!/no/such/shell\n')).toMatch(/^".* list" cannot be run: .*ENOENT.*\. It must print/s);
+  expect(await listKinds('#!/no/such/shell\n')).toMatch(/^".* list" cannot be run: .*ENOENT.*\. It must print/s);
   rmSync(path);
   expect(() => new FaultScript(path)).toThrow(
-    `There is no fault script ${path}. Copy one from examples/faults, or correct --faults.`,
+    `The fault script ${path} does not exist. Copy one from examples/faults, or correct --fault-script.`,
   );
 });
 
-it('notices a program that keeps the output open', async () => {
-  expect(await kindsOf('#!/bin/sh\necho kill; sleep 30 &')).toMatch(
+it('detects a background program that keeps the output open', async () => {
+  expect(await listKinds('#!/bin/sh\necho kill; sleep 30 &')).toMatch(
     /" started a program that keeps its output open\. Redirect it: /,
   );
 });
 
-// Root may execute a file if anybody may.
-it('says how to make a script executable', async () => {
-  expect(await kindsOf('#!/bin/sh\n', 0o600)).toBe(`The fault script ${path} is not executable. Run: chmod +x ${path}`);
+// The mode has no execute bit, because root may execute a file that has any.
+it('explains how to make a script executable', async () => {
+  expect(await listKinds('#!/bin/sh\n', 0o600)).toBe(
+    `The fault script ${path} is not executable. Run: chmod +x ${path}`,
+  );
 });

@@ -1,4 +1,4 @@
-/** Calls the fault script of the user, which docs/running-clusters.md describes. */
+/** Calls the user's fault script, which is described in docs/running-clusters.md. */
 import { accessSync, constants, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { execa } from 'execa';
@@ -10,22 +10,24 @@ export type ScriptedKind = Extract<FaultKind, 'kill' | 'pause' | 'partition'>;
 
 export const scriptedKinds: readonly ScriptedKind[] = ['kill', 'pause', 'partition'];
 
-/** Timeout for one call. Shorter than that of a fault, so that its output still becomes part of the answer. */
+/**
+ * The timeout for one call. It is shorter than the deadline of a fault, so that the failed call can still be reported.
+ */
 const callTimeoutMs = 15_000;
 
-/** For the end of the output after the script itself has ended. */
+/** How long to wait for the output to close after the script has exited. */
 const outputTimeoutMs = 2_000;
 
-export interface Called {
+export interface CallResult {
   readonly ok: boolean;
-  /** Everything that the script printed, as one line. */
+  /** The script's complete output, joined into one line. */
   readonly output: string;
   /** Completes the sentence "faults.sh begin kill 10.0.0.1:8080 ...". */
   readonly how: string;
 }
 
 export class FaultScript {
-  /** As the user wrote it. */
+  /** The path as the user wrote it. */
   readonly name: string;
   readonly path: string;
 
@@ -35,7 +37,9 @@ export class FaultScript {
     this.path = resolve(name);
     const stat = statSync(this.path, { throwIfNoEntry: false });
     if (stat?.isFile() !== true)
-      throw new UsageError(`There is no fault script ${name}. Copy one from examples/faults, or correct --faults.`);
+      throw new UsageError(
+        `The fault script ${name} does not exist. Copy one from examples/faults, or correct --fault-script.`,
+      );
     try {
       accessSync(this.path, constants.X_OK);
     } catch {
@@ -43,22 +47,27 @@ export class FaultScript {
     }
   }
 
-  /** The kinds of faults that the script names when it is called with `list`. */
+  /** Calls the script with `list` and returns the fault kinds that it prints. */
   async kinds(): Promise<readonly ScriptedKind[]> {
     const { ok, output, how } = await this.call(['list']);
-    if (!ok) throw new UsageError(`"${this.name} list" ${how}. It must print the faults that it can do: kill pause.`);
-    const words = output.split(/[\s,;]+/).filter((word) => word !== '');
-    const stranger = words.find((word) => !(scriptedKinds as readonly string[]).includes(word));
-    if (stranger !== undefined)
-      throw unknownName(`fault in the output of "${this.name} list"`, stranger, scriptedKinds);
-    if (words.length > 0) return scriptedKinds.filter((kind) => words.includes(kind));
-    throw new UsageError(`"${this.name} list" printed nothing. It must print the faults that it can do: kill pause.`);
+    if (!ok)
+      throw new UsageError(
+        `"${this.name} list" ${how}. It must print the faults that it supports, for example: kill pause.`,
+      );
+    const args = output.split(/[\s,;]+/).filter((word) => word !== '');
+    const unknownKind = args.find((word) => !(scriptedKinds as readonly string[]).includes(word));
+    if (unknownKind !== undefined)
+      throw unknownName(`fault in the output of "${this.name} list"`, unknownKind, scriptedKinds);
+    if (args.length > 0) return scriptedKinds.filter((kind) => args.includes(kind));
+    throw new UsageError(
+      `"${this.name} list" printed nothing. It must print the faults that it supports, for example: kill pause.`,
+    );
   }
 
-  /** `onStart` gets the pid of the script. */
-  async call(words: readonly string[], onStart?: (pid: number) => void): Promise<Called> {
-    // In a process group of its own, so that Ctrl-C in a terminal does not end it halfway.
-    const child = execa(this.path, words, {
+  /** Runs the script with these arguments. `onStart` receives its pid. */
+  async call(args: readonly string[], onStart?: (pid: number) => void): Promise<CallResult> {
+    // Use a separate process group, so that Ctrl-C in a terminal does not interrupt the script halfway.
+    const child = execa(this.path, args, {
       stdin: 'ignore',
       all: true,
       detached: true,
@@ -69,10 +78,10 @@ export class FaultScript {
     let problem: string | null = null;
     const giveUp = (why: string): void => {
       problem = why;
-      endGroup(child.pid);
+      killGroup(child.pid);
     };
-    const timers = [setTimeout(() => giveUp(`took longer than ${callTimeoutMs / 1000} s`), callTimeoutMs)];
-    // Waiting longer would not help, and closing the output would end the program when it next writes.
+    const timers = [setTimeout(() => giveUp(`timed out after ${callTimeoutMs / 1000} s`), callTimeoutMs)];
+    // Waiting longer would not help, and closing the output would kill the background program at its next write.
     const held = 'started a program that keeps its output open. Redirect it: >/dev/null 2>&1 </dev/null &';
     child.once('exit', () => timers.push(setTimeout(() => giveUp(held), outputTimeoutMs)));
     const { exitCode, signal, all, shortMessage } = await child;
@@ -83,15 +92,15 @@ export class FaultScript {
     if (exitCode === 0) return { ok: true, output, how: 'succeeded' };
     if (exitCode === undefined && signal === undefined)
       return { ok: false, output, how: `cannot be run: ${shortMessage}` };
-    return { ok: false, output, how: `ended with ${signal ?? `exit code ${exitCode}`}${printed}` };
+    return { ok: false, output, how: `failed with ${signal ?? `exit code ${exitCode}`}${printed}` };
   }
 }
 
-function endGroup(pid: number | undefined): void {
+function killGroup(pid: number | undefined): void {
   if (pid === undefined) return;
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // It has just ended.
+    // The process group has already exited.
   }
 }

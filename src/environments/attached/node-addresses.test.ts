@@ -21,7 +21,7 @@ const refused = (list: string): string => {
   }
 };
 
-it('reads host names, and addresses of both versions of IP', () => {
+it('parses host names, IPv4 addresses and IPv6 addresses', () => {
   expect(parseNodes('kv-0.kv:80, 10.0.0.1:65535,[::1]:8080').map(({ host, port }) => [host, port])).toEqual([
     ['kv-0.kv', 80],
     ['10.0.0.1', 65_535],
@@ -29,24 +29,24 @@ it('reads host names, and addresses of both versions of IP', () => {
   ]);
 });
 
-it.for(['', '10.0.0.1', 'http://kv:80', 'kv:0', 'kv:65536', 'kv:80,', 'kv:80/x', '::1:80'])('refuses "%s"', (list) => {
+it.for(['', '10.0.0.1', 'http://kv:80', 'kv:0', 'kv:65536', 'kv:80,', 'kv:80/x', '::1:80'])('rejects "%s"', (list) => {
   expect(refused(list)).toMatch(/^--nodes must be a list of host:port, for example .*; got ".*"\.$/);
 });
 
-it('refuses an address that occurs twice', () => {
+it('rejects a duplicate address', () => {
   expect(refused('kv:80,kv:81,kv:80')).toMatchInlineSnapshot(
     `"--nodes has kv:80 twice. Give each node once, by an address of its own."`,
   );
 });
 
-it('names a host that is unknown, and a port on which nobody listens', async () => {
+it('reports an unknown host and a closed port', async () => {
   const known = async (host: string): Promise<void> => {
     if (host === 'kv') throw new Error('ENOTFOUND');
   };
   const problem = (list: string): Promise<string> =>
     requireListening(parseNodes(list), known).then(() => 'none', messageOf);
   const listening = `127.0.0.1:${portOf(server)}`;
-  // The port of a client: it is taken, so nobody else can listen on it.
+  // Use a client's local port: it is in use, so no server can listen on it.
   const client = connect(portOf(server), '127.0.0.1');
   await once(client, 'connect');
   const silent = `127.0.0.1:${client.localPort}`;
@@ -56,7 +56,7 @@ it('names a host that is unknown, and a port on which nobody listens', async () 
     `"The host name kv in --nodes is unknown (ENOTFOUND). Correct it, or use the IP address."`,
   );
   expect(await problem(`${listening},${silent}`)).toBe(
-    `Nobody listens on ${silent}. Start that node, or correct --nodes: it needs the port for clients.`,
+    `Nothing is listening on ${silent}. Start that node, or correct --nodes, which takes the client ports.`,
   );
   client.destroy();
 });

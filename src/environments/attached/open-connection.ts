@@ -1,4 +1,3 @@
-/** TCP connections that show from outside whether the program of a node runs. Nothing is sent over them. */
 import { type Socket, connect } from 'node:net';
 
 export interface Endpoint {
@@ -8,13 +7,13 @@ export interface Endpoint {
 
 const connectTimeoutMs = 2_000;
 
-/** Null if nobody accepts the connection in time. */
+/** Opens a TCP connection to check that a node is running. Returns null if it is not accepted in time. */
 export async function openConnection({ host, port }: Endpoint): Promise<Socket | null> {
   const socket = connect({ host, port });
   const opened = await new Promise<boolean>((resolve) => {
     socket.setTimeout(connectTimeoutMs, () => resolve(false));
     socket.once('connect', () => resolve(true));
-    // Also keeps later errors of the connection from ending harness.
+    // This listener also keeps later socket errors from crashing the process.
     socket.on('error', () => resolve(false));
   });
   socket.setTimeout(0);
@@ -23,7 +22,7 @@ export async function openConnection({ host, port }: Endpoint): Promise<Socket |
   return null;
 }
 
-export async function takesConnections(endpoint: Endpoint): Promise<boolean> {
+export async function acceptsConnections(endpoint: Endpoint): Promise<boolean> {
   const socket = await openConnection(endpoint);
   socket?.destroy();
   return socket !== null;

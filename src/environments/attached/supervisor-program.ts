@@ -1,6 +1,6 @@
 /**
- * Ends the faults that harness has begun, if harness dies. It reads from a pipe which faults there are. When the pipe is
- * closed, even by a crash of harness, it calls the fault script for each that is left, and exits.
+ * The supervisor that heals the active faults if the harness dies. It tracks them from messages on a pipe. When the
+ * pipe closes, even because the harness crashed, it calls the fault script for each remaining fault and exits.
  */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
@@ -13,33 +13,33 @@ export type SupervisorMessage =
       readonly kind: 'begun';
       readonly name: string;
       readonly script: string;
-      /** The arguments that end the fault. */
-      readonly words: readonly string[];
-      /** The call that begins the fault, which may still be running. */
+      /** The script arguments that heal the fault. */
+      readonly args: readonly string[];
+      /** The pid of the call that injects the fault, which may still be running. */
       readonly pid: number | null;
     }
   | { readonly kind: 'ended'; readonly name: string };
 
-type Begun = Extract<SupervisorMessage, { kind: 'begun' }>;
+type ActiveFault = Extract<SupervisorMessage, { kind: 'begun' }>;
 
-/** Milliseconds for one call, and for the end of a call that harness has left running. */
+/** The timeout for one call, and for waiting on a call that the harness left running. */
 const timeoutMs = 60_000;
 
 ignoreTerminationSignals();
 
-const left = new Map<string, Begun>();
+const left = new Map<string, ActiveFault>();
 for await (const line of createInterface({ input: process.stdin })) {
   const message = JSON.parse(line) as SupervisorMessage;
   if (message.kind === 'begun') left.set(message.name, message);
   else left.delete(message.name);
 }
 
-// Nodes that do not run may not be able to restore their links.
-const isCut = ({ words }: Begun): boolean => words[1] === 'partition';
-await Promise.all([...left.values()].filter((begun) => !isCut(begun)).map(undo));
+// Heal partitions last, because a node that is down or paused may be unable to restore its links.
+const isCut = ({ args }: ActiveFault): boolean => args[1] === 'partition';
+await Promise.all([...left.values()].filter((injected) => !isCut(injected)).map(undo));
 await Promise.all([...left.values()].filter(isCut).map(undo));
 
-async function undo({ script, words, pid }: Begun): Promise<void> {
+async function undo({ script, args, pid }: ActiveFault): Promise<void> {
   if (pid !== null) await poll(timeoutMs, () => (identify(pid) === null ? true : null));
-  await execa(script, words, { stdio: 'ignore', reject: false, timeout: timeoutMs });
+  await execa(script, args, { stdio: 'ignore', reject: false, timeout: timeoutMs });
 }

@@ -62,7 +62,7 @@ describe.concurrent('the exit of a container', () => {
     [0, { sent: [15] }, 'exited with code 0 after somebody had sent it SIGTERM through the engine'],
     [70, { sent: [15], isOurs: false }, 'exited with code 70 after somebody had sent it SIGTERM through the engine'],
     [139, { sent: [15, 11] }, 'exited with code 139 after somebody had sent it SIGSEGV through the engine'],
-    [143, {}, 'was ended by SIGTERM, which harness did not send'],
+    [143, {}, 'was killed by SIGTERM, which harness did not send'],
   ])('with code %i is trouble when somebody asked for it', async ([code, ending, how]) => {
     expect(await exit(code, ending)).toEqual({ code, how, ...interruption });
   });

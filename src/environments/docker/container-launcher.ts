@@ -4,7 +4,7 @@
 import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { messageOf } from '../../core/errors.ts';
-import { addToLog } from '../real/node-log.ts';
+import { appendToLog } from '../real/node-log.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import type { Exit } from '../real/exit.ts';
 import { withTimeout, poll } from '../real/waiting.ts';
@@ -127,7 +127,7 @@ class ContainerLife implements Incarnation {
     void streams.ended.then(() => closed.removeEventListener('abort', close));
     // Written at once: when the node has exited, the end of its log is read.
     for (const output of [streams.stdout, streams.stderr])
-      output.on('data', (chunk: Buffer) => addToLog(folder, chunk));
+      output.on('data', (chunk: Buffer) => appendToLog(folder, chunk));
     streams.stdin.on('error', () => {});
     streams.stdin.write(words);
     try {

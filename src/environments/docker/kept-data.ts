@@ -8,7 +8,7 @@ import { HarnessError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inStore, machineError } from '../../core/machine-error.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
-import { noteInLog } from '../real/node-log.ts';
+import { logEvents } from '../real/node-log.ts';
 import type { Holder } from './holder/holder.ts';
 import { recordsFolder } from './launch.ts';
 
@@ -28,7 +28,7 @@ export async function keepData(
   const clock = realClock(epoch);
   const keeping = [...holders].map(([node, holder]) =>
     keep(holder, join(directory, node), (text) =>
-      noteInLog(join(directory, node), clock.monotonic(), node, text),
+      logEvents(join(directory, node), clock.monotonic(), node, text),
     ).catch((error: unknown) => {
       const why = machineError(error, inStore(directory)) ?? error;
       failures.push(`the data of ${node} could not be kept: ${clauseOf(why)}`);

@@ -5,7 +5,7 @@
  */
 import { hostname } from 'node:os';
 import type { Liveness, PidScope, ProcessIdentity } from '../real/process-table.ts';
-import { compareScopes, livenessOf, ownIdentity, pidScope } from '../real/process-table.ts';
+import { compareScopes, checkLiveness, ownIdentity, pidScope } from '../real/process-table.ts';
 
 export interface Owner {
   readonly process: ProcessIdentity;
@@ -61,5 +61,5 @@ export function fateOf(owner: Owner | null, { scope: here, remote }: Vantage): L
   const scope = compareScopes(owner.scope, here);
   // No process outlives a restart of its machine; containers do.
   if (scope === 'rebooted') return remote ? 'unknown' : 'dead';
-  return scope === 'same' ? livenessOf(owner.process) : 'unknown';
+  return scope === 'same' ? checkLiveness(owner.process) : 'unknown';
 }

@@ -126,7 +126,7 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchPlace, system: Se
       };
     },
     async provide(node, life, holder) {
-      if (!roster.isFresh(node)) return '';
+      if (!roster.takeFresh(node)) return '';
       const { directory } = roster.placement(node, volume);
       const { files = {} } = of(node, life);
       for (const folder of foldersOf(Object.keys(files))) await holder.share(posix.join(directory, folder));

@@ -4,11 +4,11 @@ import { measureClockOffset } from '../real/clock-ahead.ts';
 import { ClockFile } from '../real/clock-file.ts';
 import type { SkewedClock } from '../real/clock-faults.ts';
 import { clockVariables } from '../real/clock-variables.ts';
-import { faketimeLibrary } from '../real/faketime-library.ts';
+import { findFaketime } from '../real/faketime-library.ts';
 
 /** Why no clock can be changed here, and what to do, in whole sentences. Null if it can. */
 export function whyNoClockFaults(): string | null {
-  if (process.platform === 'linux' && faketimeLibrary() !== null) return null;
+  if (process.platform === 'linux' && findFaketime() !== null) return null;
   return 'The clock of a store is changed by libfaketime, which is not installed here. On Debian, run: apt-get install libfaketime.';
 }
 
@@ -19,7 +19,7 @@ export class NodeClock implements SkewedClock {
 
   /** `path`: of the file, which the node must be able to read. */
   constructor(path: string) {
-    this.#library = faketimeLibrary() ?? '';
+    this.#library = findFaketime() ?? '';
     this.#path = path;
     this.#file = new ClockFile(path);
   }

@@ -7,7 +7,7 @@ import { type Place, deletedFolder, machineError } from '../../core/machine-erro
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
 import { exitBySignal } from '../real/exits.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
-import { descendantsOf, identify, isAlive, isDead, killProcess, stoppedThreads } from '../real/process-table.ts';
+import { findDescendants, identify, isAlive, isDead, killProcess, stoppedThreads } from '../real/process-table.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import type { Exit } from '../real/exit.ts';
 import { poll } from '../real/waiting.ts';
@@ -142,7 +142,7 @@ class ProcessLife implements Incarnation {
   }
 
   kill(): void {
-    this.#orphans = this.#identity === null ? [] : descendantsOf(this.#identity);
+    this.#orphans = this.#identity === null ? [] : findDescendants(this.#identity);
     send(this.#pid, 'SIGKILL');
     for (const one of this.#orphans) killProcess(one);
   }
@@ -153,7 +153,7 @@ class ProcessLife implements Incarnation {
 
   async stop(within: number): Promise<string | null> {
     this.#signal('SIGSTOP');
-    const children = this.#identity === null ? [] : descendantsOf(this.#identity);
+    const children = this.#identity === null ? [] : findDescendants(this.#identity);
     const stopped = await poll(within, () => {
       const running = children.filter((child) => isAlive(child) && stoppedThreads(child.pid) === 0);
       return running.length === 0 && stoppedThreads(this.#pid) > 0 ? true : null;
@@ -169,7 +169,7 @@ class ProcessLife implements Incarnation {
   /** Some programs, such as PostgreSQL, give each process a group of its own. */
   #signal(signal: NodeJS.Signals): void {
     send(this.#pid, signal);
-    if (this.#identity !== null) for (const { pid } of descendantsOf(this.#identity)) send(pid, signal);
+    if (this.#identity !== null) for (const { pid } of findDescendants(this.#identity)) send(pid, signal);
   }
 
   observe(): NodeState {

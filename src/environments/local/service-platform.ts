@@ -94,7 +94,7 @@ export class ServicePlatform extends LocalPlatform {
         peerOf: (node) => this.#peerOf(node),
         life,
       });
-      if (this.#roster.isFresh(self)) {
+      if (this.#roster.takeFresh(self)) {
         const content = join(this.#disks.get(self)?.content ?? root, relative(root, place.directory));
         mkdirSync(content, { recursive: true });
         for (const [path, text] of Object.entries(files ?? {})) writeWhole(join(content, path), text);

@@ -1,7 +1,7 @@
 /**
- * One connection from one client to one node. It distinguishes attempts that were definitely never sent (the connection
- * failed) from those that may have arrived (the connection was lost after they were written). So an operation can fail
- * definitely, or its outcome is unknown.
+ * A connection from one client to one node. It distinguishes attempts that were never sent, because connecting failed,
+ * from attempts that may have arrived, because the connection broke after they were written. The former fail
+ * definitely; the latter have an unknown outcome.
  */
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
@@ -23,34 +23,34 @@ export class ClientChannel {
   readonly #node: NodeId;
   readonly #receiver: ClientReceiver;
   readonly #socket: Socket;
-  /** Frames that wait for the connection. */
+  /** Frames queued until the connection opens. */
   readonly #waiting: { readonly attempt: Attempt; readonly frame: string }[] = [];
   readonly #written = new Set<Attempt>();
   #connected = false;
-  #why = 'the connection was closed before the answer';
+  #reason = 'the connection was closed before a response arrived';
   #closed = false;
 
   /**
-   * `onClose` is called when the channel can no longer be used, before its open attempts are reported as undeliverable.
+   * `onClose` is called when the channel becomes unusable, before its pending attempts are reported as undeliverable.
    */
   constructor(client: ClientId, node: NodeId, address: Address, receiver: ClientReceiver, onClose: () => void) {
     this.#client = client;
     this.#node = node;
     this.#receiver = receiver;
     this.#socket = connect(connectOptions(address));
-    const timeout = setTimeout(() => this.#fail(`no connection within ${connectTimeout} ms`), connectTimeout);
+    const timeout = setTimeout(() => this.#fail(`connecting timed out after ${connectTimeout} ms`), connectTimeout);
     this.#socket.on('connect', () => {
       clearTimeout(timeout);
       this.#opened();
     });
     const lines = new Lines();
-    this.#socket.on('data', (chunk: Buffer) => this.#take(lines, chunk));
-    this.#socket.on('error', (error) => (this.#why = error.message));
+    this.#socket.on('data', (chunk: Buffer) => this.#onData(lines, chunk));
+    this.#socket.on('error', (error) => (this.#reason = error.message));
     this.#socket.on('end', () => this.#socket.destroy());
     this.#socket.on('close', () => {
       clearTimeout(timeout);
       onClose();
-      this.#giveUp();
+      this.#failPending();
     });
   }
 
@@ -60,7 +60,7 @@ export class ClientChannel {
     else this.#waiting.push({ attempt, frame });
   }
 
-  /** Nothing is received any more. */
+  /** Closes the channel. The receiver is not called afterwards. */
   close(): void {
     this.#closed = true;
     this.#socket.destroy();
@@ -76,7 +76,7 @@ export class ClientChannel {
     this.#socket.write(`${frame}\n`);
   }
 
-  #take(lines: Lines, chunk: Buffer): void {
+  #onData(lines: Lines, chunk: Buffer): void {
     try {
       const whole = lines.push(chunk);
       if (whole === null) return;
@@ -84,23 +84,23 @@ export class ClientChannel {
         if (this.#closed) return;
         const body = decodeFrame(text).body as ResponseBody;
         const attempt = body['in_reply_to'];
-        if (typeof attempt !== 'number') throw new SyntaxError('an answer without in_reply_to');
+        if (typeof attempt !== 'number') throw new SyntaxError('in_reply_to is missing');
         if (this.#written.delete(attempt)) this.#receiver.reply(attempt, body);
       }
     } catch (error) {
-      this.#fail(`the answer could not be read: ${messageOf(error)}`);
+      this.#fail(`invalid response: ${messageOf(error)}`);
     }
   }
 
   #fail(why: string): void {
-    this.#why = why;
+    this.#reason = why;
     this.#socket.destroy();
   }
 
-  #giveUp(): void {
+  #failPending(): void {
     if (this.#closed) return;
-    for (const { attempt } of this.#waiting.splice(0)) this.#receiver.undeliverable(attempt, 'before', this.#why);
-    for (const attempt of this.#written) this.#receiver.undeliverable(attempt, 'after', this.#why);
+    for (const { attempt } of this.#waiting.splice(0)) this.#receiver.undeliverable(attempt, 'before', this.#reason);
+    for (const attempt of this.#written) this.#receiver.undeliverable(attempt, 'after', this.#reason);
     this.#written.clear();
   }
 }

@@ -1,17 +1,17 @@
 /**
- * Computes the expected offset of a node's wall clock from the faults that harness has requested. It does not use the
- * holder's own data, because an error there would then go unnoticed.
+ * Computes the expected offset of a node's wall clock from the faults that were requested. The model is independent of
+ * the code that applies the offset, so that it catches bugs in that code.
  */
 import type { ClockSkew, FaultId } from '../faults.ts';
 
-/** A time span on harness's monotonic clock, in milliseconds, in which something happened. */
+/** An interval on the harness's monotonic clock, in milliseconds. */
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
-/** Milliseconds ahead of the machine's clock. */
-export type Range = readonly [least: number, most: number];
+/** A range of offsets from the machine's clock, in milliseconds. */
+export type Range = readonly [min: number, max: number];
 
 interface Active {
   readonly fault: FaultId;
@@ -19,16 +19,16 @@ interface Active {
   readonly since: Span;
 }
 
-/** The precision of comparing the clocks of busy processes, in milliseconds. */
+/** The tolerance for comparing the clocks of busy processes. */
 export const precisionMs = 12;
-/** The maximum delay of a step by the holder on a busy machine, in milliseconds. */
-const holderDelayMs = 100;
+/** The maximum time by which a clock step can be late on a busy machine. */
+const maxStepDelayMs = 100;
 
 /**
- * Immutable. Bumps, rewinds and the current steps of strobes are added up. The offset that a drift has accumulated
- * remains when it ends.
+ * An immutable model of one node's clock. The offsets of bumps, rewinds and strobes add up. The offset that a drift has
+ * accumulated remains after it is healed.
  */
-export class ClockAccount {
+export class ClockModel {
   readonly #active: readonly Active[];
   /** The accumulated offset of drifts that have ended. */
   readonly #gained: Range;
@@ -38,54 +38,54 @@ export class ClockAccount {
     this.#gained = gained;
   }
 
-  /** When the fault began. Null if it is not active. */
-  sinceOf(fault: FaultId): Span | null {
+  /** Returns when the fault was injected, or null if it is not active. */
+  injectedAt(fault: FaultId): Span | null {
     return this.#active.find((each) => each.fault === fault)?.since ?? null;
   }
 
-  begun(fault: FaultId, skew: ClockSkew, since: Span): ClockAccount {
-    return new ClockAccount([...this.#active, { fault, skew, since }], this.#gained);
+  withInjected(fault: FaultId, skew: ClockSkew, since: Span): ClockModel {
+    return new ClockModel([...this.#active, { fault, skew, since }], this.#gained);
   }
 
-  ended(fault: FaultId, when: Span): ClockAccount {
+  withHealed(fault: FaultId, when: Span): ClockModel {
     const own = this.#active.find((each) => each.fault === fault);
     if (own?.skew.type !== 'drift') return this.without(fault);
-    return new ClockAccount(this.without(fault).#active, plus(this.#gained, drifted(own.skew.rate, own.since, when)));
+    return new ClockModel(this.without(fault).#active, plus(this.#gained, drifted(own.skew.rate, own.since, when)));
   }
 
-  /** The account without this fault, as if it had never begun. */
-  without(fault: FaultId): ClockAccount {
-    return new ClockAccount(
+  /** Returns the model as if this fault had never been injected. */
+  without(fault: FaultId): ClockModel {
+    return new ClockModel(
       this.#active.filter((each) => each.fault !== fault),
       this.#gained,
     );
   }
 
   /**
-   * Uses an observed offset to reduce the uncertainty about when drifts began and ended. Only possible if no other
-   * fault is moving the clock.
+   * Uses an observed offset to reduce the uncertainty about when drifts started and ended. Has no effect while a fault
+   * is moving the clock.
    */
-  narrowed(ahead: number): ClockAccount {
+  narrowed(ahead: number): ClockModel {
     let steady = 0;
     for (const { skew } of this.#active)
       if (skew.type === 'bump') steady += skew.by / 1e6;
       else return this;
-    const least = Math.max(this.#gained[0], ahead - steady - precisionMs);
-    const most = Math.min(this.#gained[1], ahead - steady + precisionMs);
-    return least > most ? this : new ClockAccount(this.#active, [least, most]);
+    const min = Math.max(this.#gained[0], ahead - steady - precisionMs);
+    const max = Math.min(this.#gained[1], ahead - steady + precisionMs);
+    return min > max ? this : new ClockModel(this.#active, [min, max]);
   }
 
-  /** The possible offsets of the clock during the time span. More than one if the clock is being stepped. */
-  places(seen: Span): readonly Range[] {
+  /** Returns the possible offsets during the interval. There are several while the clock is being stepped. */
+  possibleOffsets(seen: Span): readonly Range[] {
     let places: readonly Range[] = [this.#gained];
     for (const active of this.#active)
       places = places.flatMap((place) => effects(active, seen).map((effect) => plus(place, effect)));
     return places;
   }
 
-  /** Whether an observed offset matches the expected one, within the precision. */
+  /** Reports whether an observed offset matches the model, within the tolerance. */
   allows(ahead: number, seen: Span): boolean {
-    return this.places(seen).some(([least, most]) => least - precisionMs <= ahead && ahead <= most + precisionMs);
+    return this.possibleOffsets(seen).some(([min, max]) => min - precisionMs <= ahead && ahead <= max + precisionMs);
   }
 
   /** The rate at which the clock gains time, as a fraction. Negative if it loses time. */
@@ -98,7 +98,7 @@ export class ClockAccount {
 }
 
 function effects({ skew, since }: Active, seen: Span): readonly Range[] {
-  const late = { from: seen.from - holderDelayMs, to: seen.to };
+  const late = { from: seen.from - maxStepDelayMs, to: seen.to };
   if (skew.type === 'drift') return [drifted(skew.rate, since, late)];
   const by = skew.by / 1e6;
   if (skew.type === 'bump') return [[by, by]];
@@ -107,12 +107,12 @@ function effects({ skew, since }: Active, seen: Span): readonly Range[] {
       [0, 0],
       [by, by],
     ];
-  const [fewest, most] = passed(since, late).map((time) => Math.floor(time / (skew.period / 1e6)) + 1) as [
+  const [minSteps, max] = passed(since, late).map((time) => Math.floor(time / (skew.period / 1e6)) + 1) as [
     number,
     number,
   ];
-  return Array.from({ length: most - fewest + 1 }, (_, index): Range => {
-    const offset = -(fewest + index) * by;
+  return Array.from({ length: max - minSteps + 1 }, (_, index): Range => {
+    const offset = -(minSteps + index) * by;
     return [offset, offset];
   });
 }
@@ -125,6 +125,6 @@ const passed = (since: Span, until: Span): Range => [
 ];
 
 function drifted(rate: number, since: Span, until: Span): Range {
-  const [least, most] = passed(since, until);
-  return rate < 0 ? [rate * most, rate * least] : [rate * least, rate * most];
+  const [min, max] = passed(since, until);
+  return rate < 0 ? [rate * max, rate * min] : [rate * min, rate * max];
 }

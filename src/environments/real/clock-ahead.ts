@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 import { clockVariables } from './clock-variables.ts';
 
 /**
- * Starts another program with the clock file of a node, and returns how many milliseconds it is ahead of this one. It shows
- * the time that the node will see, even if the node is paused or dead.
+ * Returns how many milliseconds a node's clock is ahead of this process's clock. It runs a helper process with the
+ * node's clock file, so it works even while the node is paused or down.
  */
 export function measureClockOffset(library: string, path: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const env = { ...process.env, ...clockVariables(library, path) };
-    // Both programs share the machine's monotonic clock, so it shows when the child read its wall clock.
+    // Both processes share the machine's monotonic clock, which shows when the child read its wall clock.
     const script =
       'const [wall, monotonic] = process.argv.slice(1).map(Number);' +
       'process.stdout.write(String(Date.now() - wall - (Number(process.hrtime.bigint()) / 1e6 - monotonic)))';

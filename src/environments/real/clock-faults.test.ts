@@ -11,23 +11,23 @@ import { ClockFile } from './clock-file.ts';
 
 const n1 = 'n1' as NodeId;
 const epoch = 1_000_000;
-/** In milliseconds: the tests of what must not be proved wait so long. */
+/** How long the tests wait for a fault that must not be confirmed. */
 const timeoutMs = 1_200;
 
-/** What becomes of a request on its way to the file; null: it is forgotten. */
-type HolderBug = (fault: FaultId, skew: ClockSkew | null) => readonly [FaultId, ClockSkew | null] | null;
+/** Alters a request before it reaches the clock file. Returning null drops the request. */
+type WriterBug = (fault: FaultId, skew: ClockSkew | null) => readonly [FaultId, ClockSkew | null] | null;
 
-/** A node whose clock is read from a real file. The file is written by a holder that may have a bug. */
-class Stage implements Disposable {
+/** A node whose clock is read from a real file. The code that writes the file may have an injected bug. */
+class FakeNode implements Disposable {
   readonly faults: ClockFaults;
   readonly file: ClockFile;
   readonly #folder = mkdtempSync(join(tmpdir(), 'clock-'));
 
-  constructor(bug: HolderBug = (fault, skew) => [fault, skew]) {
+  constructor(bug: WriterBug = (fault, skew) => [fault, skew]) {
     const path = join(this.#folder, 'clock');
     this.file = new ClockFile(path);
     const ahead = (): number => 1_000 * Number(/^(.*)s x1/.exec(readFileSync(path, 'utf8'))?.[1]);
-    const holder = {
+    const clock = {
       skew: async (fault: FaultId, skew: ClockSkew | null): Promise<void> => {
         const done = bug(fault, skew);
         if (done !== null) this.file.set(...done);
@@ -36,7 +36,7 @@ class Stage implements Disposable {
       ahead: async (): Promise<number> => ahead(),
     };
     this.faults = new ClockFaults({
-      clocks: new Map([[n1, holder]]),
+      clocks: new Map([[n1, clock]]),
       nodes: new Map([[n1, { isHealthy: true }]]),
       control: { wallClock: async () => milliseconds(performance.now() + ahead()) as never },
       epoch,
@@ -50,14 +50,14 @@ class Stage implements Disposable {
   }
 }
 
-test('what another program sees proves nothing about a store that does not say what time it is', async () => {
-  const holder = { skew: async () => undefined, clock: async () => Date.now(), ahead: async () => 700 };
+test('a helper process cannot confirm a fault for a store that does not report its time', async () => {
+  const clock = { skew: async () => undefined, clock: async () => Date.now(), ahead: async () => 700 };
   const faults = new ClockFaults({
-    clocks: new Map([[n1, holder]]),
+    clocks: new Map([[n1, clock]]),
     nodes: new Map([[n1, { isHealthy: true }]]),
     control: { wallClock: () => Promise.reject(new Error('it is silent')) },
     epoch: 0,
-    mustAnswer: true,
+    mustRespond: true,
     timeoutMs: 50,
   });
   expect(await faults.inject(1, bump)).toEqual({ ok: false, error: 'n1: it is silent' });
@@ -72,9 +72,9 @@ const all = [bump, strobe, rewind, drift].map(
   (fault) => [fault.kind === 'clock' ? fault.skew.type : '', fault] as const,
 );
 
-describe.concurrent('with a correct holder', () => {
-  test.each(all)('a %s is proved, lasts, and is proved to be undone', async (_, fault) => {
-    using stage = new Stage();
+describe.concurrent('with a correct clock file', () => {
+  test.each(all)('a %s is confirmed, stays active and is healed', async (_, fault) => {
+    using stage = new FakeNode();
     const { faults } = stage;
     expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     await sleep(300);
@@ -82,8 +82,8 @@ describe.concurrent('with a correct holder', () => {
     expect(await faults.heal(1, fault)).toMatchObject({ ok: true });
   });
 
-  test('faults on one node are distinguished, and each is proved to be undone while others last', async () => {
-    using stage = new Stage();
+  test('overlapping faults on one node are confirmed and healed independently', async () => {
+    using stage = new FakeNode();
     const { faults } = stage;
     for (const [index, [, fault]] of all.entries())
       expect(await faults.inject(index, fault)).toMatchObject({ ok: true });
@@ -97,22 +97,22 @@ describe.concurrent('with a correct holder', () => {
     { type: 'bump', by: milliseconds(-24) },
     { type: 'rewind', by: milliseconds(20), period: milliseconds(10) },
     { type: 'drift', rate: 0 },
-  ])('%j is refused, because nobody would see it', async (skew) => {
-    using stage = new Stage();
+  ])('%j is rejected because it cannot be observed', async (skew) => {
+    using stage = new FakeNode();
     expect(await stage.faults.inject(1, skewed(skew))).toMatchObject({ ok: false });
   });
 
-  test('a drift too slow to be seen is not proved', async () => {
-    using stage = new Stage();
+  test('a drift that is too slow to observe is not confirmed', async () => {
+    using stage = new FakeNode();
     expect(await stage.faults.inject(1, skewed({ type: 'drift', rate: 0.002 }))).toMatchObject({
       ok: false,
-      error: expect.stringMatching(/which it would be anyway$/) as string,
+      error: expect.stringMatching(/indistinguishable from no change$/) as string,
     });
   });
 });
 
-const forgetful: HolderBug = (fault, skew) => (skew === null ? [fault, null] : null);
-const stubborn: HolderBug = (fault, skew) => (skew === null ? null : [fault, skew]);
+const forgetful: WriterBug = (fault, skew) => (skew === null ? [fault, null] : null);
+const stubborn: WriterBug = (fault, skew) => (skew === null ? null : [fault, skew]);
 
 function feeble(fault: FaultId, skew: ClockSkew | null): readonly [FaultId, ClockSkew | null] {
   if (skew === null) return [fault, skew];
@@ -120,26 +120,26 @@ function feeble(fault: FaultId, skew: ClockSkew | null): readonly [FaultId, Cloc
   return [fault, { ...skew, by: milliseconds(skew.by / 1e8) }];
 }
 
-describe.concurrent('a bug in the holder is detected', () => {
-  test.each(all)('when it sets no %s', async (_, fault) => {
-    using stage = new Stage(forgetful);
+describe.concurrent('a bug in writing the clock file is detected', () => {
+  test.each(all)('when it ignores a %s', async (_, fault) => {
+    using stage = new FakeNode(forgetful);
     expect(await stage.faults.inject(1, fault)).toMatchObject({ ok: false });
   });
 
-  test.each(all)('when it makes a hundredth of a %s', async (_, fault) => {
-    using stage = new Stage(feeble);
+  test.each(all)('when it applies only a hundredth of a %s', async (_, fault) => {
+    using stage = new FakeNode(feeble);
     expect(await stage.faults.inject(1, fault)).toMatchObject({ ok: false });
   });
 
-  test.each(all)('when it does not end a %s', async (_, fault) => {
-    using stage = new Stage(stubborn);
+  test.each(all)('when it does not heal a %s', async (_, fault) => {
+    using stage = new FakeNode(stubborn);
     const { faults } = stage;
     expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     expect(await faults.heal(1, fault)).toMatchObject({ ok: false });
   });
 
-  test.each(all.filter(([type]) => type !== 'bump'))('when its %s stops half-way', async (_, fault) => {
-    using stage = new Stage();
+  test.each(all.filter(([type]) => type !== 'bump'))('when a %s stops early', async (_, fault) => {
+    using stage = new FakeNode();
     const { faults } = stage;
     expect(await faults.inject(1, fault)).toMatchObject({ ok: true });
     stage.file.close();
@@ -147,14 +147,14 @@ describe.concurrent('a bug in the holder is detected', () => {
     expect(await faults.checkActive(1, fault)).toMatchObject({ ok: false });
   });
 
-  test('when a bump is lost half-way', async () => {
-    using stage = new Stage();
+  test('when a bump is reverted early', async () => {
+    using stage = new FakeNode();
     const { faults } = stage;
     expect(await faults.inject(1, bump)).toMatchObject({ ok: true });
     stage.file.set(1, null);
     expect(await faults.checkActive(1, bump)).toEqual({
       ok: false,
-      error: "n1's wall clock is right, and should be 700 ms ahead",
+      error: "n1's wall clock is in sync; expected 700 ms ahead",
     });
   });
 });

@@ -1,26 +1,27 @@
 /**
- * Faults of wall clocks. The holder writes an offset to a file, and libfaketime reads it in the node's container. The
- * proof compares the node's clock with that of the machine, which no fault changes: it must have the offset that it
- * should have with the fault, and could not have without it. If the node is down or paused, another program that uses
- * the same file is asked instead.
+ * Wall clock faults on real nodes. An offset is written to a file, which libfaketime reads inside the node's process. A
+ * fault is confirmed by comparing the node's clock with the machine's, which no fault changes. The offset must be
+ * consistent with the fault and impossible without it. If the node is down or paused, a helper process that uses the
+ * same file is measured instead.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Result, ClockSkew, Fault, FaultId } from '../faults.ts';
 import { combineResults, failure, success } from '../answers.ts';
+import { formatElapsed } from '../faults.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
 import { poll } from './waiting.ts';
 import type { Range, Span } from './clock-account.ts';
-import { precisionMs, ClockAccount } from './clock-account.ts';
+import { precisionMs, ClockModel } from './clock-account.ts';
 
-/** Who changes the clock of a node. */
+/** Controls the wall clock of one node. */
 export interface SkewedClock {
-  /** Null ends the skew of this fault. */
+  /** Applies the fault's skew. A null skew removes it. */
   skew(fault: FaultId, skew: ClockSkew | null): Promise<void>;
   /** The machine's wall clock, in milliseconds since 1970. */
   clock(): Promise<number>;
-  /** How many milliseconds another program that uses the same file is ahead of the machine. */
+  /** Returns how many milliseconds a helper process that uses the node's clock file is ahead of the machine. */
   ahead(): Promise<number>;
 }
 
@@ -28,38 +29,38 @@ export interface ClockParts {
   readonly clocks: ReadonlyMap<NodeId, SkewedClock>;
   readonly nodes: ReadonlyMap<NodeId, { readonly isHealthy: boolean }>;
   readonly control: Pick<RealParts['control'], 'wallClock'>;
-  /** From when the nodes count, in milliseconds since 1970. */
+  /** The origin of the times that nodes report, in milliseconds since 1970. */
   readonly epoch: number;
-  /** Whether a node that runs must show its clock itself, because nobody knows whether its program uses the file. */
-  readonly mustAnswer?: boolean;
-  /** Timeout until a clock shows the expected time. */
+  /** Requires a running node to report its own clock. Set this if its program might bypass libfaketime. */
+  readonly mustRespond?: boolean;
+  /** How long to wait for a clock to show the expected time. */
   readonly timeoutMs?: number;
 }
 
-/** An observation of a node's clock, and when it was made. */
-interface Sight extends Span {
+/** A reading of a node's clock, and when it was taken. */
+interface Sample extends Span {
   /** Milliseconds ahead of the machine's clock. */
   readonly ahead: number;
 }
 
-/** What a node says. `wall`: milliseconds since 1970. */
-type OwnSight = Span & { readonly wall: number };
+/** A reading reported by the node itself. `wall` is in milliseconds since 1970. */
+type NodeSample = Span & { readonly wall: number };
 
-/** Derives an expectation from the current account of a node's clock. */
-type Expectation = (present: ClockAccount) => ClockAccount;
+/** Derives an alternative model from the current model of a node's clock. */
+type Expectation = (present: ClockModel) => ClockModel;
 
-/** All of these in milliseconds. */
 const defaultTimeoutMs = 8_000;
-/** The minimum time over which a rate is measured. */
-const leastSpan = 250;
-/** How often a clock must be observed at its normal offset after a strobe, at times that do not match the period. */
-const stillLooks = 10;
-const stillShare = 0.37;
+/** The minimum time over which a rate is measured, in milliseconds. */
+const minMeasureMs = 250;
+/** After a strobe is healed, the clock must show its normal offset in this many samples. */
+const steadySamples = 10;
+/** The interval between those samples as a fraction of the strobe's period, chosen so that they are out of phase. */
+const sampleSpacing = 0.37;
 
 export class ClockFaults implements FaultHandler {
   readonly #parts: ClockParts;
   readonly #timeoutMs: number;
-  readonly #accounts = new Map<NodeId, ClockAccount>();
+  readonly #models = new Map<NodeId, ClockModel>();
 
   constructor(parts: ClockParts) {
     this.#parts = parts;
@@ -67,166 +68,166 @@ export class ClockFaults implements FaultHandler {
   }
 
   async inject(id: FaultId, fault: Fault): Promise<Result<string>> {
-    if (fault.kind !== 'clock') return failure(`${fault.kind} is no fault of clocks`);
+    if (fault.kind !== 'clock') return failure(`${fault.kind} is not a clock fault`);
     const { nodes, skew } = fault;
-    const why = refusal(skew);
+    const why = validateSkew(skew);
     if (why !== null) return failure(why);
     return await each(nodes, async (node) => {
-      const before = await this.#look(node);
+      const before = await this.#sample(node);
       const since = await this.#ask(node, id, skew);
-      this.#accounts.set(node, this.#account(node).begun(id, skew, since));
-      return await this.#seeIt(node, id, skew, before);
+      this.#models.set(node, this.#model(node).withInjected(id, skew, since));
+      return await this.#confirmActive(node, id, skew, before);
     });
   }
 
   async checkActive(id: FaultId, fault: Fault): Promise<Result<string>> {
-    if (fault.kind !== 'clock' || refusal(fault.skew) !== null) return success('');
-    return await each(fault.nodes, (node) => this.#seeIt(node, id, fault.skew, null));
+    if (fault.kind !== 'clock' || validateSkew(fault.skew) !== null) return success('');
+    return await each(fault.nodes, (node) => this.#confirmActive(node, id, fault.skew, null));
   }
 
   async heal(id: FaultId, fault: Fault): Promise<Result<string>> {
-    if (fault.kind !== 'clock' || refusal(fault.skew) !== null) return success('nothing was changed');
+    if (fault.kind !== 'clock' || validateSkew(fault.skew) !== null) return success('nothing was changed');
     const { nodes, skew } = fault;
     return await each(nodes, async (node) => {
-      const before = await this.#look(node);
-      const since = this.#account(node).sinceOf(id);
+      const before = await this.#sample(node);
+      const since = this.#model(node).injectedAt(id);
       const when = await this.#ask(node, id, null);
-      this.#accounts.set(node, this.#account(node).ended(id, when));
-      if (skew.type === 'strobe') return await this.#seeStill(node, skew.by, skew.period / 1e6, before);
-      // The expectation if the fault had not ended: a drift continues from now, the others from when they began.
+      this.#models.set(node, this.#model(node).withHealed(id, when));
+      if (skew.type === 'strobe') return await this.#confirmSteady(node, skew.by, skew.period / 1e6, before);
+      // Model the case that healing failed: a drift would continue from now, the other skews from their start.
       const onward = skew.type === 'drift' ? when : since;
-      const unended: Expectation = (present) => (onward === null ? present : present.begun(id, skew, onward));
-      if (skew.type === 'drift') return await this.#seeRate(node, unended);
-      const still = skew.type === 'bump' ? 'is' : 'keeps still again,';
-      const seen = await this.#see(node, unended);
+      const unended: Expectation = (present) => (onward === null ? present : present.withInjected(id, skew, onward));
+      if (skew.type === 'drift') return await this.#confirmRate(node, unended);
+      const still = skew.type === 'bump' ? 'is' : 'is steady again,';
+      const seen = await this.#awaitOffset(node, unended);
       return typeof seen === 'string'
         ? failure(seen)
-        : success(`${node}'s wall clock ${still} ${position(seen.ahead)} (before: ${position(before.ahead)})`);
+        : success(`${node}'s wall clock ${still} ${formatOffset(seen.ahead)} (before: ${formatOffset(before.ahead)})`);
     });
   }
 
-  /** Proves that the fault is in effect now. */
-  async #seeIt(node: NodeId, id: FaultId, skew: ClockSkew, before: Sight | null): Promise<Result<string>> {
+  /** Confirms that the fault is in effect. */
+  async #confirmActive(node: NodeId, id: FaultId, skew: ClockSkew, before: Sample | null): Promise<Result<string>> {
     const without: Expectation = (present) => present.without(id);
-    if (skew.type === 'strobe') return await this.#seeStrobe(node, id, skew.by);
-    if (skew.type !== 'bump') return await this.#seeRate(node, without);
-    const seen = await this.#see(node, without);
+    if (skew.type === 'strobe') return await this.#confirmStrobe(node, id, skew.by);
+    if (skew.type !== 'bump') return await this.#confirmRate(node, without);
+    const seen = await this.#awaitOffset(node, without);
     if (typeof seen === 'string') return failure(seen);
-    const then = before === null ? '' : ` (before: ${position(before.ahead)})`;
-    return success(`${node}'s wall clock is ${position(seen.ahead)}${then}`);
+    const then = before === null ? '' : ` (before: ${formatOffset(before.ahead)})`;
+    return success(`${node}'s wall clock is ${formatOffset(seen.ahead)}${then}`);
   }
 
   /**
-   * Waits until the clock has the expected offset, and one that `otherwise` does not allow. Other faults may move the
-   * clock meanwhile.
+   * Waits until the clock shows an offset that the current model allows and the model `otherwise` rules out. Other
+   * faults may move the clock in the meantime. Returns an error message on timeout.
    */
-  async #see(node: NodeId, otherwise: Expectation): Promise<Sight | string> {
+  async #awaitOffset(node: NodeId, otherwise: Expectation): Promise<Sample | string> {
     let error = '';
     const seen = await poll(this.#timeoutMs, async () => {
-      const sight = await this.#look(node);
-      const present = this.#account(node);
-      const { ahead } = sight;
-      const wanted = present.places(sight).map(places).join(' or ');
-      error = `${node}'s wall clock is ${position(ahead)}, and should be ${wanted}`;
-      if (!present.allows(ahead, sight)) return null;
-      error += ', which it would be anyway';
-      return otherwise(present).allows(ahead, sight) ? null : sight;
+      const sample = await this.#sample(node);
+      const present = this.#model(node);
+      const { ahead } = sample;
+      const wanted = present.possibleOffsets(sample).map(formatRange).join(' or ');
+      error = `${node}'s wall clock is ${formatOffset(ahead)}; expected ${wanted}`;
+      if (!present.allows(ahead, sample)) return null;
+      error += ', which is indistinguishable from no change';
+      return otherwise(present).allows(ahead, sample) ? null : sample;
     });
     return seen ?? error;
   }
 
-  /** The clock must be observed at both offsets. */
-  async #seeStrobe(node: NodeId, id: FaultId, by: number): Promise<Result<string>> {
+  /** Confirms a strobe by observing the clock at both of its offsets. */
+  async #confirmStrobe(node: NodeId, id: FaultId, by: number): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
     const seen: number[] = [];
     let home: number | null = null;
     let away: number | null = null;
     const both = await poll(this.#timeoutMs, async () => {
-      const sight = await this.#look(node);
-      seen.push(sight.ahead);
-      const side = this.#sideOf(sight, this.#account(node).without(id), by);
-      if (side === 'home') home = sight.ahead;
-      if (side === 'away') away = sight.ahead;
+      const sample = await this.#sample(node);
+      seen.push(sample.ahead);
+      const side = this.#classify(sample, this.#model(node).without(id), by);
+      if (side === 'home') home = sample.ahead;
+      if (side === 'away') away = sample.ahead;
       return home === null || away === null ? null : ([home, away] as const);
     });
-    if (both !== null) return success(`${text} steps to and fro between ${both.map(position).join(' and ')}`);
-    const sights = seen.slice(0, 6).map(position).join(', then ');
-    return failure(`${text} was seen ${sights}: it does not step to and fro by ${position(by / 1e6)}`);
+    if (both !== null) return success(`${text} jumps back and forth between ${both.map(formatOffset).join(' and ')}`);
+    const observed = seen.slice(0, 6).map(formatOffset).join(', then ');
+    return failure(`${text} does not jump back and forth by ${formatElapsed(by)}: it was ${observed}`);
   }
 
-  /** The clock must be observed at one offset only, often enough to exclude coincidence. */
-  async #seeStill(node: NodeId, by: number, period: number, before: Sight): Promise<Result<string>> {
+  /** Confirms that a strobe has stopped by observing the same offset often enough to rule out coincidence. */
+  async #confirmSteady(node: NodeId, by: number, period: number, before: Sample): Promise<Result<string>> {
     const text = `${node}'s wall clock`;
     let [home, away] = [0, 0];
     let last = before;
     await poll(this.#timeoutMs, async () => {
-      last = await this.#look(node);
-      const side = this.#sideOf(last, this.#account(node), by);
+      last = await this.#sample(node);
+      const side = this.#classify(last, this.#model(node), by);
       if (side === 'home') home++;
-      // A single observation may be caused by another fault that is about to begin.
+      // A single outlier may be caused by another fault that is being injected.
       if (side === 'away') away++;
-      if (home >= stillLooks || away > 1) return true;
-      await sleep(period * stillShare);
+      if (home >= steadySamples || away > 1) return true;
+      await sleep(period * sampleSpacing);
       return null;
     });
-    if (away <= 1 && home >= stillLooks)
-      return success(`${text} keeps still again, ${position(last.ahead)} (before: ${position(before.ahead)})`);
-    if (away > 1) return failure(`${text} steps to and fro still`);
-    return failure(`${text} is ${position(last.ahead)}, and is not seen to keep still`);
+    if (away <= 1 && home >= steadySamples)
+      return success(`${text} is steady again, ${formatOffset(last.ahead)} (before: ${formatOffset(before.ahead)})`);
+    if (away > 1) return failure(`${text} still jumps back and forth`);
+    return failure(`${text} is ${formatOffset(last.ahead)} and could not be confirmed to be steady`);
   }
 
-  /** Null if other faults make both offsets possible, or neither. */
-  #sideOf(sight: Sight, still: ClockAccount, by: number): 'home' | 'away' | null {
-    const [home, away] = [sight.ahead, sight.ahead - by / 1e6].map((ahead) => still.allows(ahead, sight));
+  /**
+   * Determines which of the strobe's two offsets a sample shows. Null if other faults make both or neither possible.
+   */
+  #classify(sample: Sample, still: ClockModel, by: number): 'home' | 'away' | null {
+    const [home, away] = [sample.ahead, sample.ahead - by / 1e6].map((ahead) => still.allows(ahead, sample));
     if (home === away) return null;
     return home === true ? 'home' : 'away';
   }
 
-  /** The clock must have the offset that results from its rate. */
-  async #seeRate(node: NodeId, otherwise: Expectation): Promise<Result<string>> {
-    const first = await this.#look(node);
-    await sleep(leastSpan);
-    const last = await this.#see(node, otherwise);
+  /** Confirms that the clock's offset matches its expected rate. */
+  async #confirmRate(node: NodeId, otherwise: Expectation): Promise<Result<string>> {
+    const first = await this.#sample(node);
+    await sleep(minMeasureMs);
+    const last = await this.#awaitOffset(node, otherwise);
     if (typeof last === 'string') return failure(last);
-    const present = this.#account(node);
-    this.#accounts.set(node, present.narrowed(last.ahead));
+    const present = this.#model(node);
+    this.#models.set(node, present.narrowed(last.ahead));
     const gained = last.ahead - first.ahead;
-    const words =
-      present.rate === 0
-        ? 'neither gained nor lost'
-        : `${gained < 0 ? 'lost' : 'gained'} ${Math.abs(gained).toFixed(0)} ms`;
-    return success(`${node}'s wall clock ${words} in ${(last.from - first.from).toFixed(0)} ms`);
+    const change =
+      present.rate === 0 ? 'gained no time' : `${gained < 0 ? 'lost' : 'gained'} ${formatMs(Math.abs(gained))}`;
+    return success(`${node}'s wall clock ${change} in ${formatMs(last.from - first.from)}`);
   }
 
-  async #look(node: NodeId): Promise<Sight> {
-    const holder = this.#holder(node);
-    const own = await this.#lookAtNode(node);
+  async #sample(node: NodeId): Promise<Sample> {
+    const clock = this.#lookUp(node);
+    const own = await this.#sampleNode(node);
     const from = performance.now();
-    if (own === null) return { ahead: await holder.ahead(), from, to: performance.now() };
-    const machine = await holder.clock();
+    if (own === null) return { ahead: await clock.ahead(), from, to: performance.now() };
+    const machine = await clock.clock();
     const at = (from + performance.now()) / 2;
-    // Both clocks were read at a known time of harness's monotonic clock.
+    // Both clocks were read at known times on the harness's monotonic clock.
     return { ahead: own.wall - (own.from + own.to) / 2 - (machine - at), from: own.from, to: own.to };
   }
 
-  /** Null if the node is down or paused, or does not answer although it need not. */
-  async #lookAtNode(node: NodeId): Promise<OwnSight | null> {
-    const { nodes, mustAnswer = false } = this.#parts;
+  /** Reads the node's own clock. Returns null if the node is down or paused, or is silent and `mustRespond` is off. */
+  async #sampleNode(node: NodeId): Promise<NodeSample | null> {
+    const { nodes, mustRespond: mustAnswer = false } = this.#parts;
     const isWell = (): boolean => nodes.get(node)?.isHealthy === true;
     if (!isWell()) return null;
     let failed: unknown = null;
-    // A store that was just started may need a while.
+    // A store that has just started may take a while to respond.
     const seen = await poll(mustAnswer ? this.#timeoutMs : 0, async () => {
-      const own = await this.#fastestOf(node).catch((error: unknown) => ((failed = error), null));
+      const own = await this.#fastestSample(node).catch((error: unknown) => ((failed = error), null));
       return own ?? (isWell() ? null : 'down');
     });
     if (seen === null && mustAnswer) throw failed;
     return seen === 'down' ? null : seen;
   }
 
-  /** Reads the clock several times and uses the fastest answer, whose time is known most precisely. */
-  async #fastestOf(node: NodeId): Promise<OwnSight> {
-    let best: OwnSight = { wall: 0, from: Number.NEGATIVE_INFINITY, to: 0 };
+  /** Reads the clock several times and uses the fastest response, whose time is known most precisely. */
+  async #fastestSample(node: NodeId): Promise<NodeSample> {
+    let best: NodeSample = { wall: 0, from: Number.NEGATIVE_INFINITY, to: 0 };
     for (let look = 0; look < 3; look++) {
       const from = performance.now();
       const wall = (await this.#parts.control.wallClock(node)) / 1e6 + this.#parts.epoch;
@@ -236,18 +237,18 @@ export class ClockFaults implements FaultHandler {
     return best;
   }
 
-  /** Returns when it was done. */
+  /** Applies the skew and returns the interval in which it took effect. */
   async #ask(node: NodeId, id: FaultId, skew: ClockSkew | null): Promise<Span> {
     const from = performance.now();
-    await this.#holder(node).skew(id, skew);
+    await this.#lookUp(node).skew(id, skew);
     return { from, to: performance.now() };
   }
 
-  #account(node: NodeId): ClockAccount {
-    return this.#accounts.get(node) ?? new ClockAccount();
+  #model(node: NodeId): ClockModel {
+    return this.#models.get(node) ?? new ClockModel();
   }
 
-  #holder(node: NodeId): SkewedClock {
+  #lookUp(node: NodeId): SkewedClock {
     return this.#parts.clocks.get(node) as SkewedClock;
   }
 }
@@ -260,21 +261,24 @@ async function each(nodes: readonly NodeId[], act: (node: NodeId) => Promise<Res
   );
 }
 
-function refusal(skew: ClockSkew): string | null {
+function validateSkew(skew: ClockSkew): string | null {
   if (skew.type === 'drift') {
-    if (skew.rate === 0) return 'a drift by nothing cannot be seen';
+    if (skew.rate === 0) return 'a drift rate of 0 cannot be observed';
     return skew.rate > -1 ? null : `a clock that loses ${-skew.rate * 100}% does not advance`;
   }
   const size = Math.abs(skew.by) / 1e6;
-  if (size <= 2 * precisionMs) return `a step by ${size} ms cannot be seen: clocks are compared to ${precisionMs} ms`;
+  if (size <= 2 * precisionMs)
+    return `a clock step of ${size} ms is too small to observe: the tolerance is ${precisionMs} ms`;
   return skew.type !== 'bump' && skew.period <= 0 ? `a ${skew.type} must have a period` : null;
 }
 
-function position(ahead: number): string {
+/** Rounds to whole milliseconds first, because the measurements are no more precise. */
+const formatMs = (ms: number): string => formatElapsed(Math.round(ms) * 1e6);
+
+function formatOffset(ahead: number): string {
   const size = Math.abs(ahead);
-  const words = size >= 10_000 ? `${(size / 1000).toFixed(1)} s` : `${size.toFixed(0)} ms`;
-  return size < 0.5 ? 'right' : `${words} ${ahead < 0 ? 'behind' : 'ahead'}`;
+  return size < 0.5 ? 'in sync' : `${formatMs(size)} ${ahead < 0 ? 'behind' : 'ahead'}`;
 }
 
-const places = ([least, most]: Range): string =>
-  most - least < 1 ? position(most) : `from ${position(least)} to ${position(most)}`;
+const formatRange = ([min, max]: Range): string =>
+  max - min < 1 ? formatOffset(max) : `between ${formatOffset(min)} and ${formatOffset(max)}`;

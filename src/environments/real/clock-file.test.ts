@@ -21,11 +21,11 @@ afterEach(() => {
 const text = (): string => readFileSync(join(folder, 'clock'), 'utf8');
 const bump = (by: number) => ({ type: 'bump', by: milliseconds(by) }) as const;
 
-test('without a skew the clock is right, and the rate is always written', () => {
+test('writes a zero offset and the rate if there is no skew', () => {
   expect(text()).toBe('+0.000000s x1.0\n');
 });
 
-test('bumps add up, and each is undone by its own end', () => {
+test('bumps add up and are healed independently', () => {
   clock.set(1, bump(250));
   clock.set(2, bump(-3_600_000));
   expect(text()).toBe('-3599.750000s x1.0\n');
@@ -36,7 +36,7 @@ test('bumps add up, and each is undone by its own end', () => {
   expect(text()).toBe('+0.000000s x1.0\n');
 });
 
-test('what a drift has gained stays when it ends', () => {
+test('the offset of a drift remains after healing', () => {
   clock.set(1, { type: 'drift', rate: -0.1 });
   now += 2_000;
   clock.set(1, null);
@@ -45,7 +45,7 @@ test('what a drift has gained stays when it ends', () => {
   expect(text()).toBe('-0.200000s x1.0\n');
 });
 
-test('a strobe steps away at once, and to and fro with its period', () => {
+test('a strobe steps immediately, then back and forth once per period', () => {
   clock.set(1, { type: 'strobe', by: milliseconds(500), period: milliseconds(50) });
   expect(text()).toBe('+0.500000s x1.0\n');
   now += 50;
@@ -58,7 +58,7 @@ test('a strobe steps away at once, and to and fro with its period', () => {
   expect(text()).toBe('+0.011000s x1.0\n');
 });
 
-test('a rewind goes back by each period, and its end sets the clock right', () => {
+test('a rewind steps back once per period, and healing restores the clock', () => {
   clock.set(1, { type: 'rewind', by: milliseconds(500), period: milliseconds(200) });
   expect(text()).toBe('-0.500000s x1.0\n');
   now += 450;

@@ -1,8 +1,10 @@
 /**
- * Writes the file from which libfaketime reads the offset of a program's wall clock. All clock faults of a node are
- * combined into one offset: bumps and the current steps of strobes are added up, and the offset of a drift remains when
- * it ends. The rate in the file is always 1. Another rate would count from the start of the process, so the clock would
- * jump immediately and again at every restart. Drift consists of many small steps instead.
+ * Skews the wall clock of a process with libfaketime, which reads an offset from a file.
+ *
+ * All clock faults of a node are combined into that one offset. Bumps and the current steps of strobes add up, and the
+ * offset of a drift remains after it is healed. The rate in the file is always 1: libfaketime applies any other rate
+ * from the start of the process, so the clock would jump immediately and again at every restart. Drift is therefore
+ * made of many small steps.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import type { ClockSkew, FaultId } from '../faults.ts';
@@ -24,19 +26,19 @@ export class ClockFile {
   #gained = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `now`: a monotonic clock in milliseconds. */
+  /** `now` is a monotonic clock in milliseconds. */
   constructor(path: string, now: () => number = () => performance.now()) {
     this.#path = path;
     this.#now = now;
     this.#write();
   }
 
-  /** Null ends the skew of the fault. */
+  /** Applies the fault's skew. A null skew removes it. */
   set(fault: FaultId, skew: ClockSkew | null): void {
     const ended = this.#active.get(fault);
     if (skew !== null) this.#active.set(fault, { skew, since: this.#now() });
     else if (ended !== undefined) {
-      if (ended.skew.type === 'drift') this.#gained += this.#offsetOf(ended);
+      if (ended.skew.type === 'drift') this.#gained += this.#offset(ended);
       this.#active.delete(fault);
     }
     clearTimeout(this.#timer);
@@ -48,7 +50,7 @@ export class ClockFile {
     clearTimeout(this.#timer);
   }
 
-  #offsetOf({ skew, since }: Active): number {
+  #offset({ skew, since }: Active): number {
     const passed = this.#now() - since;
     if (skew.type === 'bump') return skew.by / 1e6;
     if (skew.type === 'drift') return skew.rate * passed;
@@ -75,7 +77,7 @@ export class ClockFile {
   /** Replaces the file by renaming, so that it is never read half-written. */
   #write(): void {
     let offset = this.#gained;
-    for (const active of this.#active.values()) offset += this.#offsetOf(active);
+    for (const active of this.#active.values()) offset += this.#offset(active);
     const seconds = (offset / 1000).toFixed(6);
     writeFileSync(`${this.#path}.next`, `${seconds.startsWith('-') ? '' : '+'}${seconds}s x1.0\n`);
     renameSync(`${this.#path}.next`, this.#path);

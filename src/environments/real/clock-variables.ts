@@ -1,6 +1,6 @@
 /**
- * Environment variables that load libfaketime into a program. NO_CACHE: the file is read at every access to the clock,
- * so a step takes effect immediately. The monotonic clock is not changed, because timers would jump, too.
+ * Returns the environment variables that load libfaketime into a program. With NO_CACHE, the file is read on every
+ * clock access, so a step takes effect immediately. The monotonic clock is left alone, because timers would jump too.
  */
 export const clockVariables = (library: string, file: string): { readonly [name: string]: string } => ({
   LD_PRELOAD: library,

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 
 /**
- * The path of a compiled program. Processes and worker threads always run compiled code. If the module that starts them
- * runs from its source, as in tests, `src/x/y.js` is translated to `dist/src/x/y.js`.
+ * Returns the path of a compiled program. Child processes and worker threads always run compiled code. If the caller
+ * runs from source, as in tests, `src/x/y.js` is translated to `dist/src/x/y.js`.
  */
 export function compiledPath(program: URL): string {
   const path = fileURLToPath(program);

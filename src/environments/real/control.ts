@@ -1,4 +1,4 @@
-/** Sends control requests to nodes, over the same connections as clients (protocol/controls.ts). */
+/** Sends control requests (see protocol/controls.ts) to nodes, over the same kind of connection that clients use. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
@@ -8,17 +8,17 @@ import type { ServiceNode } from '../../protocol/service.ts';
 import type { ClientId, ErrorBody, RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import type { ClientConnection, World } from '../environment.ts';
 
-/** Timeout for an answer. */
+/** The default timeout for a response. */
 const timeoutMs = 1_000;
 const setUpTimeoutMs = 30_000;
 const changeTimeoutMs = 3_000;
 
-/** Called with the answer to each inspection, or with null if there was none. */
+/** Called with the result of each inspection, or with null if the node did not respond. */
 type Inspected = (node: NodeId, inspection: Inspection | null) => void;
 
 export class Control {
   readonly #connection: ClientConnection;
-  readonly #asked = new Map<
+  readonly #pending = new Map<
     Attempt,
     { readonly resolve: (body: ResponseBody) => void; readonly reject: (error: Error) => void }
   >();
@@ -29,10 +29,10 @@ export class Control {
     this.#inspected = inspected;
     this.#connection = world.connect('harness' as ClientId, {
       reply: (attempt, body) => {
-        if (body.type === 'error') this.#asked.get(attempt)?.reject(new Error((body as ErrorBody).text));
-        else this.#asked.get(attempt)?.resolve(body);
+        if (body.type === 'error') this.#pending.get(attempt)?.reject(new Error((body as ErrorBody).text));
+        else this.#pending.get(attempt)?.resolve(body);
       },
-      undeliverable: (attempt, _when, why) => this.#asked.get(attempt)?.reject(new Error(why)),
+      undeliverable: (attempt, _when, why) => this.#pending.get(attempt)?.reject(new Error(why)),
     });
   }
 
@@ -46,28 +46,28 @@ export class Control {
     }
   }
 
-  /** Resolves when a service that starts for the first time serves. */
+  /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
     await this.#ask(node, { type: 'harness/ready' });
   }
 
-  /** Lets a service prepare what its clients need. */
+  /** Runs the setup function of a service, which prepares the store for its clients. */
   async setUp(node: NodeId): Promise<void> {
     await this.#ask(node, { type: 'harness/set-up' }, setUpTimeoutMs);
   }
 
-  /** The version of the program of a service. */
+  /** Returns the version of a service node's program. */
   async version(node: NodeId): Promise<string> {
     return (await this.#ask(node, { type: 'harness/version' }, changeTimeoutMs))['version'] as string;
   }
 
-  /** The members of the cluster, as this node of a service knows them. */
+  /** Returns the cluster's members as this service node sees them. */
   async members(node: NodeId, all: readonly ServiceNode[]): Promise<readonly NodeId[]> {
     const { members } = await this.#ask(node, { type: 'harness/members', nodes: all as unknown as Json });
     return members as readonly NodeId[];
   }
 
-  /** Asks a node of a service to make exactly these the members. */
+  /** Asks a service node to replace the cluster's members with `members`. */
   async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
     const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
     await this.#ask(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
@@ -89,7 +89,7 @@ export class Control {
     await this.#ask(node, { type: 'harness/probe', to, nonce });
   }
 
-  /** The nonces of probes that recently reached the node. */
+  /** Returns the nonces of the probes that recently reached the node. */
   async probesSeen(node: NodeId): Promise<ReadonlySet<number>> {
     const { seen } = await this.#ask(node, { type: 'harness/probes' });
     return new Set(seen as readonly number[]);
@@ -97,7 +97,7 @@ export class Control {
 
   close(): void {
     this.#connection.close();
-    for (const { reject } of this.#asked.values()) reject(new Error('the cluster was shut down'));
+    for (const { reject } of this.#pending.values()) reject(new Error('the cluster was shut down'));
   }
 
   async #ask(node: NodeId, body: RequestBody, within: number = timeoutMs): Promise<ResponseBody> {
@@ -105,13 +105,13 @@ export class Control {
     let timer: NodeJS.Timeout | undefined;
     try {
       return await new Promise<ResponseBody>((resolve, reject) => {
-        this.#asked.set(attempt, { resolve, reject });
-        timer = setTimeout(() => reject(new Error(`${node} did not answer within ${within} ms`)), within);
+        this.#pending.set(attempt, { resolve, reject });
+        timer = setTimeout(() => reject(new Error(`${node} did not respond within ${within} ms`)), within);
         this.#connection.request(attempt, node, body);
       });
     } finally {
       clearTimeout(timer);
-      this.#asked.delete(attempt);
+      this.#pending.delete(attempt);
     }
   }
 }

@@ -1,13 +1,13 @@
-/** How the life of a node ended. */
+/** Describes how an incarnation of a node ended. */
 
 export interface Exit {
   readonly code: number | null;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
   readonly how: string;
-  /** `how` says why, so that the log of the node has no better reason. */
+  /** Set if `how` already states the cause, so that there is no need to search the node's log for one. */
   readonly isExplained?: true;
-  /** The environment failed, or it is unknown how the node ended. This says nothing about the system. */
+  /** The environment failed, or the cause of the exit is unknown. The exit does not count against the system. */
   readonly isEnvironmentFailure?: boolean;
-  /** Somebody else ended the node, by a signal or through its engine. `isEnvironmentFailure` is set, too. */
+  /** The node was stopped externally, by a signal or through the container engine. Implies `isEnvironmentFailure`. */
   readonly isInterruption?: boolean;
 }

@@ -1,7 +1,8 @@
 /**
- * Decides who is responsible for the exit of a node. Only exceptions, exit codes and crashes of its own program say
- * something about the system. Every other signal was sent by somebody: a service manager, a terminal, a person, or the
- * kernel when memory ran out. It cannot have been harness, which forgets a node before it kills it.
+ * Decides whether a node's exit counts against the system under test. Only exceptions, exit codes and crashes of the
+ * node's own program do. Any other signal is external: it came from a service manager, a terminal, a user or the
+ * kernel's out-of-memory killer. Kills by the harness never get here, because it stops tracking a node before killing
+ * it.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
@@ -24,27 +25,28 @@ export const interruption: Pick<Exit, 'isEnvironmentFailure' | 'isInterruption'>
   isInterruption: true,
 };
 
-/** The end of a program by a signal that harness did not send. */
+/** Describes an exit caused by a signal that the harness did not send. */
 export const exitBySignal = (signal: string, code: number | null = null): Exit =>
   crashes.has(signal)
     ? { code, how: `crashed with ${signal}` }
-    : { code, how: `was ended by ${signal}, which harness did not send`, ...interruption };
+    : { code, how: `was killed by ${signal}, which harness did not send`, ...interruption };
 
-/** Exit codes of our node program whose cause is not the system; see exit-codes.ts. */
-const excuses: ReadonlyMap<number, (name: NodeId) => string> = new Map<number, (name: NodeId) => string>([
+/** Exit codes of the built-in node program that are not the system's fault; see exit-codes.ts. */
+const environmentExits: ReadonlyMap<number, (name: NodeId) => string> = new Map<number, (name: NodeId) => string>([
   [exitCodes.cannotStart, (name) => `Harness could not start ${name}, through no fault of the system`],
   [exitCodes.diskFailed, () => 'The disk failed'],
-  [exitCodes.orphaned, (name) => `The connection that keeps ${name} alive broke`],
+  [exitCodes.orphaned, (name) => `${name} lost its connection to harness`],
 ]);
 
 /**
- * Explains, in whole sentences, why the exit of a node says nothing about its system. Null if it does. `isOurs`: the
- * node ran our own program, whose exit codes have a known meaning. `text`: how it ended, with the end of its log. `at`:
- * seconds since the start of the run.
+ * Explains in whole sentences why a node's exit does not count against the system. Returns null if it does count.
+ *
+ * `isBuiltIn` is set if the node ran the built-in node program, whose exit codes have a known meaning. `text` describes
+ * the exit and includes the tail of the log. `at` is in seconds since the start of the run.
  */
-export function excuseOf(name: NodeId, exit: Exit, isOurs: boolean, text: string, at: number): string | null {
-  if (exit.isEnvironmentFailure === true) return `${name} ${exit.how} (${at.toFixed(1)} s after the start).`;
-  if (!isOurs || exit.code === null) return null;
-  const excuse = excuses.get(exit.code);
-  return excuse === undefined ? null : `${excuse(name)}: ${text}`;
+export function explainExit(name: NodeId, exit: Exit, isBuiltIn: boolean, text: string, at: number): string | null {
+  if (exit.isEnvironmentFailure === true) return `${name} ${exit.how} (${at.toFixed(1)} s into the run).`;
+  if (!isBuiltIn || exit.code === null) return null;
+  const explanation = environmentExits.get(exit.code);
+  return explanation === undefined ? null : `${explanation(name)}: ${text}`;
 }

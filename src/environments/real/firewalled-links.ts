@@ -1,48 +1,50 @@
 /**
- * Links between nodes with a network of their own (containers, or processes in network namespaces). They are cut by firewall rules at the receiver's holder, whose counters show dropped
- * packets. If a node is down or paused, a connection from the sender's holder, which has the same address, is used as
- * the probe: the kernel accepts it for a paused node and refuses it for a dead one.
+ * Links between nodes that each have their own network stack: containers, or processes in network namespaces. A link is
+ * cut by firewall rules in the receiver's network sidecar, whose counters show the dropped packets. The probe is a
+ * connection from the sender's sidecar, which shares the sender's address. It works while nodes are paused or down,
+ * because the kernel accepts the connection for a paused node and refuses it for a dead one.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
 import type { ProbeFate, LinkObserver } from './link-prover.ts';
 import type { DialResult } from './trying.ts';
 
-/** The holder of a node's network. */
+/** The network sidecar of a node. */
 export interface LinkEnd {
   readonly address: string;
-  /** Drops all packets from these addresses, and from no others. Null: to all ports. */
+  /** Drops packets from exactly these addresses to these ports, or to all ports if `ports` is null. */
   cut(sources: readonly string[], ports: readonly number[] | null): Promise<void>;
-  /** The number of dropped packets by address. */
+  /** Returns the number of dropped packets by source address. */
   dropped(): Promise<{ readonly [source: string]: number }>;
-  /** Tries a connection from this network. */
+  /** Attempts a connection from this node's network. */
   dial(host: string, port: number, within: number): Promise<DialResult>;
 }
 
 export interface CutPorts {
   /**
-   * Only packets to these ports are dropped. Null: all packets. For our own nodes, the sender opens the link, so the
-   * port identifies the direction. For services, either side may open connections of any kind, so ports do not help.
+   * The destination ports to block, or null for all packets. Built-in nodes send only over connections that they
+   * opened, so the port identifies the direction. Services may open any connection from either side, so all ports must
+   * be blocked.
    */
   readonly cut: readonly number[] | null;
-  /** A port that accepts connections. */
+  /** The port that probes connect to. */
   readonly probe: number;
 }
 
 export class FirewalledLinks implements LinkObserver {
-  readonly #holders: ReadonlyMap<NodeId, LinkEnd>;
+  readonly #sidecars: ReadonlyMap<NodeId, LinkEnd>;
   readonly #ports: CutPorts;
 
-  constructor(holders: ReadonlyMap<NodeId, LinkEnd>, ports: CutPorts) {
-    this.#holders = holders;
+  constructor(sidecars: ReadonlyMap<NodeId, LinkEnd>, ports: CutPorts) {
+    this.#sidecars = sidecars;
     this.#ports = ports;
   }
 
   async cut(links: readonly Link[]): Promise<void> {
     await Promise.all(
-      [...this.#holders].map(async ([node, holder]) => {
-        const sources = new Set(links.filter(([, to]) => to === node).map(([from]) => this.#holder(from).address));
-        await holder.cut([...sources], this.#ports.cut);
+      [...this.#sidecars].map(async ([node, sidecar]) => {
+        const sources = new Set(links.filter(([, to]) => to === node).map(([from]) => this.#lookUp(from).address));
+        await sidecar.cut([...sources], this.#ports.cut);
       }),
     );
   }
@@ -53,7 +55,7 @@ export class FirewalledLinks implements LinkObserver {
     send: (() => Promise<unknown>) | null,
     within: number,
   ): Promise<ProbeFate | null> {
-    const [sender, receiver] = [this.#holder(from), this.#holder(to)];
+    const [sender, receiver] = [this.#lookUp(from), this.#lookUp(to)];
     const before = (await receiver.dropped())[sender.address] ?? 0;
     const [dialled] = await Promise.all([
       sender.dial(receiver.address, this.#ports.probe, Math.min(within, 500)),
@@ -65,9 +67,9 @@ export class FirewalledLinks implements LinkObserver {
     return after > before ? 'cut' : null;
   }
 
-  #holder(node: NodeId): LinkEnd {
-    const holder = this.#holders.get(node);
-    if (holder === undefined) throw new Error(`${node} has no network`);
-    return holder;
+  #lookUp(node: NodeId): LinkEnd {
+    const sidecar = this.#sidecars.get(node);
+    if (sidecar === undefined) throw new Error(`${node} has no network`);
+    return sidecar;
   }
 }

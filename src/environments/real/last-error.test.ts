@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { lastError } from './last-error.ts';
 
-const life = '    0.512345 n1 incarnation 1 of mystore, started at 2026-12-22T02:00:00.000Z';
+const incarnation = '    0.512345 n1 incarnation 1 of mystore, started at 2026-12-22T02:00:00.000Z';
 
 it.each([
   [
@@ -41,10 +41,10 @@ it.each([
     'Exception in thread "main" java.lang.IllegalStateException: boom',
   ],
   ['a program that only logs', ['listening', 'leaving the cluster'], 'leaving the cluster'],
-])('finds why %s has ended', (_what, lines, error) => {
-  expect(lastError([life, ...lines, ''].join('\n'))).toBe(error);
+])('finds the last error of %s', (_what, lines, error) => {
+  expect(lastError([incarnation, ...lines, ''].join('\n'))).toBe(error);
 });
 
-it('finds nothing in a log to which only harness has written', () => {
-  expect(lastError(`${life}\n`)).toBeNull();
+it('finds nothing in a log that contains only lines of the harness', () => {
+  expect(lastError(`${incarnation}\n`)).toBeNull();
 });

@@ -4,32 +4,40 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
 import { linkName } from '../link-proof.ts';
 import type { ProbeFate, ProbedLinks } from './link-prover.ts';
-import { LinkProver } from './link-prover.ts';
+import { LinkChecker } from './link-prover.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 const there: Link = [n1, n2];
 const open: Link = [n1, n3];
 
-interface Truth {
-  /** `cut` is what should be cut, and `dropping` what the proxies actually drop. The same by default. */
+interface Scenario {
+  /**
+   * `cut` lists the links that should be cut, and `dropping` those that actually drop frames. They match by default.
+   */
   readonly cut?: readonly Link[];
   readonly dropping?: readonly Link[];
   /** Links that lose everything although they are not cut. */
   readonly broken?: readonly Link[];
-  /** Links whose proxy claims to drop frames, although they arrive. */
+  /** Links whose proxy reports dropping frames that nevertheless arrive. */
   readonly leaking?: readonly Link[];
-  readonly unwell?: readonly NodeId[];
+  readonly unhealthy?: readonly NodeId[];
 }
 
-/** A cluster in which the test decides what happens to probes. */
-const prover = ({ cut = [], dropping = cut, broken = [], leaking = [], unwell = [] }: Truth): LinkProver => {
+/** Returns a checker for a fake cluster in which the test decides the fate of each probe. */
+const createChecker = ({
+  cut = [],
+  dropping = cut,
+  broken = [],
+  leaking = [],
+  unhealthy = [],
+}: Scenario): LinkChecker => {
   const fates = new Map<number, ProbeFate>();
   const seen = new Map<NodeId, Set<number>>([n1, n2, n3].map((node) => [node, new Set()]));
   const among = (links: readonly Link[], link: Link): boolean =>
     links.some((other) => linkName(other) === linkName(link));
   const send = (link: Link, nonce: number): void => {
     const drops = among(dropping, link);
-    fates.set(nonce, drops ? 'cut' : unwell.includes(link[1]) ? 'lost' : 'forwarded');
+    fates.set(nonce, drops ? 'cut' : unhealthy.includes(link[1]) ? 'lost' : 'forwarded');
     if ((!drops && !among(broken, link)) || among(leaking, link)) seen.get(link[1])?.add(nonce);
   };
   const cluster: ProbedLinks = {
@@ -42,21 +50,21 @@ const prover = ({ cut = [], dropping = cut, broken = [], leaking = [], unwell = 
     },
     control: {
       probe: async (from, to, nonce) => {
-        if (unwell.includes(from)) throw new Error('it does not answer');
+        if (unhealthy.includes(from)) throw new Error('it does not answer');
         send([from, to], nonce);
       },
       probesSeen: async (node) => seen.get(node) ?? new Set(),
     },
     takesProbes: true,
-    isWell: (node) => !unwell.includes(node),
+    isHealthy: (node) => !unhealthy.includes(node),
     isCut: (link) => among(cut, link),
   };
-  return new LinkProver(cluster, { timeoutMs: 200, probeMs: 20, observationMs: 10 });
+  return new LinkChecker(cluster, { timeoutMs: 200, probeMs: 20, observationMs: 10 });
 };
 
-describe('the proof of a cut', () => {
-  test('counts the links that dropped a probe, and the open ones that delivered theirs', async () => {
-    expect(await prover({ cut: [there] }).proveCut([there], [open])).toMatchInlineSnapshot(`
+describe('checkCut', () => {
+  test('counts the cut links that dropped a probe and the open links that delivered one', async () => {
+    expect(await createChecker({ cut: [there] }).checkCut([there], [open])).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "1 of 1 cut links dropped their probes; 1 of 1 open links delivered theirs",
@@ -66,16 +74,19 @@ describe('the proof of a cut', () => {
 
   test('fails when a link that should be cut lets a probe through', async () => {
     const error = '1 of 1 cut links still delivered a probe';
-    expect(await prover({ cut: [there], dropping: [] }).proveCut([there], [open])).toEqual({ ok: false, error });
-    expect(await prover({ cut: [there], dropping: [], broken: [there] }).proveCut([there], [open])).toEqual({
+    expect(await createChecker({ cut: [there], dropping: [] }).checkCut([there], [open])).toEqual({ ok: false, error });
+    expect(await createChecker({ cut: [there], dropping: [], broken: [there] }).checkCut([there], [open])).toEqual({
       ok: false,
       error,
     });
-    expect(await prover({ cut: [there], leaking: [there] }).proveCut([there], [open])).toEqual({ ok: false, error });
+    expect(await createChecker({ cut: [there], leaking: [there] }).checkCut([there], [open])).toEqual({
+      ok: false,
+      error,
+    });
   });
 
-  test('fails when nothing arrives on open links either: the probes prove nothing then', async () => {
-    expect(await prover({ cut: [there], broken: [open] }).proveCut([there], [open])).toMatchInlineSnapshot(`
+  test('fails if the open links deliver nothing either', async () => {
+    expect(await createChecker({ cut: [there], broken: [open] }).checkCut([there], [open])).toMatchInlineSnapshot(`
       {
         "error": "1 of 1 open links lost every probe",
         "ok": false,
@@ -83,22 +94,22 @@ describe('the proof of a cut', () => {
     `);
   });
 
-  test('is given at the link itself when an end is down or stopped', async () => {
-    for (const unwell of [[n1], [n2], [n1, n2]])
-      expect(await prover({ cut: [there], unwell }).proveCut([there], [])).toEqual({
+  test('observes the link itself if a node is down or paused', async () => {
+    for (const unhealthy of [[n1], [n2], [n1, n2]])
+      expect(await createChecker({ cut: [there], unhealthy }).checkCut([there], [])).toEqual({
         ok: true,
         value: '1 of 1 cut links dropped their probes; no link was left open to compare',
       });
-    expect(await prover({ cut: [there], dropping: [], unwell: [n2] }).proveCut([there], [])).toMatchObject({
+    expect(await createChecker({ cut: [there], dropping: [], unhealthy: [n2] }).checkCut([there], [])).toMatchObject({
       ok: false,
     });
   });
 });
 
-describe('the proof of healing', () => {
-  test('asks every link to deliver, as far as its ends are well and no other fault cuts it', async () => {
+describe('checkHealed', () => {
+  test('requires delivery on every link whose nodes are healthy and that no other fault cuts', async () => {
     const links: readonly Link[] = [there, open, [n2, n3], [n3, n2]];
-    expect(await prover({ cut: [[n3, n2]], unwell: [n2] }).proveOpen(links)).toMatchInlineSnapshot(`
+    expect(await createChecker({ cut: [[n3, n2]], unhealthy: [n2] }).checkHealed(links)).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "1 of 1 links deliver again; 2 with an end that is down or stopped are open again; 1 are under another fault",
@@ -106,12 +117,12 @@ describe('the proof of healing', () => {
     `);
   });
 
-  test('fails when a link stays silent, or still drops what is put into it', async () => {
-    expect(await prover({ broken: [there] }).proveOpen([there, open])).toEqual({
+  test('fails if a link stays silent or still drops probes', async () => {
+    expect(await createChecker({ broken: [there] }).checkHealed([there, open])).toEqual({
       ok: false,
       error: 'only 1 of 2 restored links deliver',
     });
-    expect(await prover({ dropping: [there], unwell: [n2] }).proveOpen([there])).toEqual({
+    expect(await createChecker({ dropping: [there], unhealthy: [n2] }).checkHealed([there])).toEqual({
       ok: false,
       error: 'only 0 of 1 restored links deliver',
     });

@@ -1,63 +1,64 @@
 /**
- * Proves cuts by probes. A probe is a frame that one node sends to another over its normal link. A witness on the link
- * reports whether it passed, and the receiving host reports which probes arrived, so a cut is proved from both sides.
- * Open links show that the probes work. If one of the nodes is down or stopped, a substitute is sent instead.
+ * Confirms partitions with probes. A probe is a frame that one node sends to another over their normal link. An
+ * observer on the link reports whether the probe passed, and the receiver reports which probes arrived, so a cut is
+ * confirmed from both sides. Open links serve as a control. If either node is down or paused, the observer sends the
+ * probe itself.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Result, Link } from '../faults.ts';
-import { healedLinkProof, linkProof } from '../link-proof.ts';
+import { confirmHealed, confirmCut } from '../link-proof.ts';
 import type { Control } from './control.ts';
 import { poll } from './waiting.ts';
 
-/** `cut`: dropped by the fault. `lost`: dropped because the receiver did not accept it. */
+/** `cut` means that the fault dropped the probe, and `lost` that the receiver did not accept it. */
 export type ProbeFate = 'cut' | 'lost' | 'forwarded';
 
 export interface ProbedLinks {
   readonly links: LinkObserver;
   readonly control: Pick<Control, 'probe' | 'probesSeen'>;
-  /** Whether nodes send and receive probes themselves. Otherwise everything is observed on the links. */
+  /** Whether nodes send and receive probes themselves. If not, probes are only observed on the links. */
   readonly takesProbes: boolean;
-  /** Whether the node is running, and no fault is about to change that. */
-  isWell(node: NodeId): boolean;
+  /** Reports whether the node is running and no fault is about to change that. */
+  isHealthy(node: NodeId): boolean;
   isCut(link: Link): boolean;
 }
 
 /** Observes probes on the links. */
 export interface LinkObserver {
   /**
-   * Sends a probe over the link, and returns what was observed within `within` milliseconds, or null. `send` makes the
-   * node send the probe. If it is null, one of the nodes is not available, and the witness has to send a substitute.
+   * Sends a probe over the link and returns its fate, or null if nothing was observed within `within` milliseconds.
+   * `send` makes the node send the probe. If `send` is null, a node is unavailable and the observer must send the probe
+   * itself.
    */
   watch(link: Link, nonce: number, send: (() => Promise<unknown>) | null, within: number): Promise<ProbeFate | null>;
 }
 
-/** Milliseconds. */
-export interface ProofTiming {
-  /** For all probes of a fault. */
+export interface ProbeTiming {
+  /** The deadline for all probes of a fault. */
   readonly timeoutMs: number;
-  /** For one probe, before the next one is sent. */
+  /** How long to wait for one probe before sending the next. */
   readonly probeMs: number;
-  /** How long to wait for probes that pass a cut link in spite of the cut. */
+  /** How long to wait for probes that leak through a cut link. */
   readonly observationMs: number;
 }
 
-const proofTiming: ProofTiming = { timeoutMs: 4_000, probeMs: 200, observationMs: 50 };
+const defaultTiming: ProbeTiming = { timeoutMs: 4_000, probeMs: 200, observationMs: 50 };
 
 type Cut = 'dropped' | 'through' | 'unseen';
-/** `silent`: the link should deliver but does not. `unwell`: one of its nodes is not available. */
-type Delivery = 'delivered' | 'silent' | 'unwell' | 'cut';
+/** `silent` means that the link should deliver but does not, and `unhealthy` that one of its nodes is unavailable. */
+type Delivery = 'delivered' | 'silent' | 'unhealthy' | 'cut';
 
-export class LinkProver {
+export class LinkChecker {
   readonly #cluster: ProbedLinks;
-  readonly #timing: ProofTiming;
+  readonly #timing: ProbeTiming;
   #nonce = 0;
 
-  constructor(cluster: ProbedLinks, timing: ProofTiming = proofTiming) {
+  constructor(cluster: ProbedLinks, timing: ProbeTiming = defaultTiming) {
     this.#cluster = cluster;
     this.#timing = timing;
   }
 
-  async proveCut(cut: readonly Link[], open: readonly Link[]): Promise<Result<string>> {
+  async checkCut(cut: readonly Link[], open: readonly Link[]): Promise<Result<string>> {
     const nonces = new Set<number>();
     const [cuts, { delivered, asked }] = await Promise.all([
       Promise.all(cut.map((link) => this.#dropped(link, nonces))),
@@ -67,24 +68,25 @@ export class LinkProver {
     const leaked = await Promise.all(cut.map((link) => this.#hasLeaked(link, nonces)));
     const through = cuts.filter((seen, index) => seen === 'through' || leaked[index]).length;
     const dropped = cuts.filter((seen) => seen === 'dropped').length;
-    return linkProof({ cut: cut.length, dropped, through, open: asked, delivered });
+    return confirmCut({ cut: cut.length, dropped, through, open: asked, delivered });
   }
 
   /**
-   * Links between healthy nodes must deliver. On the others, the witness must confirm that nothing is dropped any more.
+   * Confirms healing. Links between healthy nodes must deliver. On the other links, the observer must confirm that
+   * probes are no longer dropped.
    */
-  async proveOpen(links: readonly Link[]): Promise<Result<string>> {
+  async checkHealed(links: readonly Link[]): Promise<Result<string>> {
     const seen = await Promise.all(
       links.map(async (link) => {
         const found = await this.#delivered(link);
-        return found === 'unwell' ? await this.#passes(link) : found;
+        return found === 'unhealthy' ? await this.#passes(link) : found;
       }),
     );
     const count = (what: Delivery): number => seen.filter((found) => found === what).length;
-    return healedLinkProof({
+    return confirmHealed({
       delivered: count('delivered'),
       silent: count('silent'),
-      unwell: count('unwell'),
+      unhealthy: count('unhealthy'),
       disturbed: count('cut'),
     });
   }
@@ -102,12 +104,12 @@ export class LinkProver {
   }
 
   async #hasLeaked([, to]: Link, nonces: ReadonlySet<number>): Promise<boolean> {
-    if (!this.#cluster.takesProbes || !this.#cluster.isWell(to)) return false;
+    if (!this.#cluster.takesProbes || !this.#cluster.isHealthy(to)) return false;
     const seen = await this.#cluster.control.probesSeen(to).catch(() => null);
     return seen !== null && [...seen].some((nonce) => nonces.has(nonce));
   }
 
-  /** Counts the links that delivered a probe, among those that stayed open between healthy nodes. */
+  /** Counts the links that stayed open between healthy nodes, and how many of them delivered a probe. */
   async #deliver(links: readonly Link[]): Promise<{ readonly delivered: number; readonly asked: number }> {
     const seen = await Promise.all(links.map((link) => this.#delivered(link)));
     const delivered = seen.filter((found) => found === 'delivered').length;
@@ -118,11 +120,11 @@ export class LinkProver {
     const { control } = this.#cluster;
     const [from, to] = link;
     const nonces: number[] = [];
-    const hindrance = (): 'cut' | 'unwell' | null =>
-      this.#cluster.isCut(link) ? 'cut' : this.#bothWell(link) ? null : 'unwell';
+    const blockedBy = (): 'cut' | 'unhealthy' | null =>
+      this.#cluster.isCut(link) ? 'cut' : this.#bothHealthy(link) ? null : 'unhealthy';
     const found = await poll(this.#timing.timeoutMs, async (): Promise<Delivery | null> => {
-      const hindered = hindrance();
-      if (hindered !== null) return hindered;
+      const blocker = blockedBy();
+      if (blocker !== null) return blocker;
       const nonce = ++this.#nonce;
       nonces.push(nonce);
       if (!this.#cluster.takesProbes)
@@ -133,14 +135,14 @@ export class LinkProver {
         return nonces.some((sent) => seen?.has(sent)) ? 'delivered' : null;
       });
     });
-    return found ?? hindrance() ?? 'silent';
+    return found ?? blockedBy() ?? 'silent';
   }
 
-  /** Checks a link whose sender or receiver is not available. */
+  /** Checks a link whose sender or receiver is unavailable. */
   async #passes(link: Link): Promise<Delivery> {
     const fate = await this.#cluster.links.watch(link, ++this.#nonce, null, this.#timing.timeoutMs);
     if (fate === 'cut' && this.#cluster.isCut(link)) return 'cut';
-    return fate === 'lost' || fate === 'forwarded' ? 'unwell' : 'silent';
+    return fate === 'lost' || fate === 'forwarded' ? 'unhealthy' : 'silent';
   }
 
   async #watch(link: Link, nonce: number, within: number): Promise<ProbeFate | null> {
@@ -149,12 +151,12 @@ export class LinkProver {
     return await this.#cluster.links.watch(
       link,
       nonce,
-      this.#cluster.takesProbes && this.#bothWell(link) ? send : null,
+      this.#cluster.takesProbes && this.#bothHealthy(link) ? send : null,
       within,
     );
   }
 
-  #bothWell([from, to]: Link): boolean {
-    return this.#cluster.isWell(from) && this.#cluster.isWell(to);
+  #bothHealthy([from, to]: Link): boolean {
+    return this.#cluster.isHealthy(from) && this.#cluster.isHealthy(to);
   }
 }

@@ -4,7 +4,7 @@ import type { Deployment } from '../environment.ts';
 
 /** The part of a node's configuration that depends on the environment. */
 export type Placement = Pick<NodeConfig, 'self' | 'life' | 'epoch' | 'listen' | 'directory' | 'clockFile'> & {
-  /** The address of another node, as seen from this one. */
+  /** Returns the address of another node as seen from this one. */
   readonly peer: (other: NodeId) => string;
 };
 

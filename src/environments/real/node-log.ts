@@ -1,4 +1,7 @@
-/** The log of a node. The process writes it directly, and harness reads it after the process has died. */
+/**
+ * Reads and appends to a node's log. The node's process writes the file directly, and the harness reads it after an
+ * exit.
+ */
 import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
@@ -14,12 +17,13 @@ const tailBytes = 16 * 1024;
 const logPath = (folder: string): string => join(folder, 'node.log');
 
 /**
- * Adds to a sentence without its full stop what the log of the node says, and its last lines. The first line is complete in
- * itself, because most reports have room for no other. `isExplained`: the sentence says why already.
+ * Appends the last error and the tail of the node's log to `sentence`, which must not end with a period. The first line
+ * of the result stands on its own, because most reports show only that line. If `isExplained` is set, the sentence
+ * already states the cause and the last error is omitted.
  */
 export function withLog(sentence: string, folder: string, isExplained = false): string {
   try {
-    const log = logEnd(folder);
+    const log = readTail(folder);
     const why = isExplained ? null : lastError(log);
     const lines = log.trimEnd().split('\n').slice(-tailLines);
     return [
@@ -32,16 +36,16 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
   }
 }
 
-/** Why the node has crashed, in one line; null if its log does not say. */
-export function crashOf(folder: string): string | null {
+/** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
+export function readCrash(folder: string): string | null {
   try {
-    return crashIn(logEnd(folder));
+    return crashIn(readTail(folder));
   } catch {
     return null;
   }
 }
 
-function logEnd(folder: string): string {
+function readTail(folder: string): string {
   const file = openSync(logPath(folder), 'r');
   try {
     const { size } = fstatSync(file);
@@ -53,15 +57,15 @@ function logEnd(folder: string): string {
   }
 }
 
-/** Adds events that the node itself could not log. */
-export const noteInLog = (folder: string, at: Instant, node: NodeId, ...texts: readonly string[]): void =>
-  addToLog(folder, texts.map((text) => `${formatLogLine(at, node, text)}\n`).join(''));
+/** Logs events that the node cannot log itself, such as being killed. */
+export const logEvents = (folder: string, at: Instant, node: NodeId, ...texts: readonly string[]): void =>
+  appendToLog(folder, texts.map((text) => `${formatLogLine(at, node, text)}\n`).join(''));
 
-/** Adds output of a node that cannot write to the file itself. */
-export function addToLog(folder: string, text: string | Buffer): void {
+/** Appends the output of a node that cannot write to the file itself. */
+export function appendToLog(folder: string, text: string | Buffer): void {
   try {
     appendFileSync(logPath(folder), text);
   } catch {
-    // The folder may be gone already, or the disk full; a log is not worth a failure.
+    // The folder may have been deleted or the disk may be full. A log should not fail the run.
   }
 }

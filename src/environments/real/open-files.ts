@@ -3,8 +3,8 @@ import { devNull } from 'node:os';
 import { inTemporary, machineError } from '../../core/machine-error.ts';
 
 /**
- * Throws a MachineError if this process cannot open `count` more files and sockets at the same time. Without this check
- * the kernel would silently drop connections later, and the nodes would seem to be unable to reach each other.
+ * Throws a MachineError if this process cannot open `count` more files and sockets at once. Without this check, the
+ * kernel would silently drop connections later and the nodes would appear to be partitioned.
  */
 export function requireOpenFiles(count: number): void {
   const files: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * For supervisors, which must outlive harness in order to clean up. Stopping a service, cancelling a job or closing a
- * terminal sends a signal to all processes at once, so a supervisor has to ignore it.
+ * Lets a supervisor outlive the harness so that it can clean up. Stopping a service, canceling a job or closing a
+ * terminal signals all processes at once, including the supervisor.
  */
 export function ignoreTerminationSignals(): void {
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});

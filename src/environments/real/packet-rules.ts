@@ -1,21 +1,22 @@
 /**
- * Drops packets on arrival, with firewall rules in a separate chain. Packets from A to B are dropped at B, but only
- * those to B's ports for peers. So the connection that B has opened to A still gets its acknowledgements, and cutting A
- * -> B does not affect B -> A. Existing connections are cut, too. Without ports, all packets from A are dropped, of
- * every protocol and on every connection.
+ * Drops incoming packets with iptables rules in a dedicated chain.
+ *
+ * To cut the link from A to B, B drops the packets from A to its peer ports. The connection that B opened to A still
+ * receives its acknowledgments, so the link from B to A is unaffected. Established connections are cut too. If no ports
+ * are given, B drops all packets from A, regardless of protocol or connection.
  */
 import { runTool } from './run-tool.ts';
 
 const chain = 'HARNESS';
-/** `--wait`: waits for other programs that are changing rules. */
+/** `--wait` waits for other programs that are changing rules. */
 const restore = ['--noflush', '--wait'];
 
-/** A kernel may support only one of them. The legacy one needs more than NET_ADMIN. */
+/** A kernel may support only one variant. The legacy one needs more privileges than NET_ADMIN. */
 const flavours = ['iptables-nft', 'iptables-legacy', 'iptables'] as const;
 
 interface Cut {
   readonly source: string;
-  /** Null: all ports. */
+  /** Null matches all ports. */
   readonly port: number | null;
 }
 
@@ -38,21 +39,21 @@ export class FirewallRules {
     return this.#flavour;
   }
 
-  /** Creates the chain. If no kind of iptables works, rejects with the errors of all of them. */
+  /** Creates the chain. If no variant of iptables works, rejects with the errors of all variants. */
   static async open(): Promise<FirewallRules> {
-    const complaints: string[] = [];
+    const errors: string[] = [];
     const table = `*filter\n:${chain} - [0:0]\n-I INPUT -j ${chain}\nCOMMIT\n`;
     for (const flavour of flavours)
       try {
         await runTool(`${flavour}-restore`, restore, table);
         return new FirewallRules(flavour);
       } catch (error) {
-        complaints.push((error as Error).message);
+        errors.push((error as Error).message);
       }
-    throw new Error(complaints.join('; '));
+    throw new Error(errors.join('; '));
   }
 
-  /** Changes run one after the other, in the order of the calls. Rules that remain keep their counters. */
+  /** Drops packets from exactly these sources. Calls are applied in order, and unchanged rules keep their counters. */
   async cut(sources: readonly string[], ports: readonly number[] | null): Promise<void> {
     const change = this.#changes.then(() => this.#cut(sources, ports));
     this.#changes = change.catch(() => null);

@@ -3,7 +3,7 @@ import { bypassProxy } from './proxy-bypass.ts';
 
 const proxy = { https_proxy: 'http://proxy:3128' };
 
-it('changes nothing without a proxy, or if all hosts are excepted', () => {
+it('changes nothing without a proxy, or if all hosts already bypass it', () => {
   for (const given of [{}, { ...proxy, no_proxy: '*', NO_PROXY: '*' }]) {
     const variables = { ...given };
     bypassProxy(['10.0.0.1'], variables);
@@ -11,7 +11,7 @@ it('changes nothing without a proxy, or if all hosts are excepted', () => {
   }
 });
 
-it("keeps the user's exceptions in both spellings, and a host until its last cluster has ended", () => {
+it("keeps the user's exceptions in both spellings, and keeps a host until its last cluster is closed", () => {
   const variables = { ...proxy, NO_PROXY: 'intranet' };
   const having = (list: string) => ({ ...proxy, no_proxy: list, NO_PROXY: list });
   const first = bypassProxy(['127.0.0.1', '127.0.0.1'], variables);

@@ -1,9 +1,10 @@
 /**
- * Keeps traffic to the nodes away from an HTTP proxy, which cannot reach them and would hide their faults. Many libraries
- * use the proxy of the environment even for loopback. Client libraries, client programs and local nodes all read `no_proxy`.
+ * Keeps traffic to the nodes from going through an HTTP proxy, which cannot reach them and would mask their faults.
+ * Many libraries honor the proxy variables even for loopback addresses. Client libraries, client programs and local
+ * nodes all read `no_proxy`.
  */
 
-/** Adds the hosts to the exceptions in `variables` if they name a proxy. Returns a function that removes them again. */
+/** If `variables` configure a proxy, adds the hosts to its exceptions. Returns a function that removes them again. */
 export function bypassProxy(hosts: readonly string[], variables: NodeJS.ProcessEnv): () => void {
   const hasProxy = Object.keys(variables).some((name) => /^(?:https?|all|grpc)_proxy$/i.test(name));
   if (!hasProxy) return () => {};
@@ -13,12 +14,12 @@ export function bypassProxy(hosts: readonly string[], variables: NodeJS.ProcessE
     (name) => (variables[name] ??= listed) !== '*',
   );
   const added = [...new Set(hosts)];
-  const entriesOf = (name: string): string[] => (variables[name] ?? '').split(',').filter((entry) => entry !== '');
-  for (const name of names) variables[name] = [...entriesOf(name), ...added].join();
+  const listEntries = (name: string): string[] => (variables[name] ?? '').split(',').filter((entry) => entry !== '');
+  for (const name of names) variables[name] = [...listEntries(name), ...added].join();
   return () => {
-    // One entry for each host, because another cluster may have added the same one.
+    // Remove only one entry per host, because another cluster may have added the same host.
     for (const name of names)
-      variables[name] = entriesOf(name)
+      variables[name] = listEntries(name)
         .filter((entry, at, all) => !added.includes(entry) || at !== all.lastIndexOf(entry))
         .join();
   };

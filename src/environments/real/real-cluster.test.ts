@@ -15,7 +15,7 @@ import type { Incarnation } from './real-node.ts';
 const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
 
 /** A node that exits before it has started. */
-const stillborn: Incarnation = {
+const failedStart: Incarnation = {
   exited: Promise.resolve({ code: null, how: 'could not be started', isEnvironmentFailure: true }),
   kill: () => {},
   isGone: () => true,
@@ -25,7 +25,7 @@ const stillborn: Incarnation = {
   observe: () => 'down',
 };
 
-/** A cluster of one such node, on a platform that the test defines. */
+/** Returns a cluster of one such node on a platform that the test defines. */
 const clusterOn = (platform: Partial<NodePlatform>, system: System = ledger): RealCluster =>
   new RealCluster(
     { system, options: { bug: null, values: {} }, bug: null, nodes: nodeNames(1), seed: 1, directory: null },
@@ -35,7 +35,7 @@ const clusterOn = (platform: Partial<NodePlatform>, system: System = ledger): Re
       folder,
       links: { set: async () => {} } as unknown as NodePlatform['links'],
       addressOf: () => ({ kind: 'unix', path: join(folder, 'nobody') }),
-      createLauncher: () => ({ absence: 'is not there', launch: () => stillborn }),
+      createLauncher: () => ({ absence: 'is not there', launch: () => failedStart }),
       prepare: async () => {},
       cleanupSteps: [],
       ...platform,
@@ -45,7 +45,7 @@ const clusterOn = (platform: Partial<NodePlatform>, system: System = ledger): Re
 const start = (platform: Partial<NodePlatform>): Promise<RealCluster> =>
   startCluster(() => clusterOn(platform), new AbortController().signal);
 
-it('says why a cluster did not start before what could not be cleaned up', async () => {
+it('reports the cause of a failed start before any cleanup failure', async () => {
   const refuse = (text: string) => async (): Promise<never> => {
     throw new HarnessError(text);
   };
@@ -54,18 +54,18 @@ it('says why a cluster did not start before what could not be cleaned up', async
   );
 });
 
-it('lets the run report that a node lost its platform while the cluster was set up', async () => {
+it('reports a platform failure during startup as an environment failure instead of rejecting', async () => {
   await expect(start({})).rejects.toThrow(/^n1 did not start: it could not be started/);
   const lost = 'Somebody stopped the network holder of n1.';
   await using cluster = await start({ failures: () => [lost] });
   expect(cluster.failures()).toEqual([
-    expect.stringMatching(/^n1 could not be started \(\d+\.\d s after the start\)\.$/),
+    expect.stringMatching(/^n1 could not be started \(\d+\.\d s into the run\)\.$/),
     lost,
   ]);
 });
 
-/** A process that lives until it is killed. */
-function patient(): Incarnation {
+/** Returns an incarnation that runs until it is killed. */
+function runningIncarnation(): Incarnation {
   let end = (): void => {};
   const exited = new Promise<Exit>((resolve) => (end = () => resolve({ code: null, how: 'was killed' })));
   return {
@@ -79,7 +79,7 @@ function patient(): Incarnation {
   };
 }
 
-it('leaves a restarted service alone that cannot serve, since others may be missing', async () => {
+it('does not require a restarted service node to serve, because its peers may be down', async () => {
   let hasQuorum = true;
   const store = {
     kind: 'service',
@@ -91,7 +91,7 @@ it('leaves a restarted service alone that cannot serve, since others may be miss
   } as unknown as ServiceSystem;
   const platform: Partial<NodePlatform> = {
     addressOf: () => ({ kind: 'tcp', host: 'here', port: 1 }),
-    createLauncher: () => ({ absence: 'is not there', launch: patient }),
+    createLauncher: () => ({ absence: 'is not there', launch: runningIncarnation }),
   };
   await using cluster = await startCluster(() => clusterOn(platform, store), new AbortController().signal);
   const fault: Fault = { kind: 'kill', nodes: cluster.nodes };
@@ -100,6 +100,6 @@ it('leaves a restarted service alone that cannot serve, since others may be miss
   });
   hasQuorum = false;
   const healed = await new Promise<Result<string>>((done) => cluster.faults.heal(1, done));
-  expect(healed).toEqual({ ok: true, value: 'n1: runs (life 2)' });
+  expect(healed).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
   expect(cluster.findings()).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** A cluster of real nodes. It closes everything that it has opened, even if only a part of it was started. */
+/** A cluster of real nodes. Disposing of it releases everything it acquired, even after a partial start. */
 import { join } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -13,55 +13,55 @@ import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.
 import type { FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
 import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
-import { addressMapOf, misdescribed, setUp, versionOf } from './service-start.ts';
+import { buildAddressMap, explainStartFailure, setUp, queryVersion } from './service-start.ts';
 import { Control } from './control.ts';
-import { excuseOf } from './exits.ts';
+import { explainExit } from './exits.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
 import { bypassProxy } from './proxy-bypass.ts';
 import { RealFaults } from './real-faults.ts';
-import { crashOf } from './node-log.ts';
+import { readCrash } from './node-log.ts';
 import type { NodeLauncher } from './real-node.ts';
 import { RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
 import { frameChannels, RealWorld } from './real-world.ts';
 import { serviceChannels } from './service-channel.ts';
 import { poll } from './waiting.ts';
 
-/** What the nodes of a cluster run on: processes and proxies, or containers and their networks. */
+/** The infrastructure that a cluster's nodes run on: processes and proxies, or containers and their networks. */
 export interface NodePlatform {
   /** Completes the sentence "The ... cluster could not be cleaned up". */
   readonly title: string;
   /** The start of the run in milliseconds since 1970. */
   readonly epoch: number;
-  /** The parent of the nodes' folders if the deployment keeps nothing. */
+  /** The parent of the nodes' folders if the deployment has no directory. */
   readonly folder: string;
   readonly links: RealParts['links'];
   addressOf(node: NodeId): Address;
   /** Failures of the platform itself, in whole sentences. */
   failures?(): readonly string[];
-  /** `folder`: the folder of the node's log. */
+  /** `folder` is where the node's log is written. */
   createLauncher(node: NodeId, folder: string): NodeLauncher;
-  /** Faults that not every environment supports. */
+  /** Returns handlers for the fault kinds that not every environment supports. */
   extraHandlers?(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler>;
-  /** Only for services: who belongs to the cluster. */
+  /** Tracks the cluster's members. Only set for services. */
   readonly members?: ServiceMembers | undefined;
-  /** Only where nodes have disks that can lose power. */
+  /** Only set if the nodes' disks can lose power. */
   readonly power?: RealParts['power'];
   /** Called before any node is started. */
   prepare(signal: AbortSignal): Promise<void>;
-  /** Resolves when this node can be started. Default: when `prepare` has resolved. */
+  /** Resolves when the node can be started. If absent, all nodes can be started once `prepare` has resolved. */
   whenStartable?(node: NodeId): Promise<void>;
-  /** Called when all nodes have answered, for work that was postponed. Never throws. */
+  /** Called once all nodes have responded, to run deferred work. Must not throw. */
   afterStart?(): void;
   /** Steps to release the platform. All of them are run, even if some fail. */
   readonly cleanupSteps: readonly (() => unknown)[];
 }
 
-/** What faults of every kind may use. */
+/** The parts of a cluster that are available to all fault handlers. */
 export interface CommonParts extends Pick<RealParts, 'nodes' | 'links' | 'control'> {
   readonly isCut: (link: Link) => boolean;
 }
 
-/** Timeout for noticing the exit of a node. Asking an engine for the reason takes seconds. */
+/** How long to wait for a node's exit to be reported. Querying a container engine for the cause can take seconds. */
 const exitTimeoutMs = 5_000;
 
 export class RealCluster implements Cluster {
@@ -69,25 +69,31 @@ export class RealCluster implements Cluster {
   readonly world: RealWorld;
   readonly faults: RealFaults;
   readonly #platform: NodePlatform;
-  /** Null for systems of ours. */
+  /** Null for protocol systems. */
   readonly #service: ServiceSystem | null;
   readonly #control: Control;
-  /** Null for systems of ours, which are asked in another way. */
+  /** Null for protocol systems, which use `Membership` instead. */
   readonly #members: ServiceMembership | null;
   readonly #nodes: ReadonlyMap<NodeId, RealNode>;
   readonly #findings: Finding[] = [];
-  readonly #troubles: string[] = [];
-  /** Nodes whose exit is already reported as a finding or trouble, even if it prevented the start of the cluster. */
+  readonly #failures: string[] = [];
+  /**
+   * Nodes whose exit was already reported as a finding or an environment failure, so that it does not also fail the
+   * start.
+   */
   readonly #reported = new Set<NodeId>();
-  /** Nodes that have been ready. After a pause, other faults may keep them from serving. */
+  /**
+   * Nodes that have been ready once. They are not checked again after a pause, when other faults may keep them from
+   * serving.
+   */
   readonly #served = new Set<NodeId>();
-  /** What the user has to correct before any node can be asked. */
-  #misuse: UsageError | null = null;
+  /** A mistake in the store's definition that the user must fix before any request can succeed. */
+  #usageError: UsageError | null = null;
   #addresses: AddressMap = {};
   #restoreProxy = (): void => {};
   #disposal: Promise<void> | null = null;
 
-  /** Starts nothing. */
+  /** Does not start any node; see `start`. */
   constructor(deployment: Deployment, platform: NodePlatform) {
     this.#platform = platform;
     this.#service = deployment.system.kind === 'service' ? deployment.system : null;
@@ -105,7 +111,7 @@ export class RealCluster implements Cluster {
               log: join(deployment.directory ?? platform.folder, 'client.log'),
               addresses: this.#addresses,
             }),
-            (error) => (this.#misuse ??= error),
+            (error) => (this.#usageError ??= error),
             deployment.nodes,
           )
         : frameChannels(addressOf);
@@ -121,22 +127,22 @@ export class RealCluster implements Cluster {
     const { members } = platform;
     this.#members = members === undefined ? null : new ServiceMembership({ ...parts, members });
     const { nodes, world } = this;
-    const more =
+    const extraHandlers =
       platform.extraHandlers?.({ ...parts, isCut: (link) => this.faults.isCut(link) }) ??
       new Map<FaultKind, FaultHandler>();
     this.faults = new RealFaults({
       ...parts,
       takesProbes: system.kind === 'protocol',
       ...(platform.power === undefined ? {} : { power: platform.power }),
-      silent: (node) => void this.#noticeStop(node),
-      extraHandlers: more,
+      onSilent: (node) => void this.#detectExternalPause(node),
+      extraHandlers: extraHandlers,
       membership: (faults) => this.#members ?? new Membership({ system, nodes, world, faults }),
     });
   }
 
   /**
-   * Starts all nodes. If one does not start, rejects with the end of its log. Crashes, exits that somebody else caused
-   * and failures of the platform are reported by `findings` and `troubles` instead, as during a run.
+   * Starts all nodes. If a node fails to start, rejects with the tail of its log. Crashes, external kills and platform
+   * failures do not reject; they are reported through `findings` and `failures`, as during a run.
    */
   async start(signal: AbortSignal): Promise<void> {
     await this.#platform.prepare(signal);
@@ -153,22 +159,22 @@ export class RealCluster implements Cluster {
     this.#platform.afterStart?.();
   }
 
-  /** A client of any node may be redirected to any other one, so all addresses must be known before the first connects. */
+  /** Resolves all addresses before the first client connects, because a client may be redirected to any node. */
   async #locateNodes(signal: AbortSignal): Promise<void> {
     await Promise.all(this.nodes.map(async (node) => await this.#platform.whenStartable?.(node)));
     signal.throwIfAborted();
-    this.#addresses = addressMapOf(this.#platform.members?.all() ?? [], (node) => this.#platform.addressOf(node));
+    this.#addresses = buildAddressMap(this.#platform.members?.all() ?? [], (node) => this.#platform.addressOf(node));
     const hosts = Object.values(this.#addresses).map(({ host }) => host);
     this.#restoreProxy = bypassProxy(hosts, process.env);
   }
 
   async storeVersion(signal: AbortSignal): Promise<StoreVersion | null> {
-    return this.#service === null ? null : await versionOf(this.#service, this.#control, this.nodes, signal);
+    return this.#service === null ? null : await queryVersion(this.#service, this.#control, this.nodes, signal);
   }
 
   #requireNode(name: string): RealNode {
     const node = [...this.#nodes.values()].find((candidate) => candidate.name === name);
-    if (node === undefined) throw unknownName('node in the order of the store', name, this.nodes);
+    if (node === undefined) throw unknownName('node in startFirst', name, this.nodes);
     return node;
   }
 
@@ -177,13 +183,15 @@ export class RealCluster implements Cluster {
     signal.throwIfAborted();
     await node.settle().catch((error: unknown) => {
       if (this.#reported.has(node.name) || this.#hasPlatformFailed()) return;
-      throw this.#service === null ? error : misdescribed(error, this.#platform.addressOf(node.name), this.#service);
+      throw this.#service === null
+        ? error
+        : explainStartFailure(error, this.#platform.addressOf(node.name), this.#service);
     });
   }
 
   async run(start: (finish: () => void) => void): Promise<void> {
     await new Promise<void>((resolve) => start(resolve));
-    await this.#noticeExits();
+    await this.#awaitExits();
   }
 
   findings(): readonly Finding[] {
@@ -191,7 +199,7 @@ export class RealCluster implements Cluster {
   }
 
   failures(): readonly string[] {
-    return [...this.#troubles, ...(this.#platform.failures?.() ?? [])];
+    return [...this.#failures, ...(this.#platform.failures?.() ?? [])];
   }
 
   #hasPlatformFailed(): boolean {
@@ -202,7 +210,7 @@ export class RealCluster implements Cluster {
     return null;
   }
 
-  /** Idempotent. Every step has its own deadline, and the failure of one does not keep the others from being taken. */
+  /** Idempotent. Each step has its own deadline, and all steps run even if some fail. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposal ??= this.#dispose();
     await this.#disposal;
@@ -228,8 +236,8 @@ export class RealCluster implements Cluster {
       throw new HarnessError(`The ${this.#platform.title} cluster could not be cleaned up: ${failures.join('; ')}`);
   }
 
-  /** Waits for nodes that have already exited without being noticed, so that no finding is missed. */
-  async #noticeExits(): Promise<void> {
+  /** Waits for exits that have happened but have not been reported yet, so that no finding is missed. */
+  async #awaitExits(): Promise<void> {
     const noticed = [...this.#nodes.values()].map(async (node) => {
       if (!node.isHealthy) return;
       const answers = await this.#control.inspect(node.name).then(
@@ -241,52 +249,54 @@ export class RealCluster implements Cluster {
     await Promise.all(noticed);
   }
 
-  /** Checks whether somebody else has paused the node. Its silence is then not a finding. */
-  async #noticeStop(name: NodeId): Promise<void> {
+  /**
+   * Checks whether a silent node was paused externally. If so, reports an environment failure rather than a finding.
+   */
+  async #detectExternalPause(name: NodeId): Promise<void> {
     const node = this.#nodes.get(name);
     if (node?.isHealthy !== true || this.#reported.has(name)) return;
     const seen = await node.observe().catch(() => null);
     if (seen !== 'stopped' || !node.isHealthy || this.#reported.has(name)) return;
     this.#reported.add(name);
     const at = inSeconds(this.world.now()).toFixed(1);
-    this.#troubles.push(`${name} was paused by somebody else, and not by harness (${at} s after the start).`);
+    this.#failures.push(`${name} was paused by something other than harness (${at} s into the run).`);
   }
 
   #node(name: NodeId, folder: string, system: System): RealNode {
-    const isOurs = system.kind === 'protocol';
+    const isBuiltIn = system.kind === 'protocol';
     return new RealNode({
       name,
       folder,
-      ...(isOurs ? {} : { service: system.name }),
+      ...(isBuiltIn ? {} : { service: system.name }),
       now: () => this.world.now(),
       launcher: this.#platform.createLauncher(name, folder),
       wanted: () => this.faults.wanted(name),
-      answers: async (life) => {
-        if (isOurs) await this.#control.inspect(name);
+      responds: async (life) => {
+        if (isBuiltIn) await this.#control.inspect(name);
         else if (life > 1 || this.#served.has(name)) return false;
         else
           await this.#control.ready(name).catch((error: unknown) => {
-            throw this.#misuse ?? error;
+            throw this.#usageError ?? error;
           });
         this.#served.add(name);
         return true;
       },
-      ...startTimeOf(system),
+      ...startTimeout(system),
       onExit: (exit, text) => {
         if (this.faults.mayExit(name)) return;
         const at = this.world.now();
-        const excuse = excuseOf(name, exit, isOurs, text, inSeconds(at));
-        const kind = isOurs && exit.code === exitCodes.crashed ? 'crash' : 'exit';
+        const explanation = explainExit(name, exit, isBuiltIn, text, inSeconds(at));
+        const kind = isBuiltIn && exit.code === exitCodes.crashed ? 'crash' : 'exit';
         if (kind === 'crash' || exit.isInterruption === true) this.#reported.add(name);
-        const crash = kind === 'crash' ? crashOf(folder) : null;
-        if (excuse === null) this.#findings.push({ kind, node: name, at, text: crash ?? text });
-        else this.#troubles.push(excuse);
+        const crash = kind === 'crash' ? readCrash(folder) : null;
+        if (explanation === null) this.#findings.push({ kind, node: name, at, text: crash ?? text });
+        else this.#failures.push(explanation);
       },
     });
   }
 }
 
-function startTimeOf(system: System): Pick<RealNodeOptions, 'timeoutsMs'> {
+function startTimeout(system: System): Pick<RealNodeOptions, 'timeoutsMs'> {
   if (system.kind === 'protocol' || system.startWithin === undefined) return {};
   return { timeoutsMs: { ...defaultTimeoutsMs, start: inMilliseconds(system.startWithin) } };
 }

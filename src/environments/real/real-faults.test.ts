@@ -8,13 +8,13 @@ import { RealFaults } from './real-faults.ts';
 
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 
-function stage(takesProbes = true) {
+function setUp(takesProbes = true) {
   const clocks: FaultHandler = {
     inject: async () => success('begun'),
     checkActive: async () => success('lasted'),
     heal: async () => success('ended'),
   };
-  // Only what clocks and refusals need is there.
+  // Only the parts that clock faults and validation need.
   const parts = { nodes: new Map([[n1, {}], [n2, {}]]), takesProbes, membership: () => ({}), extraHandlers: new Map([['clock', clocks]]) }; // prettier-ignore
   const faults = new RealFaults(parts as unknown as RealParts);
   return {
@@ -23,8 +23,8 @@ function stage(takesProbes = true) {
   };
 }
 
-test('an id can be reused after its fault has ended, and cannot be ended twice at the same time', async () => {
-  const { begin, end } = stage();
+test('an id can be reused after healing, but cannot be healed twice concurrently', async () => {
+  const { begin, end } = setUp();
   const fault = { kind: 'clock', nodes: [n1], skew: { type: 'drift', rate: 2 } } as const;
   for (let use = 0; use < 2; use++) {
     expect(await begin(1, fault)).toEqual({ ok: true, value: 'begun' });
@@ -35,8 +35,8 @@ test('an id can be reused after its fault has ended, and cannot be ended twice a
   }
 });
 
-test('a service cannot be cut in one direction only', async () => {
-  const { begin } = stage(false);
+test('rejects a one-way partition of a service', async () => {
+  const { begin } = setUp(false);
   expect(await begin(1, { kind: 'partition', cut: [[n1, n2]] })).toMatchInlineSnapshot(`
     {
       "error": "a service is cut off both ways or not at all: its connections are its own, and carry data in both directions",

@@ -1,6 +1,6 @@
 /**
- * Faults on real nodes (processes or containers) and on their links. The desired state of a node or link only depends
- * on the set of active faults, so overlapping faults may end in any order. Each answer contains what was observed.
+ * Faults on real nodes (processes or containers) and their links. The desired state of a node or link depends only on
+ * the set of active faults, so overlapping faults can be healed in any order. Each result describes what was observed.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
@@ -13,32 +13,32 @@ import type { Control } from './control.ts';
 import { failure, success } from '../answers.ts';
 import { reportWithTimeout } from './answer-in-time.ts';
 import type { LinkObserver } from './link-prover.ts';
-import { LinkProver } from './link-prover.ts';
+import { LinkChecker } from './link-prover.ts';
 import type { RealNode, NodeState } from './real-node.ts';
 
 /** The fault kinds that every environment with real nodes supports. */
 export const basicFaultKinds: readonly FaultKind[] = ['partition', 'kill', 'pause', 'membership'];
 
-/** Timeout for the answer of a fault. Starting a node on a busy machine takes longest. */
+/** The deadline for injecting or healing a fault. The slowest case is starting a node on a busy machine. */
 const timeoutMs = 20_000;
 
-/** Faults that may take nodes down, or may make them end. */
+/** Implemented by faults that take nodes down or can cause them to exit. */
 interface Downtime {
-  /** Whether the node must not run now. Default: it runs, unless it was killed. */
+  /** Reports whether the node must be down now. If absent, only kills take nodes down. */
   isDown?(node: NodeId): boolean;
-  /** Whether the exit of the node is explained by a fault, so that the store is not to blame. Default: it never is. */
+  /** Reports whether a fault explains an exit of the node, so that it does not count against the store. */
   mayExit?(node: NodeId): boolean;
 }
 
-/** Faults of a kind that not every environment supports. */
+/** Handles a fault kind that not every environment supports. */
 export interface FaultHandler extends Downtime {
   inject(id: FaultId, fault: Fault): Promise<Result<string>>;
-  /** Checks that the fault is still in effect. Called before it is ended. */
+  /** Checks that the fault is still in effect. Called before `heal`. */
   checkActive(id: FaultId, fault: Fault): Promise<Result<string>>;
   heal(id: FaultId, fault: Fault): Promise<Result<string>>;
 }
 
-/** Changes of the members. They have deadlines of their own, because other faults may prevent them for a while. */
+/** Handles membership faults. They enforce their own deadlines, because other faults may block them for a while. */
 export interface MembershipFaults extends Downtime {
   inject(fault: MembershipFault, done: Done<string>): void;
   heal(fault: MembershipFault, done: Done<string>): void;
@@ -53,15 +53,15 @@ export interface RealParts {
     cut(links: readonly Link[]): Promise<void>;
   };
   readonly control: Control;
-  /** Whether nodes send and receive probes themselves, as our own node program does. */
+  /** Whether nodes send and receive probes themselves, as the built-in node program does. */
   readonly takesProbes: boolean;
   readonly membership: (faults: Faults) => MembershipFaults;
-  /** Called when a node has not answered, for any reason. */
-  readonly silent?: (node: NodeId) => void;
-  /** The disks of these nodes, which are down, lose and regain power. */
+  /** Called whenever an inspection of the node fails. */
+  readonly onSilent?: (node: NodeId) => void;
+  /** Cuts and restores the power of the disks of nodes that are down. */
   readonly power?: {
     lose(nodes: readonly NodeId[]): Promise<void>;
-    /** Resolves to what is wrong if a disk has kept what was not flushed. */
+    /** Resolves to an error message if a disk kept unflushed writes, and to null otherwise. */
     regain(nodes: readonly NodeId[]): Promise<string | null>;
   };
   readonly extraHandlers?: ReadonlyMap<FaultKind, FaultHandler>;
@@ -72,23 +72,23 @@ export class RealFaults implements Faults {
   readonly #parts: RealParts;
   readonly #active = new Map<FaultId, Fault>();
   readonly #ending = new Set<FaultId>();
-  readonly #prover: LinkProver;
+  readonly #checker: LinkChecker;
   readonly #members: MembershipFaults;
 
   constructor(parts: RealParts) {
     this.#parts = parts;
     this.kinds = new Set([...basicFaultKinds, ...(parts.extraHandlers?.keys() ?? [])]);
     this.#members = parts.membership(this);
-    this.#prover = new LinkProver({
+    this.#checker = new LinkChecker({
       links: parts.links,
       control: parts.control,
       takesProbes: parts.takesProbes,
-      isWell: (node) => parts.nodes.get(node)?.isHealthy ?? false,
+      isHealthy: (node) => parts.nodes.get(node)?.isHealthy ?? false,
       isCut: (link) => this.isCut(link),
     });
   }
 
-  /** The desired state of a node, according to the active faults. */
+  /** Returns the desired state of a node under the active faults. */
   wanted(node: NodeId): NodeState {
     const under = (kind: 'kill' | 'pause'): boolean =>
       [...this.#active.values()].some((fault) => fault.kind === kind && fault.nodes.includes(node));
@@ -96,7 +96,7 @@ export class RealFaults implements Faults {
     return under('pause') ? 'stopped' : 'running';
   }
 
-  /** Whether a fault explains the exit of the node. */
+  /** Reports whether a fault explains an exit of the node. */
   mayExit(node: NodeId): boolean {
     return this.#downtimes.some((faults) => faults.mayExit?.(node));
   }
@@ -106,14 +106,14 @@ export class RealFaults implements Faults {
   }
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
-    const stranger = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
-    if (stranger !== undefined) return done(failure(`no node ${stranger} in this cluster`));
-    if (this.#active.has(id)) return done(failure(`fault ${id} is active already`));
+    const unknownNode = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
+    if (unknownNode !== undefined) return done(failure(`no node ${unknownNode} in this cluster`));
+    if (this.#active.has(id)) return done(failure(`fault ${id} is already active`));
     if (!this.#parts.takesProbes && isOneWay(fault)) return done(failure(noOneWay));
     this.#active.set(id, fault);
-    // It has its own deadline, because other faults may prevent it for a while.
+    // Membership faults enforce their own deadline.
     if (fault.kind === 'membership') return this.#members.inject(fault, done);
-    reportWithTimeout(this.#begin(id, fault), timeoutMs, done);
+    reportWithTimeout(this.#inject(id, fault), timeoutMs, done);
   }
 
   heal(id: FaultId, done: Done<string>): void {
@@ -124,14 +124,14 @@ export class RealFaults implements Faults {
       this.#ending.delete(id);
       done(healed);
     };
-    if (fault.kind !== 'membership') return reportWithTimeout(this.#end(id, fault), timeoutMs, ended);
+    if (fault.kind !== 'membership') return reportWithTimeout(this.#checkAndHeal(id, fault), timeoutMs, ended);
     this.#active.delete(id);
     this.#members.heal(fault, ended);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
     const asked = this.#parts.control.inspect(node).then(success);
-    asked.catch(() => this.#parts.silent?.(node));
+    asked.catch(() => this.#parts.onSilent?.(node));
     reportWithTimeout(asked, timeoutMs, done);
   }
 
@@ -139,39 +139,43 @@ export class RealFaults implements Faults {
     reportWithTimeout(this.#parts.control.peek(node, key).then(success), timeoutMs, done);
   }
 
-  async #begin(id: FaultId, fault: Fault): Promise<Result<string>> {
+  async #inject(id: FaultId, fault: Fault): Promise<Result<string>> {
     if (fault.kind === 'partition') {
       await this.#applyCuts();
       const cut = this.#cutLinks();
       const open = openLinks([...this.#parts.nodes.keys()], (from, to) => cut.has(linkName([from, to])));
-      return await this.#prover.proveCut(fault.cut, open);
+      return await this.#checker.checkCut(fault.cut, open);
     }
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
-      return (await this.#more(fault)?.inject(id, fault)) ?? unknown(fault);
+      return (await this.#extraHandler(fault)?.inject(id, fault)) ?? unknown(fault);
     const settled = await this.#settle(fault.nodes);
     const down = fault.nodes.filter((node) => this.wanted(node) === 'down');
     if (fault.kind === 'kill' && fault.power === true && settled.ok) return await this.#losePower(fault.nodes, settled);
     if (fault.kind === 'kill' || !settled.ok || down.length < fault.nodes.length) return settled;
-    return failure(`nothing to pause: ${down.join(', ')} killed by another fault`);
+    return failure(`cannot pause ${down.join(', ')}: already killed by another fault`);
   }
 
-  /** Checks that the fault is still in effect before it undoes it. Otherwise the run has tested less than it seems. */
-  async #end(id: FaultId, fault: Fault): Promise<Result<string>> {
-    const lasted = await this.#lasted(id, fault).catch((error: unknown): Result<string> => failure(messageOf(error)));
+  /**
+   * Checks that the fault is still in effect, then heals it. If it ended early, the run tested less than it appears to.
+   */
+  async #checkAndHeal(id: FaultId, fault: Fault): Promise<Result<string>> {
+    const lasted = await this.#checkActive(id, fault).catch((error: unknown): Result<string> =>
+      failure(messageOf(error)),
+    );
     this.#active.delete(id);
     const healed = await this.#heal(id, fault);
-    return lasted.ok ? healed : failure(`it did not last: ${lasted.error}`);
+    return lasted.ok ? healed : failure(`the fault ended early: ${lasted.error}`);
   }
 
-  async #lasted(id: FaultId, fault: Fault): Promise<Result<string>> {
-    if (fault.kind === 'partition') return await this.#prover.proveCut(fault.cut, []);
+  async #checkActive(id: FaultId, fault: Fault): Promise<Result<string>> {
+    if (fault.kind === 'partition') return await this.#checker.checkCut(fault.cut, []);
     if (fault.kind !== 'kill' && fault.kind !== 'pause')
-      return (await this.#more(fault)?.checkActive(id, fault)) ?? unknown(fault);
+      return (await this.#extraHandler(fault)?.checkActive(id, fault)) ?? unknown(fault);
     const seen = await Promise.all(
       fault.nodes.map(async (name) => (await this.#parts.nodes.get(name)?.observe()) ?? 'down'),
     );
     const changed = fault.nodes.filter((name, index) => seen[index] !== 'down' && seen[index] !== this.wanted(name));
-    return changed.length === 0 ? success('') : failure(`${changed.join(', ')} came back on its own`);
+    return changed.length === 0 ? success('') : failure(`${changed.join(', ')} was running again before it was healed`);
   }
 
   async #heal(id: FaultId, fault: Fault): Promise<Result<string>> {
@@ -181,18 +185,18 @@ export class RealFaults implements Faults {
       return kept === null ? settled : failure(kept);
     }
     if (fault.kind === 'kill' || fault.kind === 'pause') return await this.#settle(fault.nodes);
-    if (fault.kind !== 'partition') return (await this.#more(fault)?.heal(id, fault)) ?? unknown(fault);
+    if (fault.kind !== 'partition') return (await this.#extraHandler(fault)?.heal(id, fault)) ?? unknown(fault);
     await this.#applyCuts();
-    return await this.#prover.proveOpen(fault.cut);
+    return await this.#checker.checkHealed(fault.cut);
   }
 
   async #losePower(nodes: readonly NodeId[], killed: Result<string> & { readonly ok: true }): Promise<Result<string>> {
     if (this.#parts.power === undefined) return failure('the disks of these nodes cannot lose power');
     await this.#parts.power.lose(nodes);
-    return success(`${killed.value}; what was not flushed is lost`);
+    return success(`${killed.value}; unflushed writes were discarded`);
   }
 
-  /** Brings the nodes into the desired state. Describes what was observed, grouping nodes with the same result. */
+  /** Brings the nodes into their desired state. Describes the outcome, grouping nodes with the same result. */
   async #settle(names: readonly NodeId[]): Promise<Result<string>> {
     const nodes = names.map((name) => this.#parts.nodes.get(name) as RealNode);
     const results = await Promise.allSettled(nodes.map((node) => node.settle()));
@@ -200,17 +204,17 @@ export class RealFaults implements Faults {
     if (failed.length > 0) return failure(failed.map(({ reason }) => messageOf(reason)).join('; '));
     const seen = new Map<string, NodeId[]>();
     for (const [index, result] of results.entries()) {
-      const words = result.status === 'fulfilled' ? result.value : '';
-      seen.set(words, [...(seen.get(words) ?? []), names[index] as NodeId]);
+      const text = result.status === 'fulfilled' ? result.value : '';
+      seen.set(text, [...(seen.get(text) ?? []), names[index] as NodeId]);
     }
-    return success([...seen].map(([words, same]) => `${same.join(', ')}: ${words}`).join('; '));
+    return success([...seen].map(([text, same]) => `${same.join(', ')}: ${text}`).join('; '));
   }
 
   get #downtimes(): readonly Downtime[] {
     return [this.#members, ...(this.#parts.extraHandlers?.values() ?? [])];
   }
 
-  #more({ kind }: Fault): FaultHandler | undefined {
+  #extraHandler({ kind }: Fault): FaultHandler | undefined {
     return this.#parts.extraHandlers?.get(kind);
   }
 
@@ -229,7 +233,6 @@ export class RealFaults implements Faults {
   }
 }
 
-const noOneWay =
-  'a service is cut off both ways or not at all: its connections are its own, and carry data in both directions';
+const noOneWay = 'one-way partitions are not supported for stores, whose connections carry data in both directions';
 
-const unknown = ({ kind }: Fault): Result<string> => failure(`nothing here can do the fault ${kind}`);
+const unknown = ({ kind }: Fault): Result<string> => failure(`this environment does not support ${kind} faults`);

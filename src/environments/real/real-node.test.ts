@@ -15,13 +15,13 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const died: Exit = { code: 137, how: 'died of SIGKILL' };
 
-/** A life that ends only when the test ends it. */
-class StubbornLife implements Incarnation {
+/** An incarnation that exits only when the test makes it exit. */
+class ManualIncarnation implements Incarnation {
   readonly killed: string = 'is gone';
   readonly started: Promise<unknown>;
   readonly exited: Promise<Exit>;
   exit: (exit: Exit) => void = () => {};
-  asked = 0;
+  kills = 0;
   isOver = false;
   isPaused = false;
 
@@ -36,7 +36,7 @@ class StubbornLife implements Incarnation {
   }
 
   kill(): void {
-    this.asked++;
+    this.kills++;
   }
 
   isGone(): boolean {
@@ -57,29 +57,29 @@ class StubbornLife implements Incarnation {
   }
 }
 
-function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
-  const lives: StubbornLife[] = [];
+function setUp(begun: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
+  const incarnations: ManualIncarnation[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];
-  const state: { wanted: NodeState; answers: boolean; error: Error; questions: number } = {
+  const state: { wanted: NodeState; answers: boolean; error: Error; checks: number } = {
     wanted: 'running',
     answers: true,
     error: new Error('silent'),
-    questions: 0,
+    checks: 0,
   };
-  const begin = (): StubbornLife => {
-    const life = new StubbornLife(begun);
-    lives.push(life);
-    return life;
+  const launch = (): ManualIncarnation => {
+    const incarnation = new ManualIncarnation(begun);
+    incarnations.push(incarnation);
+    return incarnation;
   };
   const node = new RealNode({
     name: nodeNames(1)[0] as ReturnType<typeof nodeNames>[number],
-    launcher: { absence: 'is not there', launch: begin },
+    launcher: { absence: 'is not there', launch: launch },
     folder,
     now: () => instant(1_500_000_000),
     wanted: () => state.wanted,
-    answers: async () => {
-      state.questions++;
+    responds: async () => {
+      state.checks++;
       if (!state.answers) throw state.error;
       return true;
     },
@@ -94,39 +94,39 @@ function stage(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
     state.wanted = wanted;
     return node.settle();
   };
-  return { node, lives, exits, texts, become, state };
+  return { node, lives: incarnations, exits, texts, become, state };
 }
 
-it('is not asked again when the user has to correct something', async () => {
-  const { become, state } = stage();
+it('does not retry after a usage error', async () => {
+  const { become, state } = setUp();
   state.answers = false;
   state.error = new UsageError('The client has no functions.');
   await expect(become('running')).rejects.toBe(state.error);
-  expect(state.questions).toBe(1);
+  expect(state.checks).toBe(1);
 });
 
 describe('a node that is slow to die', () => {
-  it('is not started beside its former life, and its late end is nobody else’s', async () => {
-    const { node, lives, exits, become } = stage();
-    expect(await become('running')).toBe('runs (life 1) and answers');
-    await expect(become('down')).rejects.toThrow('n1 is still there 60 ms after SIGKILL');
+  it('is not restarted until the old incarnation is gone, whose late exit is not reported', async () => {
+    const { node, lives: incarnations, exits, become } = setUp();
+    expect(await become('running')).toBe('started (incarnation 1) and responding');
+    await expect(become('down')).rejects.toThrow('n1 still exists 60 ms after SIGKILL');
     expect(await node.observe()).toBe('running');
     const started = become('running');
-    expect(lives).toHaveLength(1);
-    lives[0]?.exit(died);
-    expect(await started).toBe('runs (life 2) and answers');
+    expect(incarnations).toHaveLength(1);
+    incarnations[0]?.exit(died);
+    expect(await started).toBe('started (incarnation 2) and responding');
     expect(exits).toEqual([]);
     expect(node.isAlive).toBe(true);
   });
 
-  it('is asked again, and stays down with the reason as long as it does not go', async () => {
-    const { lives, exits, become } = stage();
+  it('is killed again, and fails to start as long as the old incarnation exists', async () => {
+    const { lives: incarnations, exits, become } = setUp();
     await become('running');
-    await expect(become('down')).rejects.toThrow('n1 is still there 60 ms after SIGKILL');
-    await expect(become('running')).rejects.toThrow('n1 is still there 300 ms after SIGKILL');
-    expect(lives).toHaveLength(1);
-    expect(lives[0]?.asked).toBe(3);
-    lives[0]?.exit(died);
+    await expect(become('down')).rejects.toThrow('n1 still exists 60 ms after SIGKILL');
+    await expect(become('running')).rejects.toThrow('n1 still exists 300 ms after SIGKILL');
+    expect(incarnations).toHaveLength(1);
+    expect(incarnations[0]?.kills).toBe(3);
+    incarnations[0]?.exit(died);
     expect(await become('down')).toBe('is gone');
     expect(await become('down')).toBe('is not there');
     expect(exits).toEqual([]);
@@ -135,74 +135,74 @@ describe('a node that is slow to die', () => {
 });
 
 describe('a node that starts and stays silent', () => {
-  it('is taken down and refused with just that, and has another chance', async () => {
-    const { lives, exits, become, state } = stage();
+  it('is killed, fails to start, and can be started again', async () => {
+    const { lives: incarnations, exits, become, state } = setUp();
     state.answers = false;
     const started = become('running');
-    await expect.poll(() => lives[0]?.asked, { interval: 5 }).toBe(1);
-    lives[0]?.exit(died);
+    await expect.poll(() => incarnations[0]?.kills, { interval: 5 }).toBe(1);
+    incarnations[0]?.exit(died);
     await expect(started).rejects.toThrow(
-      /^n1 did not start: it did not answer within 0\.3 s \(silent\)\.\nIts log ends with\n/,
+      /^n1 did not start: it did not respond within 0\.3 s \(silent\)\.\nIts log ends with\n/,
     );
     state.answers = true;
-    expect(await become('running')).toBe('runs (life 2) and answers');
+    expect(await become('running')).toBe('started (incarnation 2) and responding');
     expect(exits).toEqual([]);
   });
 });
 
-describe('a node that somebody pauses before it has answered', () => {
-  it('is reported as interrupted, since its silence is not its own fault', async () => {
-    const { lives, exits, become, state } = stage();
+describe('a node that is paused externally before it has responded', () => {
+  it('is reported as interrupted rather than as a finding', async () => {
+    const { lives: incarnations, exits, become, state } = setUp();
     state.answers = false;
     const started = become('running');
-    await expect.poll(() => lives.length, { interval: 5 }).toBe(1);
-    const [life] = lives as [StubbornLife];
-    life.isPaused = true;
-    await expect.poll(() => life.asked, { interval: 5 }).toBe(1);
-    life.exit(died);
-    await expect(started).rejects.toThrow(/^n1 did not start: it did not answer within/);
-    const how = 'was paused by somebody else, and not by harness';
+    await expect.poll(() => incarnations.length, { interval: 5 }).toBe(1);
+    const [incarnation] = incarnations as [ManualIncarnation];
+    incarnation.isPaused = true;
+    await expect.poll(() => incarnation.kills, { interval: 5 }).toBe(1);
+    incarnation.exit(died);
+    await expect(started).rejects.toThrow(/^n1 did not start: it did not respond within/);
+    const how = 'was paused by something other than harness';
     expect(exits).toEqual([{ code: null, how, isEnvironmentFailure: true, isInterruption: true }]);
   });
 });
 
-describe('a node whose program takes long to run', () => {
-  it('is asked nothing before, and has all of its time afterwards', async () => {
+describe('a node whose program is slow to launch', () => {
+  it('is not checked until it has launched, and then gets the full timeout', async () => {
     let begin = (): void => {};
-    const { state, become } = stage(new Promise<void>((resolve) => (begin = resolve)));
+    const { state, become } = setUp(new Promise<void>((resolve) => (begin = resolve)));
     const started = become('running');
-    // Longer than the timeout of an answer.
+    // Longer than the start timeout.
     await new Promise((resolve) => setTimeout(resolve, 400));
-    expect(state.questions).toBe(0);
+    expect(state.checks).toBe(0);
     begin();
-    expect(await started).toBe('runs (life 1) and answers');
-    expect(state.questions).toBe(1);
+    expect(await started).toBe('started (incarnation 1) and responding');
+    expect(state.checks).toBe(1);
   });
 
-  it('is reported immediately if it exits before', async () => {
-    const { lives, state, become } = stage(new Promise(() => {}));
+  it('is reported immediately if it exits before launching', async () => {
+    const { lives: incarnations, state, become } = setUp(new Promise(() => {}));
     const started = become('running');
-    await expect.poll(() => lives, { interval: 5 }).toHaveLength(1);
-    lives[0]?.exit(died);
+    await expect.poll(() => incarnations, { interval: 5 }).toHaveLength(1);
+    incarnations[0]?.exit(died);
     await expect(started).rejects.toThrow(/^n1 did not start: it died of SIGKILL\./);
-    expect(state.questions).toBe(0);
+    expect(state.checks).toBe(0);
   });
 });
 
 describe('a node that exits unexpectedly', () => {
-  it('is reported with everything that is known about its exit', async () => {
-    const { lives, exits, become } = stage();
+  it('is reported with all details of its exit', async () => {
+    const { lives: incarnations, exits, become } = setUp();
     await become('running');
-    const trouble: Exit = { code: null, how: 'was lost sight of', isEnvironmentFailure: true };
-    lives[0]?.exit(trouble);
-    await expect.poll(() => exits).toEqual([trouble]);
+    const failure: Exit = { code: null, how: 'was lost sight of', isEnvironmentFailure: true };
+    incarnations[0]?.exit(failure);
+    await expect.poll(() => exits).toEqual([failure]);
   });
 
-  it('is reported with its error in the first line, because most reports have room for no other', async () => {
-    const { lives, texts, become } = stage();
+  it('is reported with its error in the first line, because most reports show only that line', async () => {
+    const { lives: incarnations, texts, become } = setUp();
     await become('running');
     writeFileSync(join(folder, 'node.log'), 'ready\nError: boom at commit\n    at store.mjs:19:9\n');
-    lives[0]?.exit({ code: 1, how: 'exited with code 1' });
+    incarnations[0]?.exit({ code: 1, how: 'exited with code 1' });
     await expect
       .poll(() => texts)
       .toEqual([
@@ -212,8 +212,8 @@ describe('a node that exits unexpectedly', () => {
   });
 });
 
-it('logs each change of the role of a service, and silence only if no fault explains it', async () => {
-  const { node, become, state } = stage(undefined, { service: 'mykv' });
+it('logs each role change of a service, and silence only if no fault explains it', async () => {
+  const { node, become, state } = setUp(undefined, { service: 'mykv' });
   await become('running');
 
   for (const role of ['node', 'follower', 'follower', 'leader']) node.logRole({ role });

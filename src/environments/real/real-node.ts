@@ -1,8 +1,7 @@
 /**
- * One real node (a process or a container), which can be started, killed, stopped and continued. Its desired state
- * follows from the active faults (`wanted`). Changes run one after the other, so overlapping faults need no order:
- * killed takes precedence over stopped, and a node that starts while it should be stopped is stopped as soon as it has
- * answered once.
+ * One real node (a process or a container) that can be started, killed, paused and resumed. Its desired state follows
+ * from the active faults. State changes are serialized, so overlapping faults can be applied in any order. A kill takes
+ * precedence over a pause, and a node that restarts during a pause is paused as soon as it has responded once.
  */
 import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -10,35 +9,36 @@ import type { Inspection } from '../../core/inspection.ts';
 import { downText, foreignLifeText, roleText, upText } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { interruption } from './exits.ts';
-import { noteInLog, withLog } from './node-log.ts';
+import { logEvents, withLog } from './node-log.ts';
 import { withTimeout, poll } from './waiting.ts';
 import type { Exit } from './exit.ts';
 
 export type NodeState = 'running' | 'stopped' | 'down';
 
-/** Starts a node as a process of this machine or as a container. */
+/** Starts a node as a local process or as a container. */
 export interface NodeLauncher {
   /** Completes the sentence "n2 ..." if the node is not running. */
   readonly absence: string;
-  /** Starts the life with this number. If the start fails, the life ends. */
-  launch(life: number): Incarnation;
+  /** Starts the incarnation with this number. If the start fails, the incarnation exits. */
+  launch(incarnation: number): Incarnation;
 }
 
+/** One run of a node's program, from its start to its exit. */
 export interface Incarnation {
   /**
-   * Resolves when the program is running or could not be started. The launcher has its own deadline for this. Default:
-   * the program runs immediately.
+   * Resolves when the program is running or has failed to start. The launcher enforces its own deadline for this. If
+   * absent, the program runs immediately.
    */
   readonly started?: Promise<unknown>;
-  /** Resolves when the life has ended, for any reason. Never rejects. */
+  /** Resolves when the incarnation has exited for any reason. Never rejects. */
   readonly exited: Promise<Exit>;
   /** Kills the node without waiting for its exit. */
   kill(): void;
-  /** Whether nothing is left of the node after it has exited. */
+  /** Reports whether the process or container is completely gone after the exit. */
   isGone(): boolean | Promise<boolean>;
   /** Completes the sentence "n2 ..." after the node was killed. */
   readonly killed: string;
-  /** Both return what was observed, or null if it was not observed within `within` milliseconds. */
+  /** `stop` and `resume` return null if their effect was not observed within `within` milliseconds. */
   stop(within: number): Promise<string | null>;
   resume(within: number): Promise<true | null>;
   /** The observed state, which may differ from the desired one. */
@@ -48,28 +48,28 @@ export interface Incarnation {
 export interface RealNodeOptions {
   readonly name: NodeId;
   readonly launcher: NodeLauncher;
-  /** The folder of its log. */
+  /** The folder for the node's log. */
   readonly folder: string;
-  /** The name of the service if the node is not our program, which logs its lives itself. */
+  /** The name of the service. Absent for the built-in node program, which logs its own starts. */
   readonly service?: string;
-  /** The time since the run began. */
+  /** Returns the time since the start of the run. */
   now(): Instant;
-  /** The desired state, according to the active faults. */
+  /** Returns the desired state under the active faults. */
   wanted(): NodeState;
   /**
-   * Resolves with true when the node answers, rejects when it does not yet. False: it was not asked, as it may be well and
-   * not serve because others are missing.
+   * Resolves to true if the node responds, and rejects if it does not respond yet. Resolves to false if the check was
+   * skipped, because a healthy node may be unable to serve while its peers are down.
    */
-  answers(life: number): Promise<boolean>;
+  responds(incarnation: number): Promise<boolean>;
   /** Called when the node exits unexpectedly. */
   onExit(exit: Exit, text: string): void;
   readonly timeoutsMs?: NodeTimeouts;
 }
 
-/** Milliseconds. A busy machine starts nodes slowly. */
+/** Timeouts in milliseconds. They are generous because a busy machine starts nodes slowly. */
 export interface NodeTimeouts {
   readonly start: number;
-  /** For everything else. */
+  /** The timeout for killing, pausing and resuming. */
   readonly change: number;
 }
 
@@ -79,14 +79,14 @@ export class RealNode {
   readonly name: NodeId;
   readonly #options: RealNodeOptions;
   readonly #timeoutsMs: NodeTimeouts;
-  #life: Incarnation | null = null;
-  /** A life that was killed but may still exist. No new life may be started until it is gone. */
+  #current: Incarnation | null = null;
+  /** An incarnation that was killed but may still exist. The next one must not start until it is gone. */
   #dying: Incarnation | null = null;
-  #lives = 0;
+  #incarnations = 0;
   #state: 'absent' | 'changing' | 'running' | 'stopped' = 'absent';
-  /** Why the node exited although it was not killed. */
+  /** Why the node exited, if the exit was unexpected. */
   #failed: string | null = null;
-  /** The role in the log of a service. */
+  /** The role that was last logged for a service. */
   #role = upText;
   #closed = false;
   #changes: Promise<unknown> = Promise.resolve();
@@ -97,33 +97,33 @@ export class RealNode {
     this.name = options.name;
   }
 
-  /** Whether the node is running, answered the last request, and is not about to change. */
+  /** Whether the node is running, responded to the last check, and is not about to change state. */
   get isHealthy(): boolean {
     return this.#state === 'running' && this.#options.wanted() === 'running';
   }
 
   get isAlive(): boolean {
-    return this.#life !== null;
+    return this.#current !== null;
   }
 
   /** The observed state, which may differ from the desired one. */
   async observe(): Promise<NodeState> {
-    const life = this.#life ?? this.#dying;
-    return life === null ? 'down' : await life.observe();
+    const incarnation = this.#current ?? this.#dying;
+    return incarnation === null ? 'down' : await incarnation.observe();
   }
 
   /**
-   * Logs the role of a service when it changes. Our own nodes do that themselves. Without an answer the role is unknown,
-   * unless a fault explains the silence.
+   * Logs the role of a service node when it changes; built-in nodes log their own. If the node did not respond, its
+   * role is logged as unknown, unless a fault explains the silence.
    */
   logRole(inspection: Inspection | null): void {
-    if (this.#options.service === undefined || this.#life === null || this.#closed) return;
+    if (this.#options.service === undefined || this.#current === null || this.#closed) return;
     if (inspection === null && !this.isHealthy) return;
     const role = inspection === null || inspection.role === 'node' ? upText : roleText(inspection);
-    if (role !== this.#role) this.#note((this.#role = role));
+    if (role !== this.#role) this.#log((this.#role = role));
   }
 
-  /** Brings the node into the desired state. Returns what was observed, and rejects if it failed. */
+  /** Brings the node into its desired state. Resolves to a description of the outcome, or rejects on failure. */
   async settle(): Promise<string> {
     const change = this.#changes.then(() => this.#change());
     this.#changes = change.catch(() => null);
@@ -133,40 +133,41 @@ export class RealNode {
   /** Kills the node permanently. Resolves when it is gone. Never rejects. */
   async close(): Promise<void> {
     this.#closed = true;
-    const life = this.#life ?? this.#dying;
-    if (life === null) return;
-    life.kill();
-    await withTimeout(this.#timeoutsMs.change, life.exited);
+    const incarnation = this.#current ?? this.#dying;
+    if (incarnation === null) return;
+    incarnation.kill();
+    await withTimeout(this.#timeoutsMs.change, incarnation.exited);
   }
 
   async #change(): Promise<string> {
-    if (this.#closed) throw new HarnessError(`${this.name} is not touched any more: the cluster is being shut down`);
+    if (this.#closed) throw new HarnessError(`cannot change the state of ${this.name}: the cluster is shutting down`);
     const wanted = this.#options.wanted();
     if (wanted === 'down') return await this.#kill();
     if (this.#failed !== null) throw new HarnessError(`${this.name} is not running: ${this.#failed}`);
-    const started = this.#life === null ? await this.#start() : null;
+    const started = this.#current === null ? await this.#start() : null;
     if (wanted === 'stopped') return await this.#stop();
     if (this.#state === 'stopped') return await this.#resume();
     return started ?? 'is running';
   }
 
   async #start(): Promise<string> {
-    await this.#bury(this.#timeoutsMs.start);
+    await this.#awaitGone(this.#timeoutsMs.start);
     this.#state = 'changing';
-    const life = this.#options.launcher.launch(++this.#lives);
+    const incarnation = this.#options.launcher.launch(++this.#incarnations);
     const { service } = this.#options;
-    // Comes before all that the program writes, which is not running yet.
-    if (service !== undefined) this.#note(foreignLifeText(this.#lives, service, new Date().toISOString()), upText);
+    // Log this first, before the program can write anything.
+    if (service !== undefined)
+      this.#log(foreignLifeText(this.#incarnations, service, new Date().toISOString()), upText);
     this.#role = upText;
-    this.#life = life;
-    const gone = life.exited.then((exit) => {
-      this.#exited(life, exit);
+    this.#current = incarnation;
+    const gone = incarnation.exited.then((exit) => {
+      this.#exited(incarnation, exit);
       return 'gone' as const;
     });
     let why = '';
-    const look = async (): Promise<'answered' | 'running' | 'gone' | null> => {
-      if (this.#life !== life) return 'gone';
-      return await this.#options.answers(this.#lives).then(
+    const check = async (): Promise<'answered' | 'running' | 'gone' | null> => {
+      if (this.#current !== incarnation) return 'gone';
+      return await this.#options.responds(this.#incarnations).then(
         (answered) => (answered ? 'answered' : 'running'),
         (error: unknown) => {
           if (isUsageError(error)) throw error;
@@ -176,111 +177,108 @@ export class RealNode {
       );
     };
     const answered = async () => {
-      await life.started;
-      return await poll(this.#timeoutsMs.start, look);
+      await incarnation.started;
+      return await poll(this.#timeoutsMs.start, check);
     };
     const outcome = await Promise.race([gone, answered()]);
-    if ((outcome === 'answered' || outcome === 'running') && this.#life === life) {
+    if ((outcome === 'answered' || outcome === 'running') && this.#current === incarnation) {
       this.#state = 'running';
-      return `runs (life ${this.#lives})${outcome === 'answered' ? ' and answers' : ''}`;
+      return `started (incarnation ${this.#incarnations})${outcome === 'answered' ? ' and responding' : ''}`;
     }
     let failed = this.#failed ?? 'it was shut down';
     if (outcome === null) {
-      failed = `it did not answer within ${this.#timeoutsMs.start / 1000} s (${why})`;
-      await this.#reportPause(life);
+      failed = `it did not respond within ${this.#timeoutsMs.start / 1000} s (${why})`;
+      await this.#reportPause(incarnation);
       // Kill it, so that no half-started node is left behind.
       await this.#kill();
     }
     throw new HarnessError(withLog(`${this.name} did not start: ${failed}`, this.#options.folder));
   }
 
-  /**
-   * Reports a node that was paused by somebody else. It cannot have been harness, which only stops nodes that have
-   * answered.
-   */
-  async #reportPause(life: Incarnation): Promise<void> {
+  /** Reports a starting node that was paused externally. The harness itself only pauses nodes that have responded. */
+  async #reportPause(incarnation: Incarnation): Promise<void> {
     const seen = await withTimeout(
       this.#timeoutsMs.change,
-      (async () => await life.observe())().catch(() => null),
+      (async () => await incarnation.observe())().catch(() => null),
     );
-    if (seen !== 'stopped' || this.#life !== life || this.#closed) return;
-    const how = 'was paused by somebody else, and not by harness';
+    if (seen !== 'stopped' || this.#current !== incarnation || this.#closed) return;
+    const how = 'was paused by something other than harness';
     this.#options.onExit({ code: null, how, ...interruption }, `${this.name} ${how}`);
   }
 
-  #exited(life: Incarnation, exit: Exit): void {
+  #exited(incarnation: Incarnation, exit: Exit): void {
     const { how, isExplained = false } = exit;
-    if (this.#life !== life) return;
-    this.#life = null;
+    if (this.#current !== incarnation) return;
+    this.#current = null;
     this.#state = 'absent';
-    // Killed and closed nodes are forgotten before they exit.
+    // The exit is unexpected, because `#kill` clears the incarnation before killing it.
     this.#failed = `it ${how}`;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
-    this.#note(this.#closed ? 'was killed with its cluster' : how, downText);
+    this.#log(this.#closed ? 'was killed with its cluster' : how, downText);
     if (!this.#closed) this.#options.onExit(exit, text);
   }
 
   async #kill(): Promise<string> {
-    const life = this.#life;
+    const incarnation = this.#current;
     this.#state = 'absent';
-    this.#life = null;
+    this.#current = null;
     const failed = this.#failed;
     this.#failed = null;
-    if (life !== null) {
-      this.#dying = life;
-      life.kill();
+    if (incarnation !== null) {
+      this.#dying = incarnation;
+      incarnation.kill();
     }
     return (
-      (await this.#bury(this.#timeoutsMs.change)) ??
-      (failed === null ? this.#options.launcher.absence : `was gone already (${failed})`)
+      (await this.#awaitGone(this.#timeoutsMs.change)) ??
+      (failed === null ? this.#options.launcher.absence : `had already exited (${failed})`)
     );
   }
 
-  /** Waits until a killed life is gone, and describes it. Null if there is none. */
-  async #bury(within: number): Promise<string | null> {
-    const life = this.#dying;
-    if (life === null) return null;
+  /** Waits until a killed incarnation is gone, and returns a description. Returns null if none was killed. */
+  async #awaitGone(within: number): Promise<string | null> {
+    const incarnation = this.#dying;
+    if (incarnation === null) return null;
     const deadline = performance.now() + within;
-    const exit = await withTimeout(within, life.exited);
+    const exit = await withTimeout(within, incarnation.exited);
     const gone = await poll(Math.max(0, deadline - performance.now()), async () =>
-      exit !== null && (await life.isGone()) ? true : null,
+      exit !== null && (await incarnation.isGone()) ? true : null,
     );
     if (gone === null) {
       // Kill it again for the next attempt: the first signal may have been lost.
-      life.kill();
-      throw new HarnessError(`${this.name} is still there ${within} ms after SIGKILL`);
+      incarnation.kill();
+      throw new HarnessError(`${this.name} still exists ${within} ms after SIGKILL`);
     }
     this.#dying = null;
-    this.#note('was killed', downText);
-    return life.killed;
+    this.#log('was killed', downText);
+    return incarnation.killed;
   }
 
   async #stop(): Promise<string> {
     this.#state = 'stopped';
-    const seen = (await this.#life?.stop(this.#timeoutsMs.change)) ?? null;
-    if (seen === null) throw new HarnessError(`${this.name} was not stopped within ${this.#timeoutsMs.change} ms`);
-    this.#note('was paused');
+    const seen = (await this.#current?.stop(this.#timeoutsMs.change)) ?? null;
+    if (seen === null) throw new HarnessError(`${this.name} did not pause within ${this.#timeoutsMs.change} ms`);
+    this.#log('was paused');
     return seen;
   }
 
   async #resume(): Promise<string> {
-    const life = this.#life;
+    const incarnation = this.#current;
     this.#state = 'changing';
-    const running = (await life?.resume(this.#timeoutsMs.change)) ?? null;
-    if (running !== null) this.#note('runs again');
+    const running = (await incarnation?.resume(this.#timeoutsMs.change)) ?? null;
+    if (running !== null) this.#log('runs again');
     let why = '';
     const answered = await poll(this.#timeoutsMs.change, () =>
-      this.#options.answers(this.#lives).then(
+      this.#options.responds(this.#incarnations).then(
         (answers) => ({ answers }),
         (error: unknown) => ((why = messageOf(error)), null),
       ),
     );
-    if (running === null || answered === null) throw new HarnessError(`${this.name} did not continue: ${why}`);
-    if (this.#life === life) this.#state = 'running';
-    return answered.answers ? 'runs again and answers' : 'runs again';
+    if (running === null || answered === null) throw new HarnessError(`${this.name} did not resume: ${why}`);
+    if (this.#current === incarnation) this.#state = 'running';
+    return answered.answers ? 'resumed and responding' : 'resumed';
   }
 
-  #note(...texts: readonly string[]): void {
-    noteInLog(this.#options.folder, this.#options.now(), this.name, ...texts);
+  #log(...texts: readonly string[]): void {
+    logEvents(this.#options.folder, this.#options.now(), this.name, ...texts);
   }
 }

@@ -10,7 +10,7 @@ import { ClientChannel } from './client-channel.ts';
 /** A connection from one client to one node. */
 export interface Channel {
   request(attempt: Attempt, body: RequestBody): void;
-  /** Nothing is received any more. */
+  /** Closes the channel. The receiver is not called afterwards. */
   close(): void;
 }
 
@@ -19,7 +19,7 @@ export interface ChannelEnds {
   readonly node: NodeId;
   readonly receiver: ClientReceiver;
   /**
-   * Must be called when the channel can no longer be used, before its open attempts are reported as undeliverable. Must
+   * Must be called when the channel becomes unusable, before its pending attempts are reported as undeliverable. Must
    * not be called while the channel is being opened.
    */
   readonly onClose: () => void;
@@ -27,14 +27,15 @@ export interface ChannelEnds {
 
 type OpenChannel = (ends: ChannelEnds) => Channel;
 
-/** Channels that use our own frame format. */
+/** Returns a factory for channels that use the harness's own frame format. */
 export const frameChannels =
   (addressOf: (node: NodeId) => Address): OpenChannel =>
   ({ client, node, receiver, onClose }) =>
     new ClientChannel(client, node, addressOf(node), receiver, onClose);
 
 /**
- * The clock of the control node and its connections to the nodes: one per client and node, opened when first needed.
+ * The control node's clock and its connections to the nodes. There is one connection per client and node, opened
+ * lazily.
  */
 export class RealWorld implements World {
   readonly #clock: Clock;

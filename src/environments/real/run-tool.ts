@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 
-/** Milliseconds. */
 const timeoutMs = 5_000;
 
 /** Runs a program and returns its standard output. Rejects with its standard error. */

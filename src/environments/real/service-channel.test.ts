@@ -11,7 +11,7 @@ import { serviceChannels } from './service-channel.ts';
 const [node] = nodeNames(1) as [ConnectionPlace['node']];
 const place = { options: { bug: null, values: { serializable: true } }, run: 'r1' };
 
-/** A channel to a service whose nth connection is the nth of these, and what its requests came to. */
+/** Returns a channel to a fake service that hands out these connections in order, and the outcomes of its requests. */
 function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
   const opened: ConnectionPlace[] = [];
   const closed: number[] = [];
@@ -41,14 +41,14 @@ function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
 const answers = { request: async (): Promise<ResponseBody> => ({ type: 'read_ok' }) };
 const silent = { request: () => new Promise<ResponseBody>(() => {}) };
 
-it('hands the options and the name of the run to whoever connects', async () => {
+it('passes the options and the run name to connect', async () => {
   const { channel, opened, seen } = channelTo(answers);
   channel.request(1, { type: 'read' });
   await expect.poll(() => seen).toEqual([[1, 'read_ok']]);
   expect(opened).toEqual([{ ...place, node }]);
 });
 
-it('does not use a connection again that has been silent for a second', async () => {
+it('does not reuse a connection that has been silent for a second', async () => {
   const { channel, opened, closed, seen } = channelTo(silent, answers);
   channel.request(1, { type: 'read' });
   const begun = performance.now();
@@ -65,22 +65,22 @@ it('replaces a connection that failed between two requests', async () => {
   expect(opened).toHaveLength(2);
 });
 
-it('leaves turns to timers while a client answers from memory', async () => {
-  const most = 100_000;
+it('does not starve timers while a client responds from memory', async () => {
+  const max = 100_000;
   let count = 0;
   let fired = false;
   const busy = async (): Promise<ResponseBody> => {
-    if (!fired && ++count < most) channel.request(count, { type: 'read' });
+    if (!fired && ++count < max) channel.request(count, { type: 'read' });
     return { type: 'read_ok' };
   };
   const { channel } = channelTo({ request: busy });
   setTimeout(() => (fired = true));
   channel.request(0, { type: 'read' });
   await expect.poll(() => fired).toBe(true);
-  expect(count).toBeLessThan(most);
+  expect(count).toBeLessThan(max);
 });
 
-it('leaves an operation open whose connection failed after the request was sent', async () => {
+it('reports an unknown outcome if the connection fails after the request was sent', async () => {
   const failing = {
     request: async (): Promise<ResponseBody> => {
       throw new Error('reset');
@@ -91,7 +91,7 @@ it('leaves an operation open whose connection failed after the request was sent'
   await expect.poll(() => seen).toEqual([[1, 'after', 'reset']]);
 });
 
-it('knows that a request was not sent when there is no connection', async () => {
+it('reports that a request was not sent if connecting fails', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -108,7 +108,7 @@ it('knows that a request was not sent when there is no connection', async () => 
   await expect.poll(() => seen).toEqual(['before']);
 });
 
-it('names the node that has answered, if the client was led there', async () => {
+it('names the responding node if the client was redirected', async () => {
   const system = {
     connect: async () => answers,
     answeredBy: () => ({ host: 'n2', port: 1 }),

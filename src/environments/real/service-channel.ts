@@ -1,7 +1,7 @@
 /**
- * The connection from one client to one node of a service. A request was definitely not sent if its connection could
- * not be opened; any later failure leaves the outcome unknown. Control requests of harness are answered here, because a
- * service has no host that could do it.
+ * A connection from one client to one node of a service. If the connection cannot be opened, the request was definitely
+ * not sent; any later failure leaves its outcome unknown. Control requests are handled here, because a service has no
+ * host that could handle them.
  */
 import { setImmediate } from 'node:timers/promises';
 import { type UsageError, isUsageError, messageOf } from '../../core/errors.ts';
@@ -25,38 +25,38 @@ import { withTimeout } from './waiting.ts';
 
 /** Timeout for connecting, in milliseconds. */
 const connectTimeout = 1_000;
-/** Milliseconds after which a connection that owes harness itself an answer is not used for another question. */
-const answerTimeout = 1_000;
+/** A control request opens a new connection if an earlier request has been pending for this many milliseconds. */
+const responseTimeout = 1_000;
 
 export const serviceChannels =
   (
     system: ServiceSystem,
     addressOf: (node: NodeId) => Address,
-    /** Called for each connection, because the addresses are only known when the nodes have their network. */
+    /** Called for each connection, because addresses are only known once the nodes' networks exist. */
     place: () => Omit<ConnectionPlace, 'node'>,
-    /** Called when the client of the system cannot work until the user corrects something. */
-    misused: (error: UsageError) => void = () => {},
-    /** Those that may answer instead of the one that is asked. */
+    /** Called when the system's client throws an error that the user must fix. */
+    onUsageError: (error: UsageError) => void = () => {},
+    /** The nodes that may respond in place of the requested one. */
     nodes: readonly NodeId[] = [],
   ) =>
   (ends: ChannelEnds): Channel =>
-    new ServiceChannel(system, addressOf, () => ({ ...place(), node: ends.node }), { ...ends, misused, nodes });
+    new ServiceChannel(system, addressOf, () => ({ ...place(), node: ends.node }), { ...ends, onUsageError, nodes });
 
 interface ServiceEnds extends ChannelEnds {
-  readonly misused: (error: UsageError) => void;
+  readonly onUsageError: (error: UsageError) => void;
   readonly nodes: readonly NodeId[];
 }
 
 class ServiceChannel implements Channel {
   readonly #system: ServiceSystem;
-  /** Only known after the node has started. */
+  /** A function, because a node's address is only known after it has started. */
   readonly #address: (node: NodeId) => Address;
   readonly #place: () => ConnectionPlace;
   readonly #ends: ServiceEnds;
-  /** Null: the next request opens one. */
+  /** If null, the next request opens a connection. */
   #connection: Promise<ServiceConnection> | null = null;
   /** The start times of the unanswered requests on the connection. */
-  #unanswered = new Set<{ readonly since: number }>();
+  #pending = new Set<{ readonly since: number }>();
   #closed = false;
 
   constructor(
@@ -82,13 +82,13 @@ class ServiceChannel implements Channel {
 
   async #ask(attempt: Attempt, body: RequestBody): Promise<void> {
     const { receiver } = this.#ends;
-    // Clients that answer from memory, one call after the other, would leave no turn to timers and signals.
+    // Yield to the event loop. Otherwise a client that responds from memory would starve timers and signals.
     await setImmediate();
     if (this.#closed) return;
-    const allowed = body.type.startsWith('harness/') ? answerTimeout : 0;
+    const allowed = body.type.startsWith('harness/') ? responseTimeout : 0;
     let opened = this.#usable(allowed);
     const request = { since: performance.now() };
-    const unanswered = this.#unanswered.add(request);
+    const pending = this.#pending.add(request);
     let isSent = false;
     try {
       let connection = await opened;
@@ -100,21 +100,22 @@ class ServiceChannel implements Channel {
       const answer = await this.#answer(connection, body);
       if (!this.#closed) receiver.reply(attempt, answer);
     } catch (error) {
-      if (isUsageError(error)) this.#ends.misused(error);
+      if (isUsageError(error)) this.#ends.onUsageError(error);
       // A connection that has failed once is not used again.
       this.#drop(opened);
       if (!this.#closed) receiver.undeliverable(attempt, isSent ? 'after' : 'before', messageOf(error));
     } finally {
-      unanswered.delete(request);
+      pending.delete(request);
     }
   }
 
   /**
-   * Returns the connection, or a new one if it has failed or owes an answer for longer than `allowed`. Clients have one
-   * operation at a time, so for them every missing answer is late, and could be taken for that of the next operation.
+   * Returns the current connection, or a new one if it failed or a request has been pending for longer than `allowed`.
+   * A client runs one operation at a time, so any pending response is late and could be mistaken for the response to
+   * the next operation.
    */
   #usable(allowed: number): Promise<ServiceConnection> {
-    const [oldest] = this.#unanswered;
+    const [oldest] = this.#pending;
     if (oldest !== undefined && performance.now() - oldest.since > allowed) this.#drop(this.#connection);
     return (this.#connection ??= this.#connect());
   }
@@ -122,7 +123,7 @@ class ServiceChannel implements Channel {
   #drop(dropped: Promise<ServiceConnection> | null): void {
     if (this.#connection === dropped) {
       this.#connection = null;
-      this.#unanswered = new Set();
+      this.#pending = new Set();
     }
     dropped?.then((connection) => connection.close()).catch(() => null);
   }
@@ -135,13 +136,13 @@ class ServiceChannel implements Channel {
     // Close a connection that opens too late.
     dialled.then(
       (late) => late.close(),
-      (error: unknown) => isUsageError(error) && this.#ends.misused(error),
+      (error: unknown) => isUsageError(error) && this.#ends.onUsageError(error),
     );
-    throw new Error(`no connection within ${connectTimeout} ms`);
+    throw new Error(`connecting timed out after ${connectTimeout} ms`);
   }
 
-  /** Adds the name of the node that has answered, if the client says so. */
-  #signed(answer: ResponseBody, connection: ServiceConnection, { type }: RequestBody): ResponseBody {
+  /** Adds the name of the responding node if the client reports it. */
+  #withResponder(answer: ResponseBody, connection: ServiceConnection, { type }: RequestBody): ResponseBody {
     const named = this.#system.answeredBy?.(connection, type);
     if (named === undefined) return answer;
     const from = translateAddress(this.#place(), named);
@@ -153,7 +154,7 @@ class ServiceChannel implements Channel {
   }
 
   async #answer(connection: ServiceConnection, body: RequestBody): Promise<ResponseBody> {
-    if (!body.type.startsWith('harness/')) return this.#signed(await connection.request(body), connection, body);
+    if (!body.type.startsWith('harness/')) return this.#withResponder(await connection.request(body), connection, body);
     if (body.type === 'harness/ready' && (await this.#system.isReady?.(connection)) === false)
       return errorBody(codes.temporarilyUnavailable, 'it is not ready');
     if (body.type === 'harness/set-up') {
@@ -178,11 +179,11 @@ class ServiceChannel implements Channel {
       await membership.setMembers(connection, nodes, body['all'] as unknown as readonly ServiceNode[]);
       return { type: 'harness/set-members_ok' };
     }
-    return errorBody(codes.notSupported, `${this.#system.name} does not answer ${body.type}`);
+    return errorBody(codes.notSupported, `${this.#system.name} does not support ${body.type}`);
   }
 }
 
 export function requireTcp(address: Address): Address & { readonly kind: 'tcp' } {
   if (address.kind === 'tcp') return address;
-  throw new Error('a service is reached by TCP');
+  throw new Error('a service must have a TCP address');
 }

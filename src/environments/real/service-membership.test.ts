@@ -8,8 +8,11 @@ import { ServiceMembership } from './service-membership.ts';
 const names = nodeNames(3);
 const [, n2, n3] = names as [NodeId, NodeId, NodeId];
 
-/** Three nodes that agree on their members. `refuses`: how many changes fail first. `exits`: how often n3 ends while it joins. */
-function stage({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
+/**
+ * Sets up three nodes that agree on their members. The first `refuses` changes fail, and n3 exits `exits` times while
+ * it rejoins.
+ */
+function setUp({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
   const running = new Set<NodeId>(names);
   const log: string[] = [];
   const roster = new Roster(names);
@@ -55,8 +58,8 @@ function stage({ refuses = 0, exits = 0, timeoutMs = 5_000 } = {}) {
 
 const without = (node: NodeId): MembershipFault => ({ kind: 'membership', node });
 
-it('stops a node that the others have removed, and starts it without data when they have added it', async () => {
-  const { ask, log, roster } = stage();
+it('stops a node once it is removed, and restarts it without data once it is added back', async () => {
+  const { ask, log, roster } = setUp();
   const fault = without(n3);
   expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
@@ -82,8 +85,8 @@ it('stops a node that the others have removed, and starts it without data when t
   `);
 });
 
-it('starts a node again that gives up while it joins, which is not held against the store', async () => {
-  const { ask, log, membership } = stage({ exits: 1 });
+it('restarts a node that exits while rejoining, without counting the exit against the store', async () => {
+  const { ask, log, membership } = setUp({ exits: 1 });
   const fault = without(n3);
   await ask('inject', fault);
   expect(membership.mayExit(n3)).toBe(true);
@@ -92,8 +95,8 @@ it('starts a node again that gives up while it joins, which is not held against 
   expect(membership.mayExit(n3)).toBe(false);
 });
 
-it('removes a node before it takes its data, if nobody had removed it in time', async () => {
-  const { ask, log, membership } = stage({ refuses: 2, timeoutMs: 100 });
+it('completes a removal that timed out before discarding the data of the node', async () => {
+  const { ask, log, membership } = setUp({ refuses: 2, timeoutMs: 100 });
   const fault = without(n3);
   expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
@@ -114,8 +117,8 @@ it('removes a node before it takes its data, if nobody had removed it in time', 
   `);
 });
 
-it('removes nobody else before a node is back', async () => {
-  const { ask } = stage();
+it('removes no other node until the first has rejoined', async () => {
+  const { ask } = setUp();
   await ask('inject', without(n3));
   const second = without(n2);
   expect(await ask('inject', second)).toMatchInlineSnapshot(`

@@ -1,7 +1,7 @@
 /**
- * Takes a node of a service out of its cluster, and in again, as operators replace a machine: the others are asked to remove
- * it, its program is stopped, and it comes back with an empty folder. The proof is what one of the others reports. There is
- * one change at a time.
+ * Removes a service node from its cluster and adds it back, the way an operator replaces a machine. The other nodes are
+ * asked to remove it, its program is stopped, and it rejoins with an empty data folder. A change is confirmed by the
+ * members that another node reports. Only one change runs at a time.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
@@ -16,7 +16,7 @@ import type { RealNode } from './real-node.ts';
 import type { Roster } from './roster.ts';
 
 export interface ServiceMembers {
-  /** All nodes, as they reach each other. */
+  /** Returns all nodes, with the addresses at which they reach each other. */
   all(): readonly ServiceNode[];
   readonly roster: Pick<Roster, 'renew'>;
 }
@@ -25,18 +25,18 @@ export interface ServiceMembershipParts {
   readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'settle' | 'isAlive'>>;
   readonly control: Pick<Control, 'members' | 'setMembers'>;
   readonly members: ServiceMembers;
-  /** Milliseconds until a change must be proven. */
+  /** The deadline for confirming a change. */
   readonly timeoutMs?: number;
 }
 
-/** The fault that has begun last, until the node is back. */
+/** The current membership fault, from its injection until the node has rejoined. */
 interface Change {
   readonly fault: MembershipFault;
-  /** `leaving`: the others may not have removed the node yet, so it runs on. */
+  /** While `leaving`, the node keeps running, because the others may not have removed it yet. */
   stage: 'leaving' | 'out' | 'joining';
 }
 
-/** Other faults may prevent a majority for a while. The schedule waits a little longer. */
+/** Other faults may prevent a quorum for a while. The fault scheduler waits slightly longer than this. */
 const defaultTimeoutMs = 20_000;
 /** Milliseconds between two attempts. */
 const retryEvery = 200;
@@ -48,7 +48,7 @@ export class ServiceMembership implements MembershipFaults {
   readonly #timeoutMs: number;
   #change: Change | null = null;
   /** Why the last attempt failed. */
-  #why: string | null = null;
+  #lastError: string | null = null;
   #isClosed = false;
 
   constructor(parts: ServiceMembershipParts) {
@@ -60,13 +60,13 @@ export class ServiceMembership implements MembershipFaults {
     return this.#change?.stage === 'out' && this.#change.fault.node === node;
   }
 
-  /** A node may stop by itself when it learns that it was removed, or while nobody lets it in. */
+  /** A node may exit when it learns that it was removed, or while it cannot rejoin. */
   mayExit(node: NodeId): boolean {
     return this.#change?.fault.node === node;
   }
 
   inject(fault: MembershipFault, done: Done<string>): void {
-    if (this.#change !== null) return done(failure(`${this.#change.fault.node} has not joined the cluster again yet`));
+    if (this.#change !== null) return done(failure(`${this.#change.fault.node} has not rejoined the cluster yet`));
     const change: Change = { fault, stage: 'leaving' };
     this.#change = change;
     const until = performance.now() + this.#timeoutMs;
@@ -76,7 +76,7 @@ export class ServiceMembership implements MembershipFaults {
     );
   }
 
-  /** If the node cannot join in time, it goes on trying after the answer, because the cluster may need it. */
+  /** If the node does not rejoin in time, reports an error but keeps trying, because the cluster may need the node. */
   heal(fault: MembershipFault, done: Done<string>): void {
     const change = this.#change;
     if (change?.fault !== fault) return done(success('nothing was changed'));
@@ -88,16 +88,16 @@ export class ServiceMembership implements MembershipFaults {
   }
 
   #answer(change: Promise<Result<string>>, done: Done<string>): void {
-    this.#why = null;
+    this.#lastError = null;
     reportWithTimeout(change, this.#timeoutMs, (answer) => {
-      const why = answer.ok || answer.error === this.#why ? null : this.#why;
+      const why = answer.ok || answer.error === this.#lastError ? null : this.#lastError;
       done(answer.ok || why === null ? answer : failure(`${answer.error}: ${why}`));
     });
   }
 
-  async #remove(change: Change, isOver: () => boolean): Promise<Result<string>> {
+  async #remove(change: Change, isExpired: () => boolean): Promise<Result<string>> {
     const { node } = change.fault;
-    const removed = await this.#agree(change, false, isOver);
+    const removed = await this.#changeMembers(change, false, isExpired);
     if (!removed.ok) return removed;
     change.stage = 'out';
     return success(`${removed.value}; ${node}: ${await this.#settle(node)}`);
@@ -106,40 +106,44 @@ export class ServiceMembership implements MembershipFaults {
   async #add(change: Change): Promise<Result<string>> {
     const { node } = change.fault;
     const { members } = this.#parts;
-    // Only a node that was surely removed may begin without its data.
+    // A node may only restart without its data once its removal is confirmed.
     if (change.stage === 'leaving') await this.#remove(change, never);
     members.roster.renew(
       node,
       members.all().map(({ name }) => name),
     );
-    const added = await this.#agree(change, true, never);
-    const joined = await this.#until(never, async () => {
+    const added = await this.#changeMembers(change, true, never);
+    const joined = await this.#retry(never, async () => {
       if (this.#parts.nodes.get(node)?.isAlive !== true) await this.#restart(change);
       const shown = await this.#parts.control.members(node, members.all());
-      if (!shown.includes(node)) throw new Error(`${node} shows only ${shown.join(' ')}`);
-      return `${node} began again without data, and shows itself among them`;
+      if (!shown.includes(node)) throw new Error(`${node} reports only the members ${shown.join(' ')}`);
+      return `${node} rejoined without data and lists itself as a member`;
     });
     if (!added.ok || !joined.ok) return joined;
     this.#change = null;
     return success(`${added.value}; ${joined.value}`);
   }
 
-  /** Asks the other nodes, one after the other, until one of them shows the change. */
-  async #agree({ fault: { node } }: Change, isMember: boolean, isOver: () => boolean): Promise<Result<string>> {
+  /** Sends the change to the other nodes in turn, until one of them reports the new members. */
+  async #changeMembers(
+    { fault: { node } }: Change,
+    isMember: boolean,
+    isExpired: () => boolean,
+  ): Promise<Result<string>> {
     const { control, members } = this.#parts;
     const all = members.all();
     const others = all.filter(({ name }) => name !== node);
     let turn = 0;
-    return await this.#until(isOver, async () => {
+    return await this.#retry(isExpired, async () => {
       const asked = others[turn++ % others.length]?.name ?? node;
       await control.setMembers(asked, isMember ? all : others, all);
       const shown = await control.members(asked, all);
-      if (shown.includes(node) !== isMember) throw new Error(`${asked} still shows the members ${shown.join(' ')}`);
-      return `${asked} shows the members ${shown.join(' ')}`;
+      if (shown.includes(node) !== isMember) throw new Error(`${asked} still reports members ${shown.join(' ')}`);
+      return `${asked} reports members ${shown.join(' ')}`;
     });
   }
 
-  /** A node that has exited is started again only after it was declared down. */
+  /** Marks the node as down first, because a node that exited unexpectedly cannot be restarted otherwise. */
   async #restart(change: Change): Promise<void> {
     change.stage = 'out';
     await this.#settle(change.fault.node);
@@ -151,15 +155,15 @@ export class ServiceMembership implements MembershipFaults {
     return (await this.#parts.nodes.get(node)?.settle()) ?? '';
   }
 
-  async #until(isOver: () => boolean, attempt: () => Promise<string>): Promise<Result<string>> {
-    while (!this.#isClosed && !isOver()) {
+  async #retry(isExpired: () => boolean, attempt: () => Promise<string>): Promise<Result<string>> {
+    while (!this.#isClosed && !isExpired()) {
       try {
         return success(await attempt());
       } catch (error) {
-        this.#why = messageOf(error);
+        this.#lastError = messageOf(error);
         await sleep(retryEvery);
       }
     }
-    return failure(this.#why ?? 'the cluster was shut down');
+    return failure(this.#lastError ?? 'the cluster was shut down');
   }
 }

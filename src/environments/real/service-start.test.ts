@@ -1,11 +1,11 @@
 import { expect, it, vi } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
-import { versionOf } from './service-start.ts';
+import { queryVersion } from './service-start.ts';
 
 const system = { version: async () => '' } as unknown as ServiceSystem;
 const { signal } = new AbortController();
-const warnings = ['The function version of the store failed on n2: no answer.'];
+const warnings = ["The store's version function failed on n2: no answer."];
 
 it.each([
   [
@@ -17,18 +17,21 @@ it.each([
     { version: '1.0, 1.1', warnings: [] },
   ],
   [{ n1: '1.0' }, { version: '1.0, unknown', warnings }],
-])('names the versions of all nodes: %j', async (answers: { readonly [node: string]: string }, expected) => {
+])('reports the versions of all nodes: %j', async (answers: { readonly [node: string]: string }, expected) => {
   const version = async (node: string) => answers[node] ?? (await Promise.reject<string>(new Error('no answer')));
-  expect(await versionOf(system, { version }, nodeNames(2), signal)).toEqual(expected);
+  expect(await queryVersion(system, { version }, nodeNames(2), signal)).toEqual(expected);
 });
 
-it('does not ask again after an interruption', async () => {
+it('does not retry after an interruption', async () => {
   const version = vi.fn<() => Promise<string>>().mockRejectedValue(new Error('no answer'));
-  await versionOf(system, { version }, nodeNames(1), AbortSignal.abort());
+  await queryVersion(system, { version }, nodeNames(1), AbortSignal.abort());
   expect(version).toHaveBeenCalledOnce();
 });
 
-it('has no version for a store that cannot tell', async () => {
+it('reports no version for a store without a version function', async () => {
   const control = { version: async () => '1.0' };
-  expect(await versionOf({} as ServiceSystem, control, nodeNames(1), signal)).toEqual({ version: null, warnings: [] });
+  expect(await queryVersion({} as ServiceSystem, control, nodeNames(1), signal)).toEqual({
+    version: null,
+    warnings: [],
+  });
 });

@@ -1,7 +1,7 @@
 import { HarnessError, clauseOf, messageOf } from '../../core/errors.ts';
 import type { RealCluster } from './real-cluster.ts';
 
-/** Creates a cluster with `make` and starts it. Closes it again if that fails or is aborted. */
+/** Creates a cluster with `make` and starts it. Disposes of it if the start fails or is aborted. */
 export async function startCluster<C extends RealCluster>(make: () => C, signal: AbortSignal): Promise<C> {
   signal.throwIfAborted();
   const cluster = make();
@@ -14,7 +14,7 @@ export async function startCluster<C extends RealCluster>(make: () => C, signal:
   } catch (error) {
     const left = await cluster[Symbol.asyncDispose]().then(() => null, messageOf);
     if (signal.aborted) throw signal.reason;
-    // What cannot be cleaned up is often only a consequence, and must not hide why the cluster did not start.
+    // A cleanup failure is often just a consequence, and must not hide why the cluster did not start.
     if (left !== null && error instanceof HarnessError)
       throw new HarnessError(`${clauseOf(error)}. ${left}`, { cause: error });
     throw error;

@@ -1,7 +1,7 @@
 /**
- * Finds an unused subnet for the network of a run. An engine only rejects subnets of its own networks. But a subnet to
- * which the host already has a route (a VPN, a virtual machine) would become unreachable for the host, so routes are
- * checked, too.
+ * Finds an unused subnet for a run's network. A container engine only rejects subnets that overlap its own networks.
+ * The host's routes are checked too, because reusing a routed subnet (of a VPN or a virtual machine, say) would make it
+ * unreachable from the host.
  */
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
@@ -12,11 +12,11 @@ export interface AddressRange {
   readonly last: number;
 }
 
-/** Private space (RFC 1918) far from Docker's own pools, and the space for benchmarks (RFC 2544) if all of that is taken. */
+/** Private ranges (RFC 1918) far from Docker's own pools, with the benchmarking range (RFC 2544) as a last resort. */
 const pools = ['10.213.0.0/16', '10.77.0.0/16', '172.30.0.0/16', '192.168.192.0/18', '198.18.0.0/15'];
 const subnetSize = 256;
 
-/** `10.0.0.0/8`, or null for anything else than IPv4. A single address is a range of one. */
+/** Parses a range such as `10.0.0.0/8`, or a single address. Returns null for anything but IPv4. */
 export function parseRange(cidr: string): AddressRange | null {
   const match = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?:\/(\d{1,2}))?$/.exec(cidr);
   if (match === null) return null;
@@ -30,15 +30,15 @@ export const formatAddress = (address: number): string =>
   [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 
 /**
- * Every free subnet of 256 addresses. `where`, from 0 to 1, is the relative starting point. If it is random, two runs
- * that start at the same time rarely choose the same subnet.
+ * Yields every free subnet of 256 addresses. `where`, from 0 to 1, is the starting point within each pool. A random
+ * value makes it unlikely that concurrent runs choose the same subnet.
  */
 export function* freeSubnets(taken: readonly AddressRange[], where: number): Generator<AddressRange> {
   const candidates = pools.flatMap((pool) => {
     const { first, last } = parseRange(pool) as AddressRange;
     const all = Array.from({ length: (last + 1 - first) / subnetSize }, (_, index) => first + index * subnetSize);
-    const begin = Math.floor(where * all.length);
-    return [...all.slice(begin), ...all.slice(0, begin)];
+    const start = Math.floor(where * all.length);
+    return [...all.slice(start), ...all.slice(0, start)];
   });
   for (const first of candidates) {
     const last = first + subnetSize - 1;
@@ -46,7 +46,7 @@ export function* freeSubnets(taken: readonly AddressRange[], where: number): Gen
   }
 }
 
-/** All networks of this machine and all its routes, except the default route. */
+/** Returns the ranges of all interfaces and routes of this machine, except the default route. */
 export function hostRanges(): readonly AddressRange[] {
   const own = Object.values(networkInterfaces())
     .flatMap((addresses) => addresses ?? [])
@@ -55,8 +55,8 @@ export function hostRanges(): readonly AddressRange[] {
 }
 
 /**
- * proc(5): destination and mask are little-endian hexadecimal numbers. On systems without /proc, only interfaces are
- * checked.
+ * Reads the routing table, in which destination and mask are little-endian hexadecimal numbers (see proc(5)). Returns
+ * no routes on systems without /proc.
  */
 function routes(): readonly (AddressRange | null)[] {
   let table: string;

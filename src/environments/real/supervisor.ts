@@ -2,20 +2,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { compiledPath } from './compiled-path.ts';
 
-/** Timeout for the exit of a supervisor, before it is killed. */
+/** How long to wait for a supervisor to exit before killing it. */
 const timeoutMs = 2_000;
 
 /** Limits restarts of a supervisor that keeps dying. */
-const mostRespawns = 100;
+const maxRespawns = 100;
 
 /**
- * Controls a supervisor: a process that outlives harness for a moment and removes what harness would leave behind.
- * Everything to be removed is registered by a message, one per line. If the supervisor dies, a new one is started.
+ * Controls a supervisor, a process that briefly outlives the harness and cleans up after it. Each resource to clean up
+ * is registered with a one-line message. If the supervisor dies, it is restarted.
  */
 export class Supervisor {
   readonly #program: string;
-  /** By name: the messages that have to be repeated to a new supervisor. */
-  readonly #left = new Map<string, object>();
+  /** The registered messages by name. They are resent to a restarted supervisor. */
+  readonly #registered = new Map<string, object>();
   #process: ReturnType<typeof spawn>;
   #spawned = 1;
   #closing = false;
@@ -31,17 +31,17 @@ export class Supervisor {
   }
 
   register(name: string, message: object): void {
-    this.#left.set(name, message);
+    this.#registered.set(name, message);
     this.#write(message);
   }
 
-  /** Must be called when the thing is gone and need not be removed any more. */
+  /** Unregisters a resource. Must be called once the resource is gone. */
   forget(name: string, message: object): void {
-    this.#left.delete(name);
+    this.#registered.delete(name);
     this.#write(message);
   }
 
-  /** Ends the supervisor by closing its input, as the death of harness would. */
+  /** Stops the supervisor by closing its input, as the death of the harness would. */
   async close(): Promise<void> {
     this.#closing = true;
     this.#process.stdin.end();
@@ -57,13 +57,13 @@ export class Supervisor {
 
   #spawn(): ReturnType<typeof spawn> {
     const child = spawn(this.#program);
-    // Messages to a process that has just died are repeated to the next one.
+    // Writes to a process that has just died may fail. The messages are resent to its successor.
     child.stdin.on('error', () => {});
     void child.then(() => {
-      if (this.#closing || this.#spawned >= mostRespawns) return;
+      if (this.#closing || this.#spawned >= maxRespawns) return;
       this.#spawned++;
       this.#process = this.#spawn();
-      for (const message of this.#left.values()) this.#write(message);
+      for (const message of this.#registered.values()) this.#write(message);
     });
     return child;
   }

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { MachineError, inTemporary, machineError } from '../../core/machine-error.ts';
 
-/** Makes a new folder in `parent`. Throws a MachineError with the fix if that is not possible. */
+/** Creates a new folder in `parent`. On failure, throws a MachineError that includes the fix. */
 export function makeTemporary(parent: string, prefix: string): string {
   try {
     return mkdtempSync(join(parent, prefix));
@@ -11,7 +11,7 @@ export function makeTemporary(parent: string, prefix: string): string {
   }
 }
 
-/** Explains an error in the temporary folder. Returns the error to throw. */
+/** Converts a file system error in the temporary folder to an error with advice, for the caller to throw. */
 export function temporaryError(error: unknown, parent: string): unknown {
   const code = error instanceof Error && 'code' in error ? error.code : '';
   if (code === 'ENOENT' || code === 'ENOTDIR')

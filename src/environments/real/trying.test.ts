@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { RealNetwork } from '../../runtimes/real/network.ts';
 import { answerPushes, dial, push } from './trying.ts';
 
-/** One that nobody listens on, as far as anybody can know. */
+/** Returns a port that was free a moment ago. */
 async function freePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -12,8 +12,8 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-describe('a connection that is only tried', () => {
-  it('is taken, or refused by somebody who is there', async () => {
+describe('dial', () => {
+  it('distinguishes an accepted connection from a refused one', async () => {
     const server = createServer((socket) => socket.destroy());
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
@@ -22,37 +22,37 @@ describe('a connection that is only tried', () => {
     expect(await dial('127.0.0.1', port, 5_000)).toBe('refused');
   });
 
-  it('is refused by nobody where no way leads: that is silence, and never proof of an open link', async () => {
-    // To this address no TCP connection can be made on any machine (RFC 1112, section 4: a group is no single host).
+  it('reports an unreachable address as silent rather than refused', async () => {
+    // TCP cannot connect to a multicast address on any machine (RFC 1112, section 4).
     expect(await dial('224.0.0.1', 7000, 5_000)).toBe('silent');
   });
 });
 
-describe('a volley', () => {
-  it('is answered once all of it has come, for a service that would not', async () => {
+describe('push', () => {
+  it('gets a pong from the stand-in server once all bytes have arrived', async () => {
     const port = await answerPushes('127.0.0.1');
     expect(await push({ host: '127.0.0.1', port, bytes: 200_000, within: 5_000 })).not.toBeNull();
-    const heard: string[] = [];
+    const received: string[] = [];
     const socket = connect({ host: '127.0.0.1', port, noDelay: true });
-    socket.on('data', (chunk: Buffer) => heard.push(String(chunk)));
+    socket.on('data', (chunk: Buffer) => received.push(String(chunk)));
     socket.write('\n\npin');
     socket.end('g\n');
     await new Promise((resolve) => socket.on('close', resolve));
-    expect(heard).toEqual(['pong\n']);
+    expect(received).toEqual(['pong\n']);
   });
 
-  it('is answered by a node, which is asked once, behind as many bytes as were wanted', async () => {
+  it('gets a pong from a node, and sends the requested number of bytes with a single ping', async () => {
     const port = await freePort();
     const peers = { kind: 'tcp', host: '127.0.0.1', port } as const;
     const network = new RealNetwork({ listen: { peers, clients: { ...peers, port: 0 } }, peers: new Map() });
     await network.listen({ receivePeer: () => {}, receiveClient: () => {} });
     expect(await push({ host: '127.0.0.1', port, bytes: 20_000, within: 5_000 })).not.toBeNull();
     network.close();
-    // A node may leave out answers for which there is no room.
-    const heard: Buffer[] = [];
+    // There must be only one ping, because a node drops pongs when its output buffer is full.
+    const received: Buffer[] = [];
     const server = createServer((socket) =>
       socket.on('data', (chunk) => {
-        heard.push(chunk);
+        received.push(chunk);
         if (String(chunk).includes('ping')) socket.write('pong\n');
       }),
     );
@@ -60,7 +60,7 @@ describe('a volley', () => {
     const { port: other } = server.address() as AddressInfo;
     expect(await push({ host: '127.0.0.1', port: other, bytes: 20_000, within: 5_000 })).not.toBeNull();
     server.close();
-    expect(Buffer.concat(heard)).toHaveLength(20_000);
-    expect(String(Buffer.concat(heard)).split('ping')).toHaveLength(2);
+    expect(Buffer.concat(received)).toHaveLength(20_000);
+    expect(String(Buffer.concat(received)).split('ping')).toHaveLength(2);
   });
 });

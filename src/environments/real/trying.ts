@@ -1,11 +1,11 @@
-/** Test connections, which show whether a link is open and how fast it is. */
+/** TCP probes that show whether a link is open and how fast it is. */
 import type { AddressInfo } from 'node:net';
 import { connect, createServer } from 'node:net';
 
-/** `refused`: the connection was refused, so both directions are open. `silent`: there was no answer. */
+/** `refused` shows that packets pass in both directions. `silent` means that nothing came back. */
 export type DialResult = 'connected' | 'refused' | 'silent';
 
-/** Milliseconds. */
+/** Attempts a connection, waiting up to `within` milliseconds. */
 export function dial(host: string, port: number, within: number): Promise<DialResult> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
@@ -16,7 +16,7 @@ export function dial(host: string, port: number, within: number): Promise<DialRe
     };
     const timer = setTimeout(() => finish('silent'), within);
     socket.on('connect', () => finish('connected'));
-    // A refusal proves that the host was reached. Other errors do not.
+    // A refusal shows that the host was reached. Other errors do not.
     socket.on('error', ({ code }: NodeJS.ErrnoException) =>
       finish(code === 'ECONNREFUSED' || code === 'ECONNRESET' ? 'refused' : 'silent'),
     );
@@ -27,24 +27,24 @@ export interface Push {
   readonly host: string;
   readonly port: number;
   readonly bytes: number;
-  /** Milliseconds. */
+  /** The timeout in milliseconds. */
   readonly within: number;
 }
 
-/** The ping of a link (runtimes/real/peer-link.ts), and the length of its answer. */
+/** The ping of a peer link (see runtimes/real/peer-link.ts). */
 const ping = 'ping\n';
 const answerBytes = 'pong\n'.length;
 
 /**
- * Sends this many bytes with a ping at the end. Returns the time from the first byte to the answer in milliseconds, or
- * null if there is no answer. The bytes before the ping are empty lines, which nodes ignore. Thousands of pings would
- * not work, because a node leaves some unanswered if its output buffer is full.
+ * Sends `bytes` bytes that end with a ping. Returns the milliseconds from the first byte to the pong, or null if none
+ * arrives. The padding consists of empty lines, which nodes ignore. Padding with pings would not work, because a node
+ * drops pongs when its output buffer is full.
  */
 export function push({ host, port, bytes, within }: Push): Promise<number | null> {
   return new Promise((resolve) => {
-    const volley = '\n'.repeat(Math.max(0, bytes - ping.length)) + ping;
-    let begun = 0;
-    let heard = 0;
+    const payload = '\n'.repeat(Math.max(0, bytes - ping.length)) + ping;
+    let startedAt = 0;
+    let received = 0;
     const socket = connect({ host, port, noDelay: true });
     const finish = (took: number | null): void => {
       clearTimeout(timer);
@@ -53,12 +53,12 @@ export function push({ host, port, bytes, within }: Push): Promise<number | null
     };
     const timer = setTimeout(() => finish(null), within);
     socket.on('connect', () => {
-      begun = performance.now();
-      socket.write(volley);
+      startedAt = performance.now();
+      socket.write(payload);
     });
     socket.on('data', (chunk: Buffer) => {
-      heard += chunk.length;
-      if (heard >= answerBytes) finish(performance.now() - begun);
+      received += chunk.length;
+      if (received >= answerBytes) finish(performance.now() - startedAt);
     });
     socket.on('error', () => finish(null));
     socket.on('close', () => finish(null));
@@ -66,8 +66,8 @@ export function push({ host, port, bytes, within }: Push): Promise<number | null
 }
 
 /**
- * Answers pushes as our nodes do, for services, which speak another language. Resolves to its port, any free one. Ends
- * with the process.
+ * Starts a server that responds to `push` as a built-in node does. It stands in for services, which do not speak that
+ * protocol. Resolves to the server's port, which is any free one. The server runs until the process exits.
  */
 export function answerPushes(host: string): Promise<number> {
   return new Promise((resolve, reject) => {

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Milliseconds between two calls of `look`. */
-const lookEvery = 10;
+/** Milliseconds between two calls of `check`. */
+const pollIntervalMs = 10;
 
-/** Calls `look` repeatedly until its result is not null. Returns null after `within` milliseconds. */
-export async function poll<T>(within: number, look: () => T | null | Promise<T | null>): Promise<T | null> {
+/** Calls `check` repeatedly until its result is not null. Returns null after `within` milliseconds. */
+export async function poll<T>(within: number, check: () => T | null | Promise<T | null>): Promise<T | null> {
   const deadline = performance.now() + within;
   for (;;) {
-    const seen = await look();
+    const seen = await check();
     if (seen !== null || performance.now() >= deadline) return seen;
-    await sleep(lookEvery);
+    await sleep(pollIntervalMs);
   }
 }
 

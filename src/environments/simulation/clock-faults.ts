@@ -1,35 +1,36 @@
 /**
- * Steps and drift of the nodes' clocks. The proof compares them with the control clock before, during and after the
- * fault. The clocks belong to the machine and not to the process, so they can be read while the node is down or paused.
+ * Clock steps and drift. A fault is confirmed by comparing the node's clocks with the control clock before, during and
+ * after it. Clocks belong to the machine rather than the process, so they can be read while the node is down or paused.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Cancel, Duration, Instant } from '../../core/time.ts';
 import { milliseconds, nanoseconds } from '../../core/time.ts';
 import type { SimulatedClocks } from '../../runtimes/simulated/clocks.ts';
+import { formatElapsed } from '../faults.ts';
 import type { Result, ClockSkew, Done, Fault, FaultId } from '../faults.ts';
-import { type FaultHandler, gather, nodeOf, type SimulatedParts } from './parts.ts';
+import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';
 
 type ClockFault = Extract<Fault, { kind: 'clock' }>;
-/** Both step the clock repeatedly: back and forth, or always back. */
+/** A skew that steps the clock repeatedly: back and forth, or always back. */
 type Strobe = Extract<ClockSkew, { type: 'strobe' | 'rewind' }>;
 
 /** Delay between a step and its verification. */
-const moment = milliseconds(10);
+const verifyDelay = milliseconds(10);
 /** The time over which drift is measured. */
-const span = milliseconds(250);
-/** A measurement is repeated if another fault changes the rate or the node starts meanwhile. */
-const mostMeasurements = 20;
+const measureTime = milliseconds(250);
+/** A measurement is repeated if the node restarts or another fault changes the rate during it. */
+const maxMeasurements = 20;
 
 interface ActiveStrobe {
-  /** The offset of the wall clock before the strobe, without bumps, and the time when the strobe began. */
-  readonly home: number;
+  /** The wall clock's offset before the strobe, excluding bumps. */
+  readonly baseOffset: number;
   readonly since: Instant;
-  /** Ends it and puts the wall clock back. */
+  /** Stops the strobe and restores the wall clock. */
   readonly stop: () => void;
 }
 
-/** An upper limit for the drift of nodes, as a fraction. */
-const mostDrift = 0.2;
+/** An upper bound on a node's drift, as a fraction. */
+const maxDrift = 0.2;
 
 interface Reading {
   readonly wall: Instant;
@@ -41,10 +42,10 @@ interface Reading {
 
 export class ClockFaults implements FaultHandler<ClockFault> {
   readonly #parts: SimulatedParts;
-  /** By node: the rates of its active drifts, which multiply. */
+  /** The rates of each node's active drifts. Overlapping drifts multiply. */
   readonly #drifts = new Map<NodeId, Map<FaultId, number>>();
   readonly #strobes = new Map<string, ActiveStrobe>();
-  /** By node: the sum of all bumps, which the proof of a strobe has to ignore. */
+  /** The sum of each node's bumps, which the check of a strobe must ignore. */
   readonly #bumps = new Map<NodeId, number>();
 
   constructor(parts: SimulatedParts) {
@@ -52,9 +53,9 @@ export class ClockFaults implements FaultHandler<ClockFault> {
   }
 
   inject(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
-    const why = refusal(skew);
+    const why = validateSkew(skew);
     if (why !== null) return done({ ok: false, error: why });
-    const one = gather(nodes.length, done);
+    const one = collectResults(nodes.length, done);
     for (const node of nodes) {
       if (skew.type === 'bump') this.#step(node, skew.by, one);
       else if (skew.type === 'strobe' || skew.type === 'rewind') this.#strobe(id, node, skew, one);
@@ -63,17 +64,17 @@ export class ClockFaults implements FaultHandler<ClockFault> {
   }
 
   heal(id: FaultId, { nodes, skew }: ClockFault, done: Done<string>): void {
-    if (refusal(skew) !== null) return done({ ok: true, value: 'nothing was changed' });
-    const one = gather(nodes.length, done);
+    if (validateSkew(skew) !== null) return done({ ok: true, value: 'nothing was changed' });
+    const one = collectResults(nodes.length, done);
     for (const node of nodes) {
-      if (skew.type === 'bump') this.#step(node, back(skew.by), one);
-      else if (skew.type === 'strobe' || skew.type === 'rewind') this.#still(id, node, skew, one);
+      if (skew.type === 'bump') this.#step(node, negate(skew.by), one);
+      else if (skew.type === 'strobe' || skew.type === 'rewind') this.#stopStrobe(id, node, skew, one);
       else this.#drift(id, node, null, one);
     }
   }
 
   #clocks(node: NodeId): SimulatedClocks {
-    return nodeOf(this.#parts, node).clocks;
+    return getNode(this.#parts, node).clocks;
   }
 
   #step(node: NodeId, by: Duration, done: Done<string>): void {
@@ -81,68 +82,73 @@ export class ClockFaults implements FaultHandler<ClockFault> {
     const before = clocks.ahead();
     clocks.step(by);
     this.#bumps.set(node, (this.#bumps.get(node) ?? 0) + by);
-    this.#parts.timeline.after(moment, () => {
+    this.#parts.timeline.after(verifyDelay, () => {
       const now = clocks.ahead();
-      done(stepped(now - before, by, `${node}'s wall clock is ${position(now)} (before: ${position(before)})`));
+      done(
+        checkStep(now - before, by, `${node}'s wall clock is ${formatOffset(now)} (before: ${formatOffset(before)})`),
+      );
     });
   }
 
-  /** Steps the clock repeatedly. The proof reads it in the middle of three periods. */
+  /** Steps the clock repeatedly, and confirms it by reading the clock in the middle of three periods. */
   #strobe(id: FaultId, node: NodeId, { type, by, period }: Strobe, done: Done<string>): void {
     const { timeline } = this.#parts;
     const clocks = this.#clocks(node);
     const seen: number[] = [clocks.ahead()];
-    let away = nanoseconds(0);
+    let displacement = nanoseconds(0);
     let next: Cancel | null = null;
     const toggle = (): void => {
-      const step = type === 'rewind' || away !== 0 ? back(by) : by;
+      const step = type === 'rewind' || displacement !== 0 ? negate(by) : by;
       clocks.step(step);
-      away = nanoseconds(away + step);
+      displacement = nanoseconds(displacement + step);
       next = timeline.after(period, toggle);
     };
-    const [home, since] = [this.#aheadWithoutBumps(node), timeline.now()];
+    const [baseOffset, since] = [this.#aheadWithoutBumps(node), timeline.now()];
     toggle();
     const stop = (): void => {
       next?.();
-      if (away !== 0) clocks.step(back(away));
+      if (displacement !== 0) clocks.step(negate(displacement));
     };
-    this.#strobes.set(`${id} ${node}`, { home, since, stop });
-    const look = (left: number): void => {
+    this.#strobes.set(`${id} ${node}`, { baseOffset, since, stop });
+    const sample = (left: number): void => {
       seen.push(clocks.ahead());
-      if (left > 0) return void timeline.after(period, () => look(left - 1));
+      if (left > 0) return void timeline.after(period, () => sample(left - 1));
       const steps = seen.slice(1).map((at, index) => at - (seen[index] ?? 0));
-      const wanted = (index: number): Duration => (type === 'strobe' && index % 2 === 0 ? by : back(by));
+      const wanted = (index: number): Duration => (type === 'strobe' && index % 2 === 0 ? by : negate(by));
       const wrong = steps.findIndex((step, index) => !isAbout(step, wanted(index)));
       const [first = 0, second = 0] = seen;
-      const [how, both] = type === 'strobe' ? ['to and fro', 'between'] : ['back again and again', 'as from'];
-      const [and, places] = [type === 'strobe' ? 'and' : 'to', seen.map(position).join(', then ')];
-      const value = `${node}'s wall clock steps ${how} ${both} ${position(first)} ${and} ${position(second)}`;
-      const error = `${node}'s wall clock was seen ${places}: it does not step ${how}`;
+      const how = type === 'strobe' ? 'back and forth' : 'back repeatedly';
+      const [from, to] = [formatOffset(first), formatOffset(second)];
+      const range = type === 'strobe' ? `between ${from} and ${to}` : `(first from ${from} to ${to})`;
+      const value = `${node}'s wall clock jumps ${how} ${range}`;
+      const error = `${node}'s wall clock does not jump ${how}: it was ${seen.map(formatOffset).join(', then ')}`;
       done(wrong < 0 ? { ok: true, value } : { ok: false, error });
     };
-    timeline.after(Math.floor(period / 2) as Duration, () => look(2));
+    timeline.after(Math.floor(period / 2) as Duration, () => sample(2));
   }
 
   /**
-   * Ends a strobe. The clock must return to its old offset, except for drift since then, and stay there for one period.
+   * Heals a strobe. The clock must return to its original offset, allowing for drift, and stay there for one period.
    */
-  #still(id: FaultId, node: NodeId, { by, period }: Strobe, done: Done<string>): void {
+  #stopStrobe(id: FaultId, node: NodeId, { by, period }: Strobe, done: Done<string>): void {
     const { timeline } = this.#parts;
     const name = `${id} ${node}`;
     const strobe = this.#strobes.get(name);
-    if (strobe === undefined) return done({ ok: false, error: `${node} is under no strobe of this fault` });
+    if (strobe === undefined) return done({ ok: false, error: `this fault has no active strobe on ${node}` });
     const before = this.#clocks(node).ahead();
     strobe.stop();
     this.#strobes.delete(name);
-    const put = this.#aheadWithoutBumps(node);
-    timeline.after((period + moment) as Duration, () => {
+    const restoredOffset = this.#aheadWithoutBumps(node);
+    timeline.after((period + verifyDelay) as Duration, () => {
       const now = this.#aheadWithoutBumps(node);
-      const drifted = mostDrift * (timeline.now() - strobe.since);
-      const isHome = Math.abs(put - strobe.home) <= Math.abs(by) / 10 + (this.#drifts.has(node) ? drifted : 0);
-      const text = `${position(this.#clocks(node).ahead())} (before: ${position(before)})`;
-      if (!isAbout(now - put, 0, by)) return done({ ok: false, error: `${node}'s wall clock still steps: ${text}` });
-      if (!isHome) return done({ ok: false, error: `${node}'s wall clock is not where it was: ${text}` });
-      done({ ok: true, value: `${node}'s wall clock keeps still again, ${text}` });
+      const drifted = maxDrift * (timeline.now() - strobe.since);
+      const isRestored =
+        Math.abs(restoredOffset - strobe.baseOffset) <= Math.abs(by) / 10 + (this.#drifts.has(node) ? drifted : 0);
+      const text = `${formatOffset(this.#clocks(node).ahead())} (before: ${formatOffset(before)})`;
+      if (!isAbout(now - restoredOffset, 0, by))
+        return done({ ok: false, error: `${node}'s wall clock still jumps: ${text}` });
+      if (!isRestored) return done({ ok: false, error: `${node}'s wall clock was not restored: ${text}` });
+      done({ ok: true, value: `${node}'s wall clock is steady again, ${text}` });
     });
   }
 
@@ -150,36 +156,36 @@ export class ClockFaults implements FaultHandler<ClockFault> {
     return this.#clocks(node).ahead() - (this.#bumps.get(node) ?? 0);
   }
 
-  /** `rate`: null ends the drift of this fault. */
+  /** Sets this fault's drift rate. A null `rate` removes the drift. */
   #drift(id: FaultId, node: NodeId, rate: number | null, done: Done<string>): void {
     const drifts = this.#drifts.get(node) ?? new Map<FaultId, number>();
     this.#drifts.set(node, drifts);
     if (rate === null) drifts.delete(id);
     else drifts.set(id, rate);
-    this.#clocks(node).runAt(this.#rateOf(node));
-    this.#measure(node, mostMeasurements, done);
+    this.#clocks(node).runAt(this.#rate(node));
+    this.#measure(node, maxMeasurements, done);
   }
 
-  /** The rate that results from the active faults. Exactly 1 if there are none. */
-  #rateOf(node: NodeId): number {
+  /** Returns the clock rate that results from the active faults. It is exactly 1 if there are none. */
+  #rate(node: NodeId): number {
     let rate = 1;
     for (const drift of this.#drifts.get(node)?.values() ?? []) rate *= 1 + drift;
     return rate;
   }
 
   #read(id: NodeId): Reading {
-    const node = nodeOf(this.#parts, id);
+    const node = getNode(this.#parts, id);
     return {
       ...node.clocks.now(),
       true: this.#parts.timeline.now(),
       life: node.life,
-      rate: this.#rateOf(id),
+      rate: this.#rate(id),
     };
   }
 
   #measure(node: NodeId, left: number, done: Done<string>): void {
     const first = this.#read(node);
-    this.#parts.timeline.after(span, () => {
+    this.#parts.timeline.after(measureTime, () => {
       const last = this.#read(node);
       const passed = last.true - first.true;
       const gained = last.monotonic - first.monotonic - passed;
@@ -187,34 +193,31 @@ export class ClockFaults implements FaultHandler<ClockFault> {
       const isDisturbed = last.life !== first.life || last.rate !== first.rate || Math.abs(gained - gainedByWall) > 2;
       if (isDisturbed && left > 1) return this.#measure(node, left - 1, done);
       const expected = (last.rate - 1) * passed;
-      const text = `${node}'s clocks ${change(gained)} in ${span / 1e6} ms`;
+      const text = `${node}'s clocks ${formatGain(gained)} in ${formatElapsed(measureTime)}`;
       const held = !isDisturbed && Math.abs(gained - expected) <= 2 + passed * 1e-9;
-      done(held ? { ok: true, value: text } : { ok: false, error: `${text} instead of ${expected / 1e6} ms` });
+      done(held ? { ok: true, value: text } : { ok: false, error: `${text}, but should have ${formatGain(expected)}` });
     });
   }
 }
 
-function refusal(skew: ClockSkew): string | null {
+function validateSkew(skew: ClockSkew): string | null {
   if (skew.type === 'drift') return skew.rate > -1 ? null : `a clock that loses ${-skew.rate * 100}% does not advance`;
-  if (skew.by === 0) return 'a step by nothing cannot be seen';
+  if (skew.by === 0) return 'a clock step of 0 cannot be observed';
   return skew.type !== 'bump' && skew.period <= 0 ? `a ${skew.type} must have a period` : null;
 }
 
-const back = (by: Duration): Duration => nanoseconds(0 - by);
+const negate = (by: Duration): Duration => nanoseconds(0 - by);
 
-/** Allows a tenth of the step for the drift of other faults. */
+/** Compares with a tolerance of a tenth of the step, to allow for drift from other faults. */
 const isAbout = (found: number, wanted: number, scale: number = wanted): boolean =>
   Math.abs(found - wanted) <= Math.abs(scale) / 10;
 
-const stepped = (found: number, by: Duration, text: string): Result<string> =>
-  isAbout(found, by) ? { ok: true, value: text } : { ok: false, error: `${text}; that is no step of ${amount(by)}` };
+const checkStep = (found: number, by: Duration, text: string): Result<string> =>
+  isAbout(found, by)
+    ? { ok: true, value: text }
+    : { ok: false, error: `${text}; expected a step of ${formatElapsed(by)}` };
 
-const position = (ahead: number): string => `${amount(Math.abs(ahead))} ${ahead < 0 ? 'behind' : 'ahead'}`;
+const formatOffset = (ahead: number): string => `${formatElapsed(Math.abs(ahead))} ${ahead < 0 ? 'behind' : 'ahead'}`;
 
-const change = (gained: number): string =>
-  gained === 0 ? 'neither gained nor lost' : `${gained < 0 ? 'lost' : 'gained'} ${amount(Math.abs(gained))}`;
-
-function amount(time: number): string {
-  const size = Math.abs(time);
-  return size >= 1e9 ? `${(size / 1e9).toFixed(1)} s` : `${(size / 1e6).toFixed(size < 1e8 ? 2 : 0)} ms`;
-}
+const formatGain = (gained: number): string =>
+  gained === 0 ? 'gained no time' : `${gained < 0 ? 'lost' : 'gained'} ${formatElapsed(Math.abs(gained))}`;

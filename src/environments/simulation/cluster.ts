@@ -17,8 +17,8 @@ import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
 import { InputWaiter } from './moments.ts';
 import { NodeLogs } from './node-logs.ts';
-import { watched } from './node-step.ts';
-import { StormWatch } from './storm.ts';
+import { withWatchers } from './node-step.ts';
+import { StormDetector } from './storm.ts';
 
 /** Settings of the event loop. They do not affect the simulated events. */
 export interface LoopOptions {
@@ -32,17 +32,17 @@ export class SimulatedCluster implements Cluster {
   readonly world: World;
   readonly faults: SimulatedFaults;
   readonly #yieldEvery: number;
-  readonly #storm: StormWatch;
+  readonly #storm: StormDetector;
   readonly #timeline: Timeline;
   readonly #inputs = new InputCount();
   readonly #findings: Finding[] = [];
   readonly #nodes: ReadonlyMap<NodeId, SimulatedNode>;
-  /** Null if the deployment keeps nothing. */
+  /** Null if the deployment has no directory. */
   readonly #logs: NodeLogs | null;
 
   constructor(deployment: Deployment, { yieldEvery, stormLimit, observe }: LoopOptions) {
     this.#yieldEvery = yieldEvery;
-    this.#storm = new StormWatch(stormLimit);
+    this.#storm = new StormDetector(stormLimit);
     this.#timeline = new Timeline(observe);
     const random = seeded(deployment.seed);
     const timeline = this.#timeline;
@@ -51,13 +51,13 @@ export class SimulatedCluster implements Cluster {
     this.#logs = logs;
     this.nodes = deployment.nodes;
     const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
-    const weather = weatherOf(deployment);
+    const weather = resolveProfile(deployment);
     const echoes = new Echoes(timeline, random.fork('echoes'), weather, (to, frame) => find(to)?.receivePeer(frame));
     const network = new SimulatedNetwork(timeline, random.fork('network'), weather, (to, frame) =>
       echoes.deliver(to, frame),
     );
-    const [moments, cues] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
-    const watchers = [this.#inputs, moments, cues, ...(weather.echoShare > 0 ? [echoes] : [])];
+    const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
+    const watchers = [this.#inputs, inputWaiter, triggers, ...(weather.echoShare > 0 ? [echoes] : [])];
     const clients = new SimulatedClients(timeline, random.fork('clients'), find, weather);
     const onCrash = (self: NodeId, crash: Crash): void => {
       clients.reset(self);
@@ -70,7 +70,7 @@ export class SimulatedCluster implements Cluster {
         new SimulatedNode({
           self,
           nodes: deployment.nodes,
-          protocol: watched(asProtocol(deployment.system).protocol, watchers),
+          protocol: withWatchers(asProtocol(deployment.system).protocol, watchers),
           options: deployment.options,
           sync: deployment.bug?.sync ?? 'always',
           timeline,
@@ -94,7 +94,7 @@ export class SimulatedCluster implements Cluster {
       connect: (client, receive) => clients.connect(client, receive),
     };
     const { nodes, world } = this;
-    // A late request of an operator would undo a change that was made since, which the system could not be blamed for.
+    // Membership requests are never delayed. A late one could revert a newer change, through no fault of the system.
     const operators: World = { ...world, connect: (client, receive) => clients.connect(client, receive, true) };
     this.faults = new SimulatedFaults(
       {
@@ -102,8 +102,8 @@ export class SimulatedCluster implements Cluster {
         network,
         clients,
         nodes: this.#nodes,
-        inputWaiter: moments,
-        triggers: cues,
+        inputWaiter: inputWaiter,
+        triggers: triggers,
         quickChecks: deployment.quickChecks === true,
       },
       (faults) => new Membership({ system: deployment.system, nodes, world: operators, faults }),
@@ -118,8 +118,8 @@ export class SimulatedCluster implements Cluster {
     });
     for (let events = 1; !state.finished; events++) {
       if (!this.#timeline.advance())
-        throw new HarnessError('The simulation has nothing left to do, and nobody ended the run.');
-      const storm = this.#storm.notice(this.#timeline.now(), this.#timeline.events);
+        throw new HarnessError('The simulation ran out of events before the run was finished.');
+      const storm = this.#storm.check(this.#timeline.now(), this.#timeline.events);
       if (storm !== null) {
         this.#findings.push(storm);
         return;
@@ -146,8 +146,8 @@ export class SimulatedCluster implements Cluster {
   }
 }
 
-/** Makes sure that slow frames are never faster than normal ones. */
-function weatherOf(deployment: Deployment): NetworkProfile {
+/** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
+function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
   const weather = { ...ordinaryWeather, ...punctual, ...deployment.networkProfile };
   return { ...weather, slowest: Math.max(weather.slowest, weather.delay[1]) as Duration };

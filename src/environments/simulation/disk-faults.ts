@@ -1,25 +1,27 @@
 /**
- * Disk faults. Most of them affect the next write of the node, so they wait for one, up to a timeout. A failed write is
- * fatal to the node but not a finding, as the host defines it. When the fault ends, the node restarts with what is on
- * its disk. Only full disks (full-disks.ts) affect more than one write.
+ * Disk faults. Most of them affect the node's next write, so they wait for a write, up to a timeout. A failed write
+ * crashes the node, but the host does not count the crash as a finding. When the fault is healed, the node restarts
+ * from the contents of its disk. Only a full disk affects more than one write.
  */
 import type { NodeId } from '../../core/ids.ts';
+import { pluralize } from '../../core/format.ts';
 import type { Cancel, Duration } from '../../core/time.ts';
 import { milliseconds, seconds } from '../../core/time.ts';
 import { readRecords } from '../../protocol/record-log.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
+import { formatElapsed } from '../faults.ts';
 import type { Result, Done, Fault, FaultId } from '../faults.ts';
 import { FullDisks } from './full-disks.ts';
 import type { NodeFaults } from './node-faults.ts';
-import { type FaultHandler, gather, nodeOf, type SimulatedParts } from './parts.ts';
+import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
-/** Other faults may prevent the node from writing for a while. */
+/** How long to wait for a write. Other faults may keep the node from writing for a while. */
 const timeout = seconds(20);
-/** Without faults, no sync takes longer. */
-const ordinary = milliseconds(2);
-const lookAgain = milliseconds(100);
+/** An upper bound on the duration of a sync without faults. */
+const maxNormalSync = milliseconds(2);
+const pollInterval = milliseconds(100);
 
 const syncError = 'EIO: the disk could not sync';
 
@@ -27,7 +29,7 @@ export class DiskFaults implements FaultHandler<DiskFault> {
   readonly #parts: SimulatedParts;
   readonly #nodes: NodeFaults;
   readonly #full: FullDisks;
-  /** By fault: how to cancel what it has set up. */
+  /** The functions that undo each active fault. */
   readonly #cancels = new Map<FaultId, Cancel[]>();
 
   constructor(parts: SimulatedParts, nodes: NodeFaults) {
@@ -39,21 +41,21 @@ export class DiskFaults implements FaultHandler<DiskFault> {
   inject(id: FaultId, { nodes, trouble }: DiskFault, done: Done<string>): void {
     const cancels: Cancel[] = [];
     this.#cancels.set(id, cancels);
-    const one = gather(nodes.length, done);
+    const one = collectResults(nodes.length, done);
     for (const name of nodes) {
       if (trouble.type === 'slow') cancels.push(this.#slow(name, trouble.sync, one));
       else if (trouble.type === 'torn') cancels.push(this.#awaitWrite(name, (node) => this.#tear(id, name, node), one));
       else if (trouble.type === 'sync-error')
         cancels.push(this.#awaitWrite(name, (node) => this.#fail(id, name, node), one));
-      else cancels.push(this.#awaitWrite(name, (node) => (struck) => this.#full.fill(id, name, node, struck), one));
+      else cancels.push(this.#awaitWrite(name, (node) => (fired) => this.#full.fill(id, name, node, fired), one));
     }
   }
 
   heal(id: FaultId, fault: DiskFault, done: Done<string>): void {
     const { nodes, trouble } = fault;
     if (trouble.type !== 'full') return this.#undo(id, fault, done);
-    this.#full.proveFull(nodes, (lasted) =>
-      this.#undo(id, fault, (started) => this.#full.proveRoom(nodes, lasted, started, done)),
+    this.#full.confirmFull(nodes, (lasted) =>
+      this.#undo(id, fault, (started) => this.#full.confirmWritable(nodes, lasted, started, done)),
     );
   }
 
@@ -61,19 +63,20 @@ export class DiskFaults implements FaultHandler<DiskFault> {
     for (const cancel of this.#cancels.get(id) ?? []) cancel();
     this.#cancels.delete(id);
     if (trouble.type === 'slow') {
-      const one = gather(nodes.length, done);
-      for (const name of nodes) this.#proveSpeed(name, one);
+      const one = collectResults(nodes.length, done);
+      for (const name of nodes) this.#confirmSpeed(name, one);
       return;
     }
-    this.#nodes.release(id, nodes, () => this.#proveStart(nodes, done));
+    this.#nodes.release(id, nodes, () => this.#confirmRestart(nodes, done));
   }
 
   /**
-   * Sets up a fault for the next write. Answers when it was triggered, or after the timeout if the node wrote nothing.
+   * Arms a fault for the next write. Reports when the fault fires, or fails after the timeout if the node wrote
+   * nothing.
    */
   #awaitWrite(
     name: NodeId,
-    set: (node: SimulatedNode) => (sprung: (answer: Result<string>) => void) => Cancel,
+    set: (node: SimulatedNode) => (fired: (answer: Result<string>) => void) => Cancel,
     done: Done<string>,
   ): Cancel {
     let open = true;
@@ -82,7 +85,7 @@ export class DiskFaults implements FaultHandler<DiskFault> {
       open = false;
       done(answer);
     };
-    const cancel = set(nodeOf(this.#parts, name))(settle);
+    const cancel = set(getNode(this.#parts, name))(settle);
     this.#parts.timeline.after(timeout, () => {
       if (open) cancel();
       settle({ ok: false, error: `${name} wrote nothing within ${timeout / 1e9} s` });
@@ -90,76 +93,77 @@ export class DiskFaults implements FaultHandler<DiskFault> {
     return cancel;
   }
 
-  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Result<string>) => void) => Cancel {
-    return (sprung) =>
+  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (answer: Result<string>) => void) => Cancel {
+    return (fired) =>
       node.disk.interruptNext(() => {
         this.#nodes.keepDown(id, name);
         node.kill(true);
         this.#parts.clients.reset(name);
         const { records, torn } = readRecords(node.disk.contents());
-        if (!torn) return sprung({ ok: false, error: `${name} was killed in a write, and no record is torn` });
-        const left = `${records.length} whole records and a torn one are on its disk`;
-        sprung({ ok: true, value: `${name} was killed in the midst of a write: ${left}` });
+        if (!torn) return fired({ ok: false, error: `${name} was killed during a write, but no record is torn` });
+        const left = `its disk has ${pluralize(records.length, 'complete record')} and a torn one`;
+        fired({ ok: true, value: `${name} was killed during a write: ${left}` });
       });
   }
 
-  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (sprung: (answer: Result<string>) => void) => Cancel {
-    return (sprung) =>
+  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (answer: Result<string>) => void) => Cancel {
+    return (fired) =>
       node.disk.failNext(new Error(syncError), () => {
         this.#nodes.keepDown(id, name);
-        if (node.running) sprung({ ok: false, error: `a write of ${name} failed (${syncError}), and it went on` });
-        else sprung({ ok: true, value: `a write of ${name} failed (${syncError}), and it went down` });
+        if (node.running) fired({ ok: false, error: `${name} kept running after a failed write (${syncError})` });
+        else fired({ ok: true, value: `${name} crashed after a failed write (${syncError})` });
       });
   }
 
   #slow(name: NodeId, sync: Duration, done: Done<string>): Cancel {
-    const node = nodeOf(this.#parts, name);
+    const node = getNode(this.#parts, name);
     let before: number | null = null;
-    // The duration of a sync is determined when it begins, so this one is not slowed yet.
+    // A sync's duration is fixed when it starts, so this baseline sync is not slowed.
     this.#time(node, (took) => (before = took));
     const cancel = node.disk.slow(sync);
     this.#timeUntil(
       node,
-      (took) => took >= sync && took < node.disk.slowness + ordinary,
+      (took) => took >= sync && took < node.disk.slowness + maxNormalSync,
       (took) => {
-        if (took === null) return done({ ok: false, error: `no sync of ${name} was seen to take ${sync / 1e6} ms` });
-        const words = before === null ? '' : ` (before: ${millis(before)})`;
-        done({ ok: true, value: `a sync of ${name} takes ${millis(took)}${words}` });
+        if (took === null) return done({ ok: false, error: `no sync on ${name} took ${formatElapsed(sync)}` });
+        const text = before === null ? '' : ` (before: ${formatElapsed(before)})`;
+        done({ ok: true, value: `a sync on ${name} takes ${formatElapsed(took)}${text}` });
       },
     );
     return cancel;
   }
 
-  #proveSpeed(name: NodeId, done: Done<string>): void {
-    const node = nodeOf(this.#parts, name);
-    if (node.disk.slowness > 0) return done({ ok: true, value: `the disk of ${name} stays slow under another fault` });
+  #confirmSpeed(name: NodeId, done: Done<string>): void {
+    const node = getNode(this.#parts, name);
+    if (node.disk.slowness > 0) return done({ ok: true, value: `${name}'s disk is still slowed by another fault` });
     this.#timeUntil(
       node,
-      (took) => took < ordinary,
+      (took) => took < maxNormalSync,
       (took) => {
-        if (took !== null) return done({ ok: true, value: `a sync of ${name} takes ${millis(took)} again` });
-        if (!node.running || node.paused) return done({ ok: true, value: `${name} stays under another fault` });
-        done({ ok: false, error: `the syncs of ${name} are still slow` });
+        if (took !== null) return done({ ok: true, value: `a sync on ${name} takes ${formatElapsed(took)} again` });
+        if (!node.running || node.paused)
+          return done({ ok: true, value: `${name} is still affected by another fault` });
+        done({ ok: false, error: `syncs on ${name} are still slow` });
       },
     );
   }
 
-  #proveStart(names: readonly NodeId[], done: Done<string>): void {
+  #confirmRestart(names: readonly NodeId[], done: Done<string>): void {
     const damaged = names.filter((name) => {
-      const node = nodeOf(this.#parts, name);
+      const node = getNode(this.#parts, name);
       return node.running && readRecords(node.disk.contents()).torn;
     });
     if (damaged.length > 0) return done({ ok: false, error: `${damaged.join(', ')} kept a torn record` });
-    this.#nodes.proveAnswering(names, 'up again from what was on disk, and answering', done);
+    this.#nodes.confirmResponding(names, 'restarted from disk and responding', done);
   }
 
-  /** Measures one sync. Never answers if the node is down or dies meanwhile. */
+  /** Measures one sync. Never calls `done` if the node is down or crashes during the sync. */
   #time(node: SimulatedNode, done: (took: number) => void): void {
-    const begun = this.#parts.timeline.now();
-    if (node.running) node.disk.probe(() => done(this.#parts.timeline.now() - begun));
+    const startedAt = this.#parts.timeline.now();
+    if (node.running) node.disk.probe(() => done(this.#parts.timeline.now() - startedAt));
   }
 
-  /** Measures syncs until one satisfies the condition. Null if none does within the timeout. */
+  /** Measures syncs until one satisfies the condition. Reports null if none does within the timeout. */
   #timeUntil(node: SimulatedNode, isWanted: (took: number) => boolean, done: (took: number | null) => void): void {
     const deadline = this.#parts.timeline.now() + timeout;
     let open = true;
@@ -172,10 +176,8 @@ export class DiskFaults implements FaultHandler<DiskFault> {
       if (!open) return;
       if (this.#parts.timeline.now() >= deadline) return settle(null);
       this.#time(node, (took) => isWanted(took) && settle(took));
-      this.#parts.timeline.after(lookAgain, again);
+      this.#parts.timeline.after(pollInterval, again);
     };
     again();
   }
 }
-
-const millis = (took: number): string => `${(took / 1e6).toFixed(1)} ms`;

@@ -4,18 +4,21 @@ import { seeded } from '../../core/random.ts';
 import { milliseconds } from '../../core/time.ts';
 import { Timeline } from '../../runtimes/simulated/timeline.ts';
 import { Echoes } from './echoes.ts';
-import { stepOf } from './testing/steps.ts';
+import { makeStep } from './testing/steps.ts';
 
 const n1 = 'n1' as NodeId;
 
-/** A node that got `welcome` after its start and `vote` as a candidate. `after` returns what it gets after an action. */
-function stage() {
+/**
+ * Sets up a node that received `welcome` after starting and `vote` as a candidate. `after` runs an action and returns
+ * the frames that the node then receives.
+ */
+function setUp() {
   const timeline = new Timeline();
   const weather = { delay: [milliseconds(1), milliseconds(2)], echoShare: 1, echoWithin: milliseconds(1000) } as const;
   let got: string[] = [];
   const echoes: Echoes = new Echoes(timeline, seeded(1), weather, (_to, frame) => {
     got.push(frame);
-    echoes.passed(stepOf({ type: frame.slice(0, 4) }));
+    echoes.onStep(makeStep({ type: frame.slice(0, 4) }));
   });
   const after = (wait: number, action: () => void): readonly string[] => {
     got = [];
@@ -23,8 +26,8 @@ function stage() {
     for (let count = 0; count < 100; count++) timeline.advance();
     return got;
   };
-  const become = (role: string) => () => echoes.passed(stepOf({ type: 'timer' }, { after: { role } }));
-  const restart = (): void => echoes.started(n1);
+  const become = (role: string) => () => echoes.onStep(makeStep({ type: 'timer' }, { after: { role } }));
+  const restart = (): void => echoes.onStart(n1);
   after(0, restart);
   after(0, () => echoes.deliver(n1, 'welcome'));
   after(0, become('candidate'));
@@ -32,21 +35,21 @@ function stage() {
   return { after, become, restart, deliver: (frame: string) => echoes.deliver(n1, frame) };
 }
 
-test('a node gets again what it got when it was last in the same situation', () => {
-  const { after, become, restart } = stage();
+test('replays the frames that a node received when it was last in the same situation', () => {
+  const { after, become, restart } = setUp();
   expect(after(100, become('leader'))).toEqual([]);
   expect(after(100, become('candidate'))).toEqual(['vote']);
   expect(after(100, restart)).toEqual(['welcome']);
 });
 
-test('an echo does not prolong the life of its frame', () => {
-  const { after, become } = stage();
+test('an echo does not extend the lifetime of its frame', () => {
+  const { after, become } = setUp();
   expect(after(900, become('candidate'))).toEqual(['vote']);
   expect(after(200, become('candidate'))).toEqual([]);
 });
 
-test('of many frames of one kind, the first and the last come again', () => {
-  const { after, become, deliver } = stage();
+test('replays only the first and the last frame of each kind', () => {
+  const { after, become, deliver } = setUp();
   for (const frame of ['vote 2', 'vote 3']) after(0, () => deliver(frame));
   after(100, become('leader'));
   expect(after(100, become('candidate')).toSorted()).toEqual(['vote', 'vote 3']);

@@ -1,45 +1,51 @@
 /**
- * Echoes: old copies of frames that arrive when they are most easily mistaken for new ones. The first frames that a node gets
- * after a start, or in a new role or term, mostly answer what it has just asked; the last ones say how far it had come. Both
- * are kept, and come again when the node is next in that situation: the votes of one election in another, the answers to one
- * life in a later one. Any network that duplicates and delays frames can do this, but hardly does by chance.
+ * Replays old frames at the moments when a node is most likely to mistake them for new ones. These replays are called
+ * echoes.
+ *
+ * After a node starts or enters a new role or term, the first frames it receives are usually responses to its requests,
+ * and the last ones reflect how far it got. Both are saved and replayed when the node is next in the same situation.
+ * Votes from one election thus arrive during another, and responses to one incarnation reach a later one. Any network
+ * that duplicates and delays frames can do this, but it rarely happens by chance.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { type Instant, nanoseconds } from '../../core/time.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { NetworkProfile } from '../environment.ts';
-import { type NodeStep, type StepWatcher, formOf, nodesIn } from './node-step.ts';
+import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './node-step.ts';
 
-interface Kept {
+interface SavedFrame {
   readonly situation: string;
-  /** The kind of the message. */
+  /** The message type. */
   readonly name: string;
   readonly frame: string;
   readonly at: Instant;
 }
 
 interface Memory {
-  /** `start`, or the role since the last change of role or term. */
+  /** `start`, or the node's role since its last change of role or term. */
   readonly situation: string;
-  /** By sender and form: the latest frame since then. Null if only the first has come, which is kept already. */
-  readonly latest: Map<string, Kept | null>;
-  /** The oldest first. */
-  readonly kept: Kept[];
+  /**
+   * The latest frame in this situation, by sender and shape. Null if only the first has arrived, which is already
+   * saved.
+   */
+  readonly latest: Map<string, SavedFrame | null>;
+  /** Ordered from oldest to newest. */
+  readonly saved: SavedFrame[];
 }
 
-/** For each node. */
-const mostKept = 100;
-/** How likely an echo follows an ordinary step, compared with the beginning of a situation. */
-const stray = 0.1;
+/** Maximum number of saved frames per node. */
+const maxSaved = 100;
+/** The probability of an echo after an ordinary step, relative to the probability on entering a situation. */
+const strayFactor = 0.1;
 
 export class Echoes implements StepWatcher {
   readonly #timeline: Timeline;
   readonly #random: Random;
-  readonly #weather: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>;
+  readonly #profile: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>;
   readonly #receive: (to: NodeId, frame: string) => void;
   readonly #memories = new Map<NodeId, Memory>();
-  /** The frame that a node is taking. Null for an echo, which causes no other, so that they die out. */
+  /** The frame being delivered. Null during an echo, so that echoes do not cause further echoes indefinitely. */
   #arriving: string | null = null;
 
   constructor(
@@ -50,65 +56,65 @@ export class Echoes implements StepWatcher {
   ) {
     this.#timeline = timeline;
     this.#random = random;
-    this.#weather = weather;
+    this.#profile = weather;
     this.#receive = receive;
   }
 
-  /** Passes a frame of the network to its node. */
+  /** Delivers a frame from the network to its node. */
   deliver(to: NodeId, frame: string): void {
     this.#arriving = frame;
     this.#receive(to, frame);
     this.#arriving = null;
   }
 
-  started(node: NodeId): void {
+  onStart(node: NodeId): void {
     this.#enter(node, 'start');
   }
 
-  passed(step: NodeStep): void {
+  onStep(step: NodeStep): void {
     const { node, before, after } = step;
     const memory = this.#memories.get(node);
     if (memory === undefined) return;
-    if (this.#arriving !== null) this.#keep(step, this.#arriving, memory);
-    // Also after timers and requests, so that a node that is cut off may believe that it is not.
-    if (this.#arriving !== null || nodesIn(step).length === 1) this.#stray(node, memory);
+    if (this.#arriving !== null) this.#save(step, this.#arriving, memory);
+    // Timers and client requests also cause echoes, so that a partitioned node may believe it is still connected.
+    if (this.#arriving !== null || involvedNodes(step).length === 1) this.#echoRandomFrame(node, memory);
     if (before.role !== after.role || before.term !== after.term) this.#enter(node, after.role);
   }
 
-  /** The first frame of each kind, and the latest. */
-  #keep(step: NodeStep, frame: string, { situation, latest, kept }: Memory): void {
-    const kind = `${nodesIn(step)[1]} ${step.name} ${formOf(step)}`;
+  /** Saves the first and the latest frame of each kind. */
+  #save(step: NodeStep, frame: string, { situation, latest, saved }: Memory): void {
+    const kind = `${involvedNodes(step)[1]} ${step.name} ${messageShape(step)}`;
     const one = { situation, name: step.name, frame, at: this.#timeline.now() };
     const isFirst = !latest.has(kind);
-    if (isFirst) kept.push(one);
+    if (isFirst) saved.push(one);
     latest.set(kind, isFirst ? null : one);
   }
 
-  #stray(node: NodeId, { kept }: Memory): void {
-    if (kept.length === 0 || !this.#random.chance(stray * this.#weather.echoShare)) return;
-    // Rare kinds as often as common ones.
-    const name = this.#random.pick([...new Set(kept.map((one) => one.name))]);
-    this.#echo(node, this.#random.pick(kept.filter((one) => one.name === name)));
+  #echoRandomFrame(node: NodeId, { saved }: Memory): void {
+    if (saved.length === 0 || !this.#random.chance(strayFactor * this.#profile.echoShare)) return;
+    // Pick the message type first, so that rare types are replayed as often as common ones.
+    const name = this.#random.pick([...new Set(saved.map((one) => one.name))]);
+    this.#echo(node, this.#random.pick(saved.filter((one) => one.name === name)));
   }
 
   #enter(node: NodeId, situation: string): void {
     const before = this.#memories.get(node);
-    const all = before === undefined ? [] : [...before.kept, ...before.latest.values()];
-    const kept = all.filter((one): one is Kept => one !== null && this.#isAlive(one)).slice(-mostKept);
-    this.#memories.set(node, { situation, latest: new Map(), kept });
-    if (!this.#random.chance(this.#weather.echoShare)) return;
-    for (const one of this.#random.shuffle(kept.filter((it) => it.situation === situation)).slice(0, 6))
+    const all = before === undefined ? [] : [...before.saved, ...before.latest.values()];
+    const saved = all.filter((one): one is SavedFrame => one !== null && this.#isReplayable(one)).slice(-maxSaved);
+    this.#memories.set(node, { situation, latest: new Map(), saved });
+    if (!this.#random.chance(this.#profile.echoShare)) return;
+    for (const one of this.#random.shuffle(saved.filter((it) => it.situation === situation)).slice(0, 6))
       this.#echo(node, one);
   }
 
-  #isAlive({ at }: Kept): boolean {
-    return this.#timeline.now() - at <= this.#weather.echoWithin;
+  #isReplayable({ at }: SavedFrame): boolean {
+    return this.#timeline.now() - at <= this.#profile.echoWithin;
   }
 
-  /** Sooner than most answers, which need two trips. */
-  #echo(node: NodeId, kept: Kept): void {
-    if (!this.#isAlive(kept)) return;
-    const delay = nanoseconds(Math.floor((this.#random.unit() * this.#weather.delay[1]) / 2));
-    this.#timeline.after(delay, () => this.#receive(node, kept.frame));
+  /** Replays a frame with a short delay, so that it beats most real responses, which need a round trip. */
+  #echo(node: NodeId, saved: SavedFrame): void {
+    if (!this.#isReplayable(saved)) return;
+    const delay = nanoseconds(Math.floor((this.#random.unit() * this.#profile.delay[1]) / 2));
+    this.#timeline.after(delay, () => this.#receive(node, saved.frame));
   }
 }

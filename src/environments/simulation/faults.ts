@@ -1,6 +1,6 @@
 /**
- * The faults of the simulation, by kind. Each is proved by an observation and not by its own bookkeeping: probes that
- * do not arrive, an unanswered request, a clock that is compared with the control clock.
+ * Dispatches the simulation's faults by kind. Each fault is confirmed by observation rather than by its own
+ * bookkeeping: by lost probes, an unanswered request, or a comparison with the control clock.
  */
 import type { Inspection } from '../../core/inspection.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -56,18 +56,18 @@ export class SimulatedFaults implements Faults {
   }
 
   inject(id: FaultId, fault: Fault, done: Done<string>): void {
-    const stranger = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
-    if (stranger !== undefined) return done({ ok: false, error: `no node ${stranger} in this cluster` });
-    if (this.#active.has(id)) return done({ ok: false, error: `fault ${id} is active already` });
+    const unknownNode = affectedNodes(fault).find((node) => !this.#parts.nodes.has(node));
+    if (unknownNode !== undefined) return done({ ok: false, error: `no node ${unknownNode} in this cluster` });
+    if (this.#active.has(id)) return done({ ok: false, error: `fault ${id} is already active` });
     this.#active.set(id, fault);
-    this.#of(fault).inject(id, fault, done);
+    this.#handlerFor(fault).inject(id, fault, done);
   }
 
   heal(id: FaultId, done: Done<string>): void {
     const fault = this.#active.get(id);
     this.#active.delete(id);
     if (fault === undefined) return done({ ok: false, error: `fault ${id} is not active` });
-    this.#of(fault).heal(id, fault, done);
+    this.#handlerFor(fault).heal(id, fault, done);
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
@@ -87,19 +87,19 @@ export class SimulatedFaults implements Faults {
   }
 
   peek(node: NodeId, key: string, done: Done<Json>): void {
-    // Null is also the value of a key that was never written, so a node without a machine needs a separate check.
+    // Null is also the value of a key that was never written, so a node that is down needs a separate check.
     const held = (it: SimulatedNode): { readonly value: Json } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
     this.#nodes.ask(node, held, (answer) => done(answer.ok ? { ok: true, value: answer.value.value } : answer));
   }
 
-  /** The step that took the input must be over before a fault hits its node. */
+  /** Defers the callback until the current step has finished, so that no fault hits a node in the middle of a step. */
   #afterStep<T>(done: (seen: T) => void): typeof done {
     return (seen) => void this.#parts.timeline.after(nanoseconds(0), () => done(seen));
   }
 
   /** Returns the handler for the kind of the fault. TypeScript cannot infer the match for a union. */
-  #of(fault: Fault): FaultHandler<Fault> {
+  #handlerFor(fault: Fault): FaultHandler<Fault> {
     return this.#handlers[fault.kind];
   }
 }

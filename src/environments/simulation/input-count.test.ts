@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
 import type { Dialect, Effects, Machine, NodeContext, Protocol } from '../../protocol/protocol.ts';
 import { InputCount } from './input-count.ts';
-import { nodesIn, watched } from './node-step.ts';
+import { involvedNodes, withWatchers } from './node-step.ts';
 
 const now = { wall: instant(0), monotonic: instant(0) };
 const effects = {} as Effects<Dialect>;
 
-/** Becomes a leader by its first timer. */
-const climbing = (taken: string[]): Protocol<Dialect> => ({
+/** A protocol whose node becomes leader when its first timer fires. */
+const selfElecting = (taken: string[]): Protocol<Dialect> => ({
   name: 'climbing',
   start: () => {
     const state = { role: 'follower' };
@@ -23,14 +23,14 @@ const climbing = (taken: string[]): Protocol<Dialect> => ({
   },
 });
 
-describe('the count of inputs', () => {
-  it('has each kind of input with the role that the node had when it came', () => {
+describe('InputCount', () => {
+  it('counts each kind of input under the role that the node had when it arrived', () => {
     const taken: string[] = [];
     const observed: string[] = [];
     const counter = new InputCount();
-    const protocol = watched(climbing(taken), [
+    const protocol = withWatchers(selfElecting(taken), [
       counter,
-      { passed: (step) => observed.push(`${step.name}: ${nodesIn(step).join(' ')}`) },
+      { onStep: (step) => observed.push(`${step.name}: ${involvedNodes(step).join(' ')}`) },
     ]);
     const machine: Machine<Dialect> = protocol.start(now, { self: 'n1' } as NodeContext, [], effects);
     const from = 'n2' as never;

@@ -1,22 +1,22 @@
 /**
  * Counts the inputs of nodes by kind and role, for example `append > follower` or `timer election > candidate`. A pair
- * that no seed has reached is a part of the protocol that was never tested. Meng et al., "Greybox Fuzzing of
- * Distributed Systems", CCS 2023, use such pairs as feedback. Counting does not affect the simulation.
+ * that no seed reaches is an untested part of the protocol. Meng et al., "Greybox Fuzzing of Distributed Systems", CCS
+ * 2023, use such pairs as feedback. Counting does not affect the simulation.
  */
 import type { NodeStep, StepWatcher } from './node-step.ts';
 
 export class InputCount implements StepWatcher {
-  /** By input and then by role, which avoids building a string for each count. */
+  /** Keyed by input and then by role, which avoids building a string for each step. */
   readonly #counts = new Map<string, Map<string, number>>();
 
-  /** By pair, in no particular order. */
+  /** Returns the count of each pair, in no particular order. */
   counts(): { readonly [pair: string]: number } {
     const pairs: Record<string, number> = {};
     for (const [input, roles] of this.#counts) for (const [role, count] of roles) pairs[`${input} > ${role}`] = count;
     return pairs;
   }
 
-  passed({ name: input, before: { role } }: NodeStep): void {
+  onStep({ name: input, before: { role } }: NodeStep): void {
     let roles = this.#counts.get(input);
     if (roles === undefined) this.#counts.set(input, (roles = new Map<string, number>()));
     roles.set(role, (roles.get(role) ?? 0) + 1);

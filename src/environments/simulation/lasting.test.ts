@@ -15,7 +15,7 @@ import { TriggerDetector } from './triggers.ts';
 import { InputWaiter } from './moments.ts';
 import { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
-import { nodeOf } from './parts.ts';
+import { getNode } from './parts.ts';
 
 const names = nodeNames(3);
 const [n1, n2, n3] = names as [(typeof names)[0], (typeof names)[0], (typeof names)[0]];
@@ -63,7 +63,7 @@ beforeEach(() => {
   };
 });
 
-/** Advances virtual time until the action has answered. */
+/** Advances virtual time until the action reports its result. */
 function settle(action: (done: (answer: Result<string>) => void) => void): Result<string> {
   const answers: Result<string>[] = [];
   action((answer) => answers.push(answer));
@@ -72,19 +72,19 @@ function settle(action: (done: (answer: Result<string>) => void) => void): Resul
 }
 
 describe('a simulated partition', () => {
-  test('whose links deliver before it is ended did not last', () => {
+  test('ended early if its links deliver before it is healed', () => {
     const links = new LinkFaults(parts);
     expect(settle((done) => links.inject(1, cut, done))).toMatchObject({ ok: true });
     parts.network.restore(n1, n2);
     expect(settle((done) => links.heal(1, cut, done))).toMatchInlineSnapshot(`
       {
-        "error": "it did not last: 1 of 2 cut links still delivered a probe",
+        "error": "the fault ended early: 1 of 2 cut links still delivered a probe",
         "ok": false,
       }
     `);
   });
 
-  test('whose links stay cut when it has ended is not healed', () => {
+  test('is not healed if its links stay cut', () => {
     const links = new LinkFaults(parts);
     expect(settle((done) => links.inject(1, cut, done))).toMatchObject({ ok: true });
     parts.network.restore = () => {};
@@ -94,7 +94,7 @@ describe('a simulated partition', () => {
     });
   });
 
-  test('is healed except for links that another partition cuts, which the answer says', () => {
+  test('reports the links that another partition still cuts after healing', () => {
     const links = new LinkFaults(parts);
     const other: typeof cut = { kind: 'partition', cut: [[n1, n2]] };
     settle((done) => links.inject(1, cut, done));
@@ -110,42 +110,42 @@ describe('a simulated partition', () => {
 });
 
 describe('a simulated kill or pause', () => {
-  test('did not last if a node came back on its own', () => {
+  test('ended early if a node came back before it was healed', () => {
     const faults = new NodeFaults(parts);
     const kill = { kind: 'kill', nodes: [n1, n2] } as const;
     const pause = { kind: 'pause', nodes: [n3] } as const;
     expect(settle((done) => faults.inject(1, kill, done))).toMatchObject({ ok: true });
-    nodeOf(parts, n2).start();
+    getNode(parts, n2).start();
     expect(settle((done) => faults.heal(1, kill, done))).toMatchInlineSnapshot(`
       {
-        "error": "it did not last: n2 still answered",
+        "error": "the fault ended early: n2 still answered",
         "ok": false,
       }
     `);
     expect(settle((done) => faults.inject(2, pause, done))).toMatchObject({ ok: true });
-    nodeOf(parts, n3).resume();
+    getNode(parts, n3).resume();
     expect(settle((done) => faults.heal(2, pause, done))).toMatchObject({ ok: false });
   });
 
-  test('of a node that is silent to questions but takes the frames of its peers is no pause', () => {
-    const node = nodeOf(parts, n1);
+  test('is not confirmed if the node ignores inspections but still handles frames from peers', () => {
+    const node = getNode(parts, n1);
     node.whenRunning = () => {};
     node.pause = () => {};
     const faults = new NodeFaults(parts);
     expect(settle((done) => faults.inject(1, { kind: 'pause', nodes: [n1] }, done))).toEqual({
       ok: false,
-      error: 'n1 still answered',
+      error: 'n1 still responded',
     });
   });
 });
 
 describe('a simulated full disk', () => {
-  test('does not keep a node down that was paused and learns of its failed write after the end of the fault', () => {
+  test('restarts a paused node that notices its failed write after healing', () => {
     const nodes = new NodeFaults(parts);
     const disks = new DiskFaults(parts, nodes);
     const full = { kind: 'disk', nodes: [n1], trouble: { type: 'full' } } as const;
     const pause = { kind: 'pause', nodes: [n1] } as const;
-    const node = nodeOf(parts, n1);
+    const node = getNode(parts, n1);
     disks.inject(1, full, () => {});
     node.receiveClient(encodeFrame('c1', n1, { type: 'enter', key: 'k', value: 1, msg_id: 1 }));
     nodes.inject(2, pause, () => {});

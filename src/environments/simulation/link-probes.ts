@@ -1,10 +1,10 @@
-/** Sends probes over links, like frames, and counts the results. */
+/** Sends probes over links as if they were frames, and counts the outcomes. */
 import type { Duration } from '../../core/time.ts';
 import { milliseconds } from '../../core/time.ts';
 import type { Link } from '../faults.ts';
 import type { SimulatedParts } from './parts.ts';
 
-/** Number of probes per link, and the time between two of them. */
+/** The number of probes per link and the interval between them. */
 export interface ProbePlan {
   readonly perLink: number;
   readonly spacing: Duration;
@@ -13,10 +13,10 @@ export interface ProbePlan {
 export interface ProbeCounts {
   readonly sent: number;
   readonly lost: number;
-  readonly doubled: number;
-  /** Probes that arrived after one that was sent later over the same link. */
+  readonly duplicated: number;
+  /** Number of probes that arrived after a later probe on the same link. */
   readonly overtaken: number;
-  /** The median delay of the probes that arrived, in nanoseconds. 0 if none did. */
+  /** The median delay of the probes that arrived, in nanoseconds. It is 0 if none arrived. */
   readonly median: number;
 }
 
@@ -26,8 +26,8 @@ interface Probe {
   readonly arrivals: number[];
 }
 
-/** The time until all probes have been sent. */
-export const lasts = ({ perLink, spacing }: ProbePlan): Duration => ((perLink - 1) * spacing) as Duration;
+/** Returns how long it takes to send all probes. */
+export const sendDuration = ({ perLink, spacing }: ProbePlan): Duration => ((perLink - 1) * spacing) as Duration;
 
 export class LinkProbes {
   readonly #parts: SimulatedParts;
@@ -48,7 +48,9 @@ export class LinkProbes {
     return this.#probes.some(({ arrivals }) => arrivals.length > 0);
   }
 
-  /** Counts the probes on those of the links that were not cut meanwhile. The others prove nothing. */
+  /**
+   * Counts the probes on the given links. Ignores links that were cut in the meantime, whose probes are meaningless.
+   */
   counts(links: readonly Link[] = this.#links): ProbeCounts {
     const { network } = this.#parts;
     const clean = new Set(this.#links.filter((link, index) => network.dropped(...link) === this.#dropped[index]));
@@ -59,7 +61,7 @@ export class LinkProbes {
     return {
       sent: probes.length,
       lost: probes.filter(({ arrivals }) => arrivals.length === 0).length,
-      doubled: probes.filter(({ arrivals }) => arrivals.length > 1).length,
+      duplicated: probes.filter(({ arrivals }) => arrivals.length > 1).length,
       overtaken: probes.filter((probe) => this.#isOvertaken(probe)).length,
       median: took[Math.floor(took.length / 2)] ?? 0,
     };
@@ -83,5 +85,6 @@ export class LinkProbes {
   }
 }
 
-/** The time until all probes that are in flight must have arrived. */
-export const arrival = ({ network }: SimulatedParts): Duration => (network.longestDelay + milliseconds(10)) as Duration;
+/** Returns how long it can take for all probes in flight to arrive. */
+export const maxArrivalTime = ({ network }: SimulatedParts): Duration =>
+  (network.longestDelay + milliseconds(10)) as Duration;

@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
 import { InputWaiter } from './moments.ts';
-import { stepOf } from './testing/steps.ts';
+import { makeStep } from './testing/steps.ts';
 
-test('a rare kind of input is awaited as often as a frequent one, and the latest call gets it', () => {
+test('waits for rare and common inputs equally often, and notifies only the latest caller', () => {
   const counts = { vote: 0, append: 0 };
   for (let seed = 0; seed < 400; seed++) {
-    const moments = new InputWaiter();
-    for (let count = 0; count < 50; count++) moments.passed(stepOf({ type: 'append' }));
-    moments.passed(stepOf({ type: 'vote' }, { node: 'n2', from: 'n1' }));
+    const waiter = new InputWaiter();
+    for (let count = 0; count < 50; count++) waiter.onStep(makeStep({ type: 'append' }));
+    waiter.onStep(makeStep({ type: 'vote' }, { node: 'n2', from: 'n1' }));
     const seen: string[] = [];
-    moments.await(seeded(`first ${seed}`), () => seen.push('first'));
-    moments.await(seeded(seed), (nodes) => seen.push(nodes.join(' ')));
-    // Up to three are let pass.
-    for (let count = 0; count < 4; count++) moments.passed(stepOf({ type: 'vote' }, { node: 'n2', from: 'n1' }));
+    waiter.await(seeded(`first ${seed}`), () => seen.push('first'));
+    waiter.await(seeded(seed), (nodes) => seen.push(nodes.join(' ')));
+    // Up to three inputs are skipped.
+    for (let count = 0; count < 4; count++) waiter.onStep(makeStep({ type: 'vote' }, { node: 'n2', from: 'n1' }));
     if (seen.length === 1) counts.vote++;
-    for (let count = 0; count < 4; count++) moments.passed(stepOf({ type: 'append' }));
+    for (let count = 0; count < 4; count++) waiter.onStep(makeStep({ type: 'append' }));
     expect(seen).toEqual([seen[0]]);
     expect(['n1 n2', 'n2 n1']).toContain(seen[0]);
     if (seen[0] === 'n1 n2') counts.append++;
@@ -24,8 +24,8 @@ test('a rare kind of input is awaited as often as a frequent one, and the latest
   expect(Math.min(counts.vote, counts.append)).toBeGreaterThan(150);
 });
 
-test('nothing is awaited before anything was seen', () => {
-  const moments = new InputWaiter();
-  moments.await(seeded(1), () => expect.unreachable());
-  moments.passed(stepOf({ type: 'vote' }));
+test('does not wait before it has seen any input', () => {
+  const waiter = new InputWaiter();
+  waiter.await(seeded(1), () => expect.unreachable());
+  waiter.onStep(makeStep({ type: 'vote' }));
 });

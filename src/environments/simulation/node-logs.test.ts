@@ -15,7 +15,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const now = (): Instant => instant(1_500_000_000);
 const logOf = (node: NodeId): string => readFileSync(join(folder, node, 'node.log'), 'utf8');
 
-test('lines are written in pieces, and what is left at the end', () => {
+test('writes lines in chunks, and the remainder on flush', () => {
   const logs = new NodeLogs(folder, now);
   logs.add(n1, 'ready');
   expect(readdirSync(join(folder, n1))).toEqual([]);
@@ -28,7 +28,7 @@ test('lines are written in pieces, and what is left at the end', () => {
   expect(logOf(n2)).toBe('    1.500000 n2 ready\n'.repeat(10_000));
 });
 
-test('a folder that was deleted is no reason to fail', () => {
+test('ignores a deleted folder', () => {
   const logs = new NodeLogs(folder, now);
   logs.add(n1, 'ready');
   rmSync(folder, { recursive: true });

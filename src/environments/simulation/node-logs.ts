@@ -1,51 +1,51 @@
-/** The logs of simulated nodes. They are written in pieces, since a line takes less time to simulate than to write. */
+/** Writes the logs of simulated nodes. Lines are buffered, because writing a line takes longer than simulating it. */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 
-/** In characters, for each node. */
-const pieceLength = 2 ** 16;
+/** The size of each node's buffer, in characters. */
+const bufferLength = 2 ** 16;
 
 export class NodeLogs {
   readonly #directory: string;
   readonly #now: () => Instant;
-  /** By node, what is not written yet. */
-  readonly #pieces = new Map<NodeId, string>();
+  /** The unwritten text of each node. */
+  readonly #buffers = new Map<NodeId, string>();
 
-  /** `directory`: the parent of the nodes' folders. */
+  /** `directory` is the parent of the nodes' folders. */
   constructor(directory: string, now: () => Instant) {
     this.#directory = directory;
     this.#now = now;
   }
 
   add(node: NodeId, text: string): void {
-    const piece = `${this.#pieces.get(node) ?? this.#open(node)}${formatLogLine(this.#now(), node, text)}\n`;
-    this.#pieces.set(node, piece.length < pieceLength ? piece : this.#write(node, piece));
+    const buffer = `${this.#buffers.get(node) ?? this.#open(node)}${formatLogLine(this.#now(), node, text)}\n`;
+    this.#buffers.set(node, buffer.length < bufferLength ? buffer : this.#write(node, buffer));
   }
 
-  /** Writes what is left. */
+  /** Writes all buffered lines. */
   flush(): void {
-    for (const [node, piece] of this.#pieces) this.#pieces.set(node, this.#write(node, piece));
+    for (const [node, buffer] of this.#buffers) this.#buffers.set(node, this.#write(node, buffer));
   }
 
   #open(node: NodeId): string {
-    attempt(() => mkdirSync(join(this.#directory, node), { recursive: true }));
+    ignoreErrors(() => mkdirSync(join(this.#directory, node), { recursive: true }));
     return '';
   }
 
-  #write(node: NodeId, piece: string): string {
-    attempt(() => appendFileSync(join(this.#directory, node, 'node.log'), piece));
+  #write(node: NodeId, buffer: string): string {
+    ignoreErrors(() => appendFileSync(join(this.#directory, node, 'node.log'), buffer));
     return '';
   }
 }
 
-/** The folder may be gone already, or the disk full. A log is not worth a failure. */
-function attempt(write: () => void): void {
+/** Ignores errors. The folder may have been deleted or the disk may be full, and a log should not fail the run. */
+function ignoreErrors(write: () => void): void {
   try {
     write();
   } catch {
-    // The history is written to the same disk, and reports it.
+    // The history is written to the same disk, so its writer reports the error.
   }
 }

@@ -1,4 +1,4 @@
-/** What the simulation sees of a step of a node. */
+/** Lets watchers observe the steps of simulated nodes. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Dialect, Input, Protocol } from '../../protocol/protocol.ts';
@@ -13,28 +13,31 @@ export interface NodeStep {
 }
 
 export interface StepWatcher {
-  started?(node: NodeId): void;
+  onStart?(node: NodeId): void;
   /** Called after each step. */
-  passed(step: NodeStep): void;
+  onStep(step: NodeStep): void;
 }
 
 /** Wraps a protocol so that the watchers see its steps. */
-export const watched = <D extends Dialect>(protocol: Protocol<D>, watchers: readonly StepWatcher[]): Protocol<D> => ({
+export const withWatchers = <D extends Dialect>(
+  protocol: Protocol<D>,
+  watchers: readonly StepWatcher[],
+): Protocol<D> => ({
   name: protocol.name,
   start: (now, context, records, effects) => {
     const node = context.self;
     const machine = protocol.start(now, context, records, effects);
-    // Read after every step, as the host does if it logs the role: a node whose `inspect` throws crashes in the same
-    // step with and without a log. Copied, because a machine may return the same object again.
+    // Inspect after every step, as the host does when it logs roles, so that an `inspect` that throws crashes the node
+    // in the same step with and without logging. Copy the result, because a machine may reuse the object.
     let state = { ...machine.inspect() };
-    for (const watcher of watchers) watcher.started?.(node);
+    for (const watcher of watchers) watcher.onStart?.(node);
     return {
       step: (at, input, given) => {
         const before = state;
         machine.step(at, input, given);
         state = { ...machine.inspect() };
-        const step = { node, input, name: nameOf(input), before, after: state };
-        for (const watcher of watchers) watcher.passed(step);
+        const step = { node, input, name: inputName(input), before, after: state };
+        for (const watcher of watchers) watcher.onStep(step);
       },
       inspect: () => machine.inspect(),
       peek: (key) => machine.peek(key),
@@ -42,22 +45,25 @@ export const watched = <D extends Dialect>(protocol: Protocol<D>, watchers: read
   },
 });
 
-function nameOf(input: Input<Dialect>): string {
+function inputName(input: Input<Dialect>): string {
   if (input.kind === 'message') return input.message.type;
   if (input.kind === 'request') return `request ${input.body.type}`;
-  return input.kind === 'timer' ? `timer ${input.timer}` : `${input.scope} ${nameOf(input.input)}`;
+  return input.kind === 'timer' ? `timer ${input.timer}` : `${input.scope} ${inputName(input.input)}`;
 }
 
 const unscoped = (input: Input<Dialect>): Input<Dialect> => (input.kind === 'scoped' ? input.input : input);
 
-/** Who took the input, and who sent it, if that is a node. */
-export function nodesIn({ node, input }: NodeStep): readonly NodeId[] {
+/** Returns the node that handled the input and, for a message, its sender. */
+export function involvedNodes({ node, input }: NodeStep): readonly NodeId[] {
   const inner = unscoped(input);
   return inner.kind === 'message' ? [node, inner.from] : [node];
 }
 
-/** A bit for each field of a message, which is 0 if it is false, null or empty. So a refusal differs from a vote. */
-export function formOf({ input }: NodeStep): number {
+/**
+ * Returns the shape of a message: one bit per field, which is 0 if the field is false, null or an empty array. This
+ * distinguishes a rejected vote from a granted one, for example.
+ */
+export function messageShape({ input }: NodeStep): number {
   const inner = unscoped(input);
   if (inner.kind !== 'message') return 0;
   let bits = 1;

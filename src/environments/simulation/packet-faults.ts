@@ -1,7 +1,7 @@
 /**
- * Delay, loss, duplication, reordering and holding of frames. The proof compares probes that are sent before, during
- * and after the fault. Random effects are recognised by counting, with enough probes to distinguish the fault from
- * normal network behaviour.
+ * Delays, drops, duplicates, reorders and holds frames. A fault is confirmed by comparing probes sent before, during
+ * and after it. Random effects are detected statistically, with enough probes to distinguish the fault from the normal
+ * behavior of the network.
  */
 import { seeded } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
@@ -9,19 +9,20 @@ import { microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
 import { type LinkTrouble, noTrouble } from '../../runtimes/simulated/link-trouble.ts';
 import type { NetworkWeather } from '../../runtimes/simulated/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
-import { arrival, lasts, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';
+import { formatElapsed } from '../faults.ts';
+import { maxArrivalTime, sendDuration, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';
 import type { FaultHandler, SimulatedParts } from './parts.ts';
 
 type PacketFault = Extract<Fault, { kind: 'packets' }>;
 /** Frames have no length in the simulation, so bandwidth cannot be limited. */
-type SimulatedWeather = Exclude<PacketInterference, { type: 'rate' }>;
+type SimulatedInterference = Exclude<PacketInterference, { type: 'rate' }>;
 
-/** How to distinguish the fault from normal network behaviour. */
-interface Sign {
+/** A statistical test that distinguishes a fault from the normal behavior of the network. */
+interface Detector {
   readonly plan: ProbePlan;
-  /** Describes the counts for people. */
-  words(counts: ProbeCounts, before: ProbeCounts): string;
-  isTroubled(counts: ProbeCounts, before: ProbeCounts): boolean;
+  /** Formats the counts as evidence. */
+  describe(counts: ProbeCounts, before: ProbeCounts): string;
+  isAffected(counts: ProbeCounts, before: ProbeCounts): boolean;
 }
 
 interface Active {
@@ -30,9 +31,9 @@ interface Active {
   readonly during: LinkProbes | null;
 }
 
-/** While other faults cut all its links, nothing can be observed. The proof is then repeated, up to this many times. */
-const mostTries = 35;
-const tryAgain = milliseconds(500);
+/** Nothing can be observed while other faults cut all of a fault's links. The check is tried up to this many times. */
+const maxAttempts = 35;
+const retryDelay = milliseconds(500);
 
 export class PacketFaults implements FaultHandler<PacketFault> {
   readonly #parts: SimulatedParts;
@@ -43,17 +44,17 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   }
 
   inject(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
-    if (weather.type === 'rate') return done({ ok: false, error: 'frames have no length in the simulation' });
+    if (weather.type === 'rate') return done({ ok: false, error: 'the simulation cannot limit bandwidth' });
     const { network, timeline, quickChecks: quickProofs = false } = this.#parts;
     if (quickProofs && (weather.type === 'delay' || weather.type === 'hold'))
-      return this.#holdUp(id, links, weather, done);
+      return this.#injectQuickly(id, links, weather, done);
     const open = this.#open(links);
-    const sign = signOf(weather, network.weather, Math.max(1, open.length));
-    const before = new LinkProbes(this.#parts, open, sign.plan);
-    // The delay of a frame is determined when it is sent, so the fault does not affect earlier probes.
-    timeline.after(lasts(sign.plan), () => {
-      this.#trouble(id, links, weather, null);
-      this.#proveTrouble({ id, links, weather, before }, mostTries, done);
+    const detector = createDetector(weather, network.weather, Math.max(1, open.length));
+    const before = new LinkProbes(this.#parts, open, detector.plan);
+    // A frame's delay is fixed when it is sent, so the fault does not affect the baseline probes.
+    timeline.after(sendDuration(detector.plan), () => {
+      this.#apply(id, links, weather, null);
+      this.#confirmEffect({ id, links, weather, before }, maxAttempts, done);
     });
   }
 
@@ -64,51 +65,58 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     if (weather.type === 'rate') return done({ ok: true, value: 'nothing was changed' });
     const { network, timeline } = this.#parts;
     const free = this.#open(links).filter((link) => !network.isTroubled(...link));
-    if (free.length === 0) return done({ ok: true, value: 'its links stay under another fault' });
-    const sign = signOf(weather, network.weather, free.length);
-    const after = new LinkProbes(this.#parts, free, sign.plan);
-    timeline.after((lasts(sign.plan) + arrival(this.#parts)) as Duration, () => {
+    if (free.length === 0) return done({ ok: true, value: 'its links are still affected by another fault' });
+    const detector = createDetector(weather, network.weather, free.length);
+    const after = new LinkProbes(this.#parts, free, detector.plan);
+    timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const isDisturbed = free.some((link) => network.isTroubled(...link));
       const counts = after.counts();
-      if (isDisturbed || 2 * counts.sent <= sign.plan.perLink * free.length)
-        return done({ ok: true, value: 'its links came under another fault' });
-      if (sign.isTroubled(counts, quiet(network.weather)))
-        return done({ ok: false, error: `still ${sign.words(counts, counts)}` });
-      done(released(active?.during ?? null, free, `${sign.words(counts, counts)} again`));
+      if (isDisturbed || 2 * counts.sent <= detector.plan.perLink * free.length)
+        return done({ ok: true, value: 'another fault affected its links during the check' });
+      if (detector.isAffected(counts, baselineCounts(network.weather)))
+        return done({ ok: false, error: `the fault is still active: ${detector.describe(counts, counts)}` });
+      done(confirmReleased(active?.during ?? null, free, `${detector.describe(counts, counts)} after healing`));
     });
   }
 
-  #trouble(id: FaultId, links: readonly Link[], weather: SimulatedWeather, during: LinkProbes | null): void {
-    const cancels = links.map((link) => this.#parts.network.trouble(...link, troubleOf(weather, link)));
+  #apply(id: FaultId, links: readonly Link[], weather: SimulatedInterference, during: LinkProbes | null): void {
+    const cancels = links.map((link) => this.#parts.network.trouble(...link, linkEffect(weather, link)));
     const cancel = (): void => {
       for (const each of cancels) each();
     };
     this.#active.set(id, { cancel, during });
   }
 
-  /** A quick proof: when ordinary frames would have arrived, most probes have not. */
-  #holdUp(id: FaultId, links: readonly Link[], weather: SimulatedWeather, done: Done<string>): void {
+  /**
+   * Injects a delay or hold with a quick check: most probes must still be in flight when normal frames would have
+   * arrived.
+   */
+  #injectQuickly(id: FaultId, links: readonly Link[], weather: SimulatedInterference, done: Done<string>): void {
     const { network, timeline } = this.#parts;
-    this.#trouble(id, links, weather, null);
+    this.#apply(id, links, weather, null);
     const open = this.#open(links);
-    const probes = new LinkProbes(this.#parts, open, signOf(weather, network.weather, Math.max(1, open.length)).plan);
+    const probes = new LinkProbes(
+      this.#parts,
+      open,
+      createDetector(weather, network.weather, Math.max(1, open.length)).plan,
+    );
     const wait = (network.weather.delay[1] + microseconds(100)) as Duration;
     timeline.after(wait, () => {
       const { sent, lost } = probes.counts();
       const active = this.#active.get(id);
       if (active !== undefined && weather.type === 'hold') this.#active.set(id, { ...active, during: probes });
-      if (sent === 0) return done({ ok: true, value: 'other faults cut its links: there was nothing to see' });
-      const text = `${lost} of ${sent} probes were still on their way after ${millis(wait)}`;
+      if (sent === 0) return done({ ok: true, value: 'not observable, because other faults cut its links' });
+      const text = `${lost} of ${sent} probes were still in flight after ${formatElapsed(wait)}`;
       done(lost * 2 > sent ? { ok: true, value: text } : { ok: false, error: `only ${text}` });
     });
   }
 
-  /** Repeats the proof while other faults cut too many links. */
-  #proveTrouble(
+  /** Confirms the fault. Retries while other faults cut too many of its links. */
+  #confirmEffect(
     it: {
       readonly id: FaultId;
       readonly links: readonly Link[];
-      readonly weather: SimulatedWeather;
+      readonly weather: SimulatedInterference;
       readonly before: LinkProbes;
     },
     left: number,
@@ -116,20 +124,24 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   ): void {
     const { network, timeline } = this.#parts;
     const open = this.#open(it.links);
-    const sign = signOf(it.weather, network.weather, Math.max(1, open.length));
-    const during = new LinkProbes(this.#parts, open, sign.plan);
-    timeline.after((lasts(sign.plan) + arrival(this.#parts)) as Duration, () => {
+    const detector = createDetector(it.weather, network.weather, Math.max(1, open.length));
+    const during = new LinkProbes(this.#parts, open, detector.plan);
+    timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const counts = during.counts();
-      // Too many probes were lost to a cut that began meanwhile.
-      const tooFew = 2 * counts.sent <= sign.plan.perLink * open.length;
-      if (tooFew && left > 1) return void timeline.after(tryAgain, () => this.#proveTrouble(it, left - 1, done));
-      if (tooFew) return done({ ok: false, error: 'other faults cut its links: there was nothing to see' });
+      // A partition that started during the check dropped too many probes.
+      const tooFew = 2 * counts.sent <= detector.plan.perLink * open.length;
+      if (tooFew && left > 1) return void timeline.after(retryDelay, () => this.#confirmEffect(it, left - 1, done));
+      if (tooFew) return done({ ok: false, error: 'not observable, because other faults cut its links' });
       const active = this.#active.get(it.id);
       if (active !== undefined && it.weather.type === 'hold') this.#active.set(it.id, { ...active, during });
       const before = it.before.counts();
-      const base = before.sent === 0 ? quiet(network.weather) : before;
-      const text = sign.words(counts, base);
-      done(sign.isTroubled(counts, base) ? { ok: true, value: text } : { ok: false, error: `only ${text}` });
+      const base = before.sent === 0 ? baselineCounts(network.weather) : before;
+      const text = detector.describe(counts, base);
+      done(
+        detector.isAffected(counts, base)
+          ? { ok: true, value: text }
+          : { ok: false, error: `the effect is too weak: ${text}` },
+      );
     });
   }
 
@@ -138,26 +150,26 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   }
 }
 
-/** Held probes must have arrived on the links that no other fault holds. A few may have been lost. */
-function released(held: LinkProbes | null, free: readonly Link[], text: string): Result<string> {
+/** Confirms that held probes arrived on the links that no other fault holds. A few may have been lost. */
+function confirmReleased(held: LinkProbes | null, free: readonly Link[], text: string): Result<string> {
   if (held === null) return { ok: true, value: text };
   const { sent, lost } = held.counts(free);
-  const words = `${sent - lost} of ${sent} held probes came out`;
+  const words = `${sent - lost} of ${sent} held probes were released`;
   return lost * 2 > sent ? { ok: false, error: `only ${words}` } : { ok: true, value: `${words}; ${text}` };
 }
 
-function troubleOf(weather: SimulatedWeather, link: Link): LinkTrouble {
+function linkEffect(weather: SimulatedInterference, link: Link): LinkTrouble {
   if (weather.type === 'delay') {
     const { delay, jitter, only } = weather;
-    return { ...noTrouble, delay, jitter, concerns: choiceOf(only, link) };
+    return { ...noTrouble, delay, jitter, concerns: createFilter(only, link) };
   }
   if (weather.type === 'loss') return { ...noTrouble, loss: weather.share };
   if (weather.type === 'duplicate') return { ...noTrouble, duplication: weather.share };
   if (weather.type === 'reorder') return { ...noTrouble, reordering: weather.share, within: weather.within };
-  return { ...noTrouble, hold: true, concerns: choiceOf(weather.only, link) };
+  return { ...noTrouble, hold: true, concerns: createFilter(weather.only, link) };
 }
 
-function choiceOf(only: MessageFilter | undefined, link: Link): LinkTrouble['concerns'] {
+function createFilter(only: MessageFilter | undefined, link: Link): LinkTrouble['concerns'] {
   if (only === undefined) return undefined;
   const chosen = new Map<string, boolean>();
   const { draw, share, frames } = only;
@@ -170,78 +182,76 @@ function choiceOf(only: MessageFilter | undefined, link: Link): LinkTrouble['con
   };
 }
 
-const fewest = 40;
+const minProbes = 40;
 
-function signOf(weather: SimulatedWeather, ordinary: NetworkWeather, links: number): Sign {
+function createDetector(weather: SimulatedInterference, ordinary: NetworkWeather, links: number): Detector {
   const { loss, duplication, slowShare, delay } = ordinary;
   const atOnce = nanoseconds(0);
-  if (weather.type === 'loss') return shareSign('lost', [loss, weather.share], atOnce, links);
-  if (weather.type === 'duplicate') return shareSign('doubled', [duplication, weather.share], atOnce, links);
+  if (weather.type === 'loss') return fractionDetector('lost', [loss, weather.share], atOnce, links);
+  if (weather.type === 'duplicate') return fractionDetector('duplicated', [duplication, weather.share], atOnce, links);
   if (weather.type === 'reorder') {
     // Far enough apart that ordinary frames keep their order.
     const spacing = nanoseconds(delay[1] - delay[0]);
     const seen = weather.share * Math.max(0, 1 - spacing / weather.within) * (1 - weather.share / 2);
-    return shareSign('overtaken', [slowShare, seen], spacing, links);
+    return fractionDetector('overtaken', [slowShare, seen], spacing, links);
   }
-  const plan: ProbePlan = { perLink: Math.ceil(fewest / links), spacing: atOnce };
+  const plan: ProbePlan = { perLink: Math.ceil(minProbes / links), spacing: atOnce };
   if (weather.type === 'hold')
     return {
       plan,
-      words: ({ sent, lost }) => `${lost === sent ? 'none' : sent - lost} of ${sent} probes came out`,
-      isTroubled: ({ sent, lost }) => lost === sent,
+      describe: ({ sent, lost }) => `${lost === sent ? 'none' : sent - lost} of ${sent} probes arrived`,
+      isAffected: ({ sent, lost }) => lost === sent,
     };
   const later = weather.delay + weather.jitter / 2;
   return {
     plan,
-    words: ({ median }, before) =>
+    describe: ({ median }, before) =>
       median === before.median
-        ? `probes take ${millis(median)}`
-        : `probes take ${millis(median - before.median)} more than before`,
-    isTroubled: ({ median }, before) => median - before.median >= later / 2,
+        ? `probes take ${formatElapsed(median)}`
+        : `probes take ${formatElapsed(median - before.median)} longer than before`,
+    isAffected: ({ median }, before) => median - before.median >= later / 2,
   };
 }
 
 const deviation = (share: number): number => Math.sqrt(share * (1 - share));
 
-const shareWords = {
+const outcomeText = {
   lost: 'were lost',
-  doubled: 'came twice',
-  overtaken: 'were overtaken by later ones',
+  duplicated: 'were duplicated',
+  overtaken: 'were reordered',
 } as const satisfies { readonly [count in keyof ProbeCounts]?: string };
 
 /**
- * Recognises a fault by the share of affected probes. Uses enough probes that the normal share and the share with the
- * fault are nine standard deviations apart, and a threshold between them.
+ * Detects a fault by the fraction of affected probes. Sends enough probes that the expected fractions with and without
+ * the fault are nine standard deviations apart, and places the threshold between them.
  */
-function shareSign(
-  what: keyof typeof shareWords,
+function fractionDetector(
+  what: keyof typeof outcomeText,
   [ordinary, added]: readonly [number, number],
   spacing: Duration,
   links: number,
-): Sign {
+): Detector {
   const troubled = 1 - (1 - ordinary) * (1 - added);
   const both = deviation(ordinary) + deviation(troubled);
-  const wanted = Math.max(fewest, ((4.5 * both) / added) ** 2, 30 / troubled);
-  const perLink = Math.ceil(Math.min(wanted, mostProbes) / links);
-  const border = (sent: number): number =>
+  const wanted = Math.max(minProbes, ((4.5 * both) / added) ** 2, 30 / troubled);
+  const perLink = Math.ceil(Math.min(wanted, maxProbes) / links);
+  const threshold = (sent: number): number =>
     Math.max(ordinary * sent + 6, sent * (ordinary + (added * deviation(ordinary)) / both));
   return {
     plan: { perLink, spacing },
-    words: (counts, before) =>
-      `of ${counts.sent} probes ${counts[what]} ${shareWords[what]}${counts === before ? '' : ` (before: ${before[what]} of ${before.sent})`}`,
-    isTroubled: (counts) => counts[what] > border(counts.sent),
+    describe: (counts, before) =>
+      `${counts[what]} of ${counts.sent} probes ${outcomeText[what]}${counts === before ? '' : ` (before: ${before[what]} of ${before.sent})`}`,
+    isAffected: (counts) => counts[what] > threshold(counts.sent),
   };
 }
 
-const mostProbes = 4_000;
+const maxProbes = 4_000;
 
-/** The expected result of probes without any faults. */
-const quiet = ({ delay }: NetworkWeather): ProbeCounts => ({
+/** Returns the expected probe counts in the absence of faults. */
+const baselineCounts = ({ delay }: NetworkWeather): ProbeCounts => ({
   sent: 0,
   lost: 0,
-  doubled: 0,
+  duplicated: 0,
   overtaken: 0,
   median: (delay[0] + delay[1]) / 2,
 });
-
-const millis = (time: number): string => `${(time / 1e6).toFixed(1)} ms`;

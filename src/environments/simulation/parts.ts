@@ -16,28 +16,28 @@ export interface SimulatedParts {
   readonly nodes: ReadonlyMap<NodeId, SimulatedNode>;
   readonly inputWaiter: InputWaiter;
   readonly triggers: TriggerDetector;
-  /** Whether faults are observed only for a moment, so that they can be short. Default: for as long as a frame may take. */
+  /** Whether faults are confirmed with brief checks. By default a check waits for the longest possible frame delay. */
   readonly quickChecks?: boolean;
 }
 
-/** The faults of one kind. `end` is never called before `begin` has answered, and only once. */
+/** Injects and heals the faults of one kind. `heal` is called at most once, and only after `inject` has reported. */
 export interface FaultHandler<F> {
   inject(id: FaultId, fault: F, done: Done<string>): void;
   heal(id: FaultId, fault: F, done: Done<string>): void;
 }
 
-export function nodeOf({ nodes }: SimulatedParts, id: NodeId): SimulatedNode {
+export function getNode({ nodes }: SimulatedParts, id: NodeId): SimulatedNode {
   const node = nodes.get(id);
   if (node === undefined) throw new Error(`no node ${id} in this cluster`);
   return node;
 }
 
-/** Returns the error for a fault that was no longer in effect before it was ended. Null if it was. */
-export const didNotLast = (lasted: Result<string>): Result<string> | null =>
-  lasted.ok ? null : { ok: false, error: `it did not last: ${lasted.error}` };
+/** Returns the error for a fault whose effect was gone before it was healed, or null if the fault lasted. */
+export const endedEarly = (lasted: Result<string>): Result<string> | null =>
+  lasted.ok ? null : { ok: false, error: `the fault ended early: ${lasted.error}` };
 
-/** Returns a callback that collects `count` answers and then passes them on as one (see `combineAnswers`). */
-export function gather(count: number, done: Done<string>): Done<string> {
+/** Returns a callback that collects `count` results and then reports them combined (see `combineResults`). */
+export function collectResults(count: number, done: Done<string>): Done<string> {
   const answers: Result<string>[] = [];
   return (answer) => {
     answers.push(answer);

@@ -6,7 +6,7 @@ import { ledger } from '../../../tests/fixtures/ledger.ts';
 import { seconds } from '../../core/time.ts';
 import { simulation } from './simulation.ts';
 
-/** Every message is answered with as many as `echoes`; the first comes from a timer. */
+/** A system that sends one message on a timer and responds to every message with `echoes` more. */
 const echoing = (echoes: number): AnyProtocolSystem => ({
   ...ledger,
   protocol: {
@@ -48,10 +48,10 @@ const run = async (echoes: number): Promise<{ readonly finished: boolean; readon
   return { finished, kinds: cluster.findings().map(({ kind }) => kind) };
 };
 
-test('a run whose nodes answer each message with two is ended, and the storm is a finding', async () => {
+test('aborts the run with a storm finding if nodes respond to each message with two', async () => {
   expect(await run(2)).toEqual({ finished: false, kinds: ['storm'] });
 });
 
-test('a run whose nodes answer each message with one goes on to its end', async () => {
+test('finishes the run if nodes respond to each message with one', async () => {
   expect(await run(1)).toEqual({ finished: true, kinds: [] });
 });

@@ -1,40 +1,43 @@
 /**
- * Recognises cues without knowing the protocol. What is rare is learned by counting during the run (compare Meng et al.,
- * "Greybox Fuzzing of Distributed Systems", CCS 2023).
+ * Detects triggers without any knowledge of the protocol. It learns which steps are rare by counting them during the
+ * run (compare Meng et al., "Greybox Fuzzing of Distributed Systems", CCS 2023).
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import { type Json, sameJson } from '../../core/json.ts';
 import type { Random } from '../../core/random.ts';
 import type { Countdown, Trigger } from '../faults.ts';
-import { type NodeStep, type StepWatcher, formOf, nodesIn } from './node-step.ts';
+import { type NodeStep, type StepWatcher, messageShape, involvedNodes } from './node-step.ts';
 
-/** A kind of step: a form of input in one role, with the fields that it has changed. */
-interface Trait {
+/** A kind of step, identified by the node's role, the shape of the input and the fields that the step changed. */
+interface StepKind {
   count: number;
-  /** Null unless this run answers it nearly every time. A bug may need faults at several steps of the same kind. */
+  /**
+   * Non-null if this run favors the kind, in which case most of its steps fire a trigger. Some bugs need faults at
+   * several steps of the same kind.
+   */
   readonly draw: number | null;
 }
 
 interface Changes {
-  /** A digit for each field: unchanged, changed, or fallen. */
+  /** One base-3 digit per field: unchanged, changed or decreased. */
   readonly code: number;
-  readonly hasFallen: boolean;
+  readonly hasDecreased: boolean;
   readonly hasNewList: boolean;
 }
 
 interface Listener {
   readonly favoured: number;
-  readonly done: (cue: Trigger) => void;
+  readonly done: (trigger: Trigger) => void;
 }
 
-/** A trait that shows in a larger share of the steps is routine. */
+/** A kind that makes up more than this fraction of all steps is routine. */
 const routine = 0.01;
 
 export class TriggerDetector implements StepWatcher {
   readonly #random: Random;
-  /** By role, by input, and by form and changes, which avoids building a string for each step. */
-  readonly #traits = new Map<string, Map<string, Map<number, Trait>>>();
+  /** Keyed by role, then input name, then shape and changes. Nesting avoids building a string for each step. */
+  readonly #kinds = new Map<string, Map<string, Map<number, StepKind>>>();
   #steps = 0;
   #listener: Listener | null = null;
   #countdown: { left: number; readonly changesOf: NodeId | null } | null = null;
@@ -43,24 +46,24 @@ export class TriggerDetector implements StepWatcher {
     this.#random = random;
   }
 
-  /** See `Faults.watchCues`. */
+  /** See `Faults.watchTriggers`. */
   watch(favoured: number, done: Listener['done']): void {
     this.#listener = { favoured, done };
   }
 
-  /** Replaces the previous call. */
+  /** Starts a countdown, replacing the previous one. */
   count({ steps, changesOf }: Countdown): void {
     this.#countdown = { left: steps, changesOf };
   }
 
-  passed(step: NodeStep): void {
+  onStep(step: NodeStep): void {
     const listener = this.#listener;
     if (listener === null) return;
     const { node, before, after } = step;
-    const changes = changesIn(step);
-    const { count, draw } = this.#note(step, changes, listener.favoured);
+    const changes = diffStep(step);
+    const { count, draw } = this.#record(step, changes, listener.favoured);
     const usual = 2 + routine * ++this.#steps;
-    if (this.#isCounted(step, changes)) listener.done({ kind: 'counted', nodes: nodesIn(step) });
+    if (this.#isCounted(step, changes)) listener.done({ kind: 'counted', nodes: involvedNodes(step) });
     if (
       before.role !== after.role ||
       isLeading(before) !== isLeading(after) ||
@@ -68,8 +71,8 @@ export class TriggerDetector implements StepWatcher {
     )
       listener.done({ kind: 'turn', node, before, after });
     if (draw !== null && this.#random.chance(Math.min(0.8, usual / count)))
-      listener.done({ kind: 'rarity', nodes: nodesIn(step), draw });
-    else if (changes.hasFallen && count < usual) listener.done({ kind: 'setback', nodes: nodesIn(step) });
+      listener.done({ kind: 'rarity', nodes: involvedNodes(step), draw });
+    else if (changes.hasDecreased && count < usual) listener.done({ kind: 'setback', nodes: involvedNodes(step) });
   }
 
   #isCounted({ node, input }: NodeStep, { code }: Changes): boolean {
@@ -81,41 +84,41 @@ export class TriggerDetector implements StepWatcher {
     return true;
   }
 
-  /** Counts the trait of the step. The more it changes, the more likely it is favoured. */
-  #note(step: NodeStep, { code, hasFallen }: Changes, favoured: number): Trait {
+  /** Counts the step under its kind. A new kind is more likely to be favored the more significant its changes are. */
+  #record(step: NodeStep, { code, hasDecreased }: Changes, favoured: number): StepKind {
     const { before, after, name } = step;
-    let names = this.#traits.get(before.role);
-    if (names === undefined) this.#traits.set(before.role, (names = new Map<string, Map<number, Trait>>()));
+    let names = this.#kinds.get(before.role);
+    if (names === undefined) this.#kinds.set(before.role, (names = new Map<string, Map<number, StepKind>>()));
     let forms = names.get(name);
-    if (forms === undefined) names.set(name, (forms = new Map<number, Trait>()));
-    const form = (Math.imul(formOf(step), 65_599) + code) & smallInteger;
-    let trait = forms.get(form);
-    if (trait === undefined) {
+    if (forms === undefined) names.set(name, (forms = new Map<number, StepKind>()));
+    const form = (Math.imul(messageShape(step), 65_599) + code) & smallInteger;
+    let stepKind = forms.get(form);
+    if (stepKind === undefined) {
       const isTurn = before.role !== after.role || before.term !== after.term;
-      const weight = hasFallen ? 3 : isTurn ? 1.5 : code === 0 ? 0.3 : 0.7;
-      trait = { count: 0, draw: this.#random.chance(favoured * weight) ? this.#random.unit() : null };
-      forms.set(form, trait);
+      const weight = hasDecreased ? 3 : isTurn ? 1.5 : code === 0 ? 0.3 : 0.7;
+      stepKind = { count: 0, draw: this.#random.chance(favoured * weight) ? this.#random.unit() : null };
+      forms.set(form, stepKind);
     }
-    trait.count++;
-    return trait;
+    stepKind.count++;
+    return stepKind;
   }
 }
 
 const smallInteger = 2 ** 30 - 1;
 
-function changesIn({ before, after }: NodeStep): Changes {
-  let [code, hasFallen, hasNewList] = [0, false, false];
+function diffStep({ before, after }: NodeStep): Changes {
+  let [code, hasDecreased, hasNewList] = [0, false, false];
   for (const field in after) {
-    const change = changeOf(before[field], after[field]);
+    const change = diffField(before[field], after[field]);
     code = (3 * code + change) & smallInteger;
-    hasFallen ||= change === 2;
+    hasDecreased ||= change === 2;
     hasNewList ||= change !== 0 && Array.isArray(after[field]);
   }
-  return { code, hasFallen, hasNewList };
+  return { code, hasDecreased, hasNewList };
 }
 
-/** 0: as before; 1: changed; 2: fallen. Counters and other records are ignored. */
-function changeOf(before: Json | undefined, after: Json | undefined): 0 | 1 | 2 {
+/** Returns 0 for unchanged, 1 for changed and 2 for decreased. Objects, such as tables of counters, are ignored. */
+function diffField(before: Json | undefined, after: Json | undefined): 0 | 1 | 2 {
   if (before === after) return 0;
   if (typeof before === 'number' && typeof after === 'number') return after > before ? 1 : 2;
   if (Array.isArray(before) && Array.isArray(after))

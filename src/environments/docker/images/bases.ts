@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Engine } from '../engine.ts';
 import { type Building, identityOf, pull } from './build.ts';
 import { debianImage, ensureDebian } from './debootstrap.ts';
-import { faketimeLibrary } from '../../real/faketime-library.ts';
+import { findFaketime } from '../../real/faketime-library.ts';
 import { hostNode, hostTools, script } from './host-recipes.ts';
 import { inImage } from './host-programs.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';
@@ -70,7 +70,7 @@ function imageWay(engine: Engine, docker: string, reference: string, given: stri
 function hostWay(engine: Engine, docker: string): Way {
   const atHand = async (): Promise<BaseRecipes> => {
     refuseOtherMachine(engine);
-    const faketime = faketimeLibrary();
+    const faketime = findFaketime();
     const lack = faketime === null ? ', without libfaketime, so clocks cannot be moved' : '';
     const origin = `this machine's own node, iptables and tc${lack}`;
     const make = recipes(engine, { origin, base: null });

@@ -1,20 +1,20 @@
-/** Steps of nodes for the tests of their watchers. */
+/** Builds node steps for the tests of step watchers. */
 import type { NodeId } from '../../../core/ids.ts';
 import type { Inspection } from '../../../core/inspection.ts';
 import type { RequestBody } from '../../../protocol/wire.ts';
 import type { NodeStep } from '../node-step.ts';
 
-interface Circumstances {
+interface StepOptions {
   readonly node?: string;
   readonly from?: string;
   readonly before?: Inspection;
   readonly after?: Inspection;
 }
 
-/** By default, the follower n1 takes the message from n2 and stays as it was. */
-export const stepOf = (
+/** Returns a step that handles the message. By default, follower n1 receives it from n2 and does not change. */
+export const makeStep = (
   message: RequestBody,
-  { node = 'n1', from = 'n2', before = { role: 'follower' }, after = before }: Circumstances = {},
+  { node = 'n1', from = 'n2', before = { role: 'follower' }, after = before }: StepOptions = {},
 ): NodeStep => ({
   node: node as NodeId,
   name: message.type,
