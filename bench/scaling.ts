@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { SeedPool } from '../src/cli/seed-pool.ts';
 import { simulated } from '../src/cli/environments.ts';
-import { swarmOf } from '../src/cli/seed-draws.ts';
+import { createSwarm } from '../src/cli/seed-draws.ts';
 import { runSeeds } from '../src/harness/run-seeds.ts';
 import { type Figure, measured } from './figure.ts';
 
@@ -16,9 +16,9 @@ export async function scalingFigures(): Promise<readonly Figure[]> {
 
 async function scalingFigure(threads: number): Promise<Figure> {
   const chosen = simulated();
-  const draw = swarmOf({ system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true }, chosen);
+  const draw = createSwarm({ system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true }, chosen);
   await using pool = new SeedPool(chosen.reason, threads);
-  const lanes = pool.lanes(draw);
+  const lanes = pool.runners(draw);
   const { signal } = new AbortController();
   const explore = async (first: number, count: number): Promise<number> =>
     (await runSeeds({ first, count, keepGoing: true }, lanes, () => {}, signal)).count;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { createJiti } from 'jiti';
 import pLimit from 'p-limit';
-import { searchFrom } from '../../src/cli/seed-draws.ts';
+import { parseSearch } from '../../src/cli/seed-draws.ts';
 import { maxYoungGenerationSizeMb } from '../../src/cli/seed-worker.ts';
 import { seeded } from '../../src/core/random.ts';
 import type { CampaignPlan, CampaignResult } from './campaign.ts';
@@ -67,7 +67,7 @@ async function measure({ system, name }: Mutant, work: string): Promise<Measured
   const plan: CampaignPlan = {
     system,
     set: mutation.needs ?? [],
-    search: searchFrom({ search: flags.search }),
+    search: parseSearch({ search: flags.search }),
     assertions: flags.assertions,
     first: Number(flags.seed),
     cpuSeconds: Number(flags.seconds),

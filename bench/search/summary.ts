@@ -1,5 +1,5 @@
 /** The table of the benchmark: by system, how many mutations were found, and how much processor time it took. */
-import { table } from '../../src/explore/table.ts';
+import { markdownTable } from '../../src/explore/markdown-table.ts';
 import type { CampaignResult } from './campaign.ts';
 
 export interface Measured extends CampaignResult {
@@ -30,7 +30,7 @@ export function summaryOf(measured: readonly Measured[]): string {
       measured.filter((one) => one.system === system),
     ),
   );
-  return table([
+  return markdownTable([
     ['system', 'found', 'median CPU seconds', 'inconclusive seeds', 'false accusations'],
     ...rows,
     rowOf('all', measured),

@@ -1,6 +1,6 @@
 /** docs/real-stores.md: what the runs of all stores showed. */
 import { formatCount, formatPercent } from '../../src/core/format.ts';
-import { table } from '../../src/explore/table.ts';
+import { markdownTable } from '../../src/explore/markdown-table.ts';
 import { quote } from '../../src/harness/plan/command.ts';
 import { figuresOfAll } from '../../src/report/figures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
@@ -40,7 +40,7 @@ function section(store: string, seen: readonly Seen[]): readonly string[] {
   return [
     `## ${store}`,
     source === undefined ? about : `${about} Published: [${source.title}](${source.url}).`,
-    table([
+    markdownTable([
       [
         'settings and faults',
         'verdict',

@@ -1,6 +1,6 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
 import { identityOf } from '../../reports/rows/summary.ts';
-import { type BatchReport, batchReport, checkedAgain, notableSeed } from '../harness/batch.ts';
+import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import { breakingNames } from '../harness/plan/plan.ts';
 import type { FinishedRun } from '../harness/run.ts';
@@ -10,7 +10,7 @@ import { type Campaign, type CampaignResult, logProgress, runCampaign } from './
 import { formatBatch } from './campaign-text.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
-import { type SeedsLeft, keptRow, rowOfSeeds } from './seeds-row.ts';
+import { type RemainingSeeds, savedRunRow, campaignRow } from './campaign-row.ts';
 import { type RunCommand, type TestCommand, namedStoreOf, testOf } from './test-command.ts';
 import { requireFolder } from './writable.ts';
 
@@ -26,7 +26,7 @@ export interface BatchResult extends Omit<CampaignResult<BatchReport>, 'saved'> 
   /** Why a run folder is missing or incomplete; null if all are complete. */
   readonly saveError: string | null;
   /** The seeds that were not run; null if all were. */
-  readonly left: SeedsLeft | null;
+  readonly left: RemainingSeeds | null;
 }
 
 export async function runBatch(
@@ -53,14 +53,14 @@ export async function runBatch(
     report:
       pool === null || saved?.run == null
         ? report
-        : checkedAgain(report, saved.result, seedResult(saved.run, saved.result.nemeses)),
+        : checkRerun(report, saved.result, seedResult(saved.run, saved.result.nemeses)),
     run: saved?.run ?? null,
     saveError: saved?.error ?? null,
     left: remainingSeeds(command, rest.totals, count),
   };
 }
 
-function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total: number): SeedsLeft | null {
+function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total: number): RemainingSeeds | null {
   const count = total - done;
   if (count === 0) return null;
   const next = repeatCommand(testOf(command, command.request.seed + done), programName(), namedStoreOf(command));
@@ -78,11 +78,11 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const { report, totals, run, saveError } = batch;
   if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
   else print(formatBatch(report, seconds, request.nemesis ?? 'none', run));
-  const test = testOf(command, totals.count === 0 ? request.seed : notableSeed(report, totals));
+  const test = testOf(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
   const repeat = repeatCommand(test, programName(), namedStoreOf(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
   const identity = identityOf({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
-  rows.add(rowOfSeeds({ ...batch, identity, kept: keptRow(run) }));
+  rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));
   if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
   return (await rows.end(report.outcome.exitCode)).exitCode;
 }

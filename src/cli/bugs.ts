@@ -1,13 +1,16 @@
-/** `harness bugs`: checks that every campaign finds its planted bug, and that no correct twin is accused. */
+/**
+ * `harness bugs`: checks that every campaign finds its planted bug, and that the control runs have no false positives.
+ */
 import { randomInt } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
+import { pluralize } from '../core/format.ts';
 import { inStore, machineError } from '../core/machine-error.ts';
 import { recordPage, recordSection } from '../explore/record-page.ts';
 import { resume } from '../explore/resume.ts';
-import { type Entry, entryOf, runScoreboard, seedsApart } from '../explore/scoreboard.ts';
+import { type Entry, findEntry, runScoreboard, seedsPerCampaign } from '../explore/scoreboard.ts';
 import {
   type FoundScoreboard,
   type ScoreboardSettings,
@@ -15,41 +18,44 @@ import {
   writeScoreboard,
 } from '../explore/scoreboard-file.ts';
 import {
-  type Standing,
-  exitCodeOf,
+  type Score,
+  scoreboardExitCode,
   isRepresentative,
-  ordinaryStrength,
+  defaultEffort,
   shortCode,
-  standingOf,
+  computeScore,
 } from '../explore/track-record.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
-import { scoreboardJson, scoreboardText } from './bugs-text.ts';
+import { formatScoreboardJson, formatScoreboard } from './bugs-text.ts';
 import { builtCode } from './code-hash.ts';
 import { simulated } from './environments.ts';
 import { type Texts, countOf, defaultStore, numberOf, secondsOf, textOf } from './flags.ts';
 import { refuseOwnStore } from './own-store.ts';
-import { type Planted, type Wanted, contenderOf, plantedBugs } from './planted.ts';
+import { type Planted, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
 import { SeedWorker } from './seed-worker.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import { requireFile, requireFolder } from './writable.ts';
 
-/** The track record of the project. Updated only if it exists, and only by a scoreboard of at least ordinary strength. */
-const page = join('docs', 'track-record.md');
+/**
+ * The project's track record. It is updated only if it exists, and only by a scoreboard with at least the default
+ * effort.
+ */
+const trackRecordPath = join('docs', 'generated', 'track-record.md');
 
 export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<number> {
   await refuseOwnStore(flags);
-  const wanted: Wanted = {
+  const wanted: BugFilter = {
     system: textOf(flags, 'system'),
     bug: textOf(flags, 'bug'),
     nemesis: textOf(flags, 'nemesis'),
   };
   const planted = plantedBugs(wanted);
-  const campaigns = countOf(flags, 'campaigns', ordinaryStrength.campaigns);
-  const strength = {
-    campaignSeconds: countOf(flags, 'campaign-seconds', ordinaryStrength.campaignSeconds, secondsOf),
-    twinRuns: countOf(flags, 'control-runs', ordinaryStrength.twinRuns),
+  const campaigns = countOf(flags, 'campaigns', defaultEffort.campaigns);
+  const effort = {
+    campaignSeconds: countOf(flags, 'campaign-seconds', defaultEffort.campaignSeconds, secondsOf),
+    twinRuns: countOf(flags, 'control-runs', defaultEffort.twinRuns),
   };
   const [store, output] = [textOf(flags, 'store') ?? defaultStore, textOf(flags, 'output')];
   requireFolder(store, '--store');
@@ -57,11 +63,11 @@ export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<num
   const path = join(store, 'bugs', 'scoreboard.json');
   const code = builtCode();
   const fresh = flags['fresh'] === true;
-  const { settings, entries, note } = resume(boardAt(path, code, fresh), {
+  const { settings, entries, note } = resume(loadScoreboard(path, code, fresh), {
     code,
-    seed: seedOf(flags, campaigns),
+    seed: parseSeed(flags, campaigns),
     newSeed: () => randomInt(2 ** 32),
-    ...strength,
+    ...effort,
     nemesis: wanted.nemesis ?? null,
     fresh,
     contenders: planted,
@@ -70,25 +76,25 @@ export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<num
   if (note !== null) terminal.note(note);
   const { seed, campaignSeconds, twinRuns } = settings;
   terminal.note(
-    `${planted.length} planted bugs, ${campaigns} campaigns each, first seed ${seed}, code ${shortCode(code)}.`,
+    `${pluralize(planted.length, 'planted bug')}, ${pluralize(campaigns, 'campaign')} each, first seed ${seed}, code ${shortCode(code)}.`,
   );
   const reason = 'planted bugs are searched for in simulation';
   await using ordinary = new SeedPool(reason, availableParallelism());
   await using blind = new SeedPool(reason, availableParallelism(), () => new SeedWorker({ reason, assertions: false }));
   const chosen = simulated();
-  const contenders = planted.map((one) => contenderOf(one, chosen, { ordinary, blind }));
+  const targets = planted.map((one) => createTarget(one, chosen, { ordinary, blind }));
   const save = (now: readonly Entry[]): void => {
     try {
       writeScoreboard(path, { schema: 2, settings, entries: now });
     } catch (error) {
-      // Hours of work must not be lost because the disk is full. The table is still printed at the end.
+      // A full disk must not abort hours of work. The table is still printed at the end.
       const { message } = machineError(error, inStore(store)) ?? { message: messageOf(error) };
       terminal.note(`The scoreboard could not be saved: ${message}`);
     }
   };
   const all = await interruptible(terminal.note, (signal) =>
     runScoreboard({
-      contenders,
+      targets,
       campaigns,
       seed,
       campaignSeconds,
@@ -101,17 +107,17 @@ export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<num
       signal,
     }),
   );
-  const board = { contenders, entries: all, wanted: { campaigns, twinRuns } };
-  terminal.print(flags['json'] === true ? scoreboardJson(board) : scoreboardText(board));
+  const board = { targets, entries: all, wanted: { campaigns, twinRuns } };
+  terminal.print(flags['json'] === true ? formatScoreboardJson(board) : formatScoreboard(board));
   publish({ planted, wanted, campaigns, entries: all, settings, output }, terminal);
-  return exitCodeOf(
-    planted.map((one) => standingOf(entryOf(all, one))),
+  return scoreboardExitCode(
+    planted.map((one) => computeScore(findEntry(all, one))),
     board.wanted,
   );
 }
 
-/** With `fresh`, a scoreboard that cannot be read is ignored: it would be replaced anyway. */
-function boardAt(path: string, code: string, fresh: boolean): FoundScoreboard {
+/** With `fresh`, an unreadable scoreboard is ignored, because it would be replaced anyway. */
+function loadScoreboard(path: string, code: string, fresh: boolean): FoundScoreboard {
   try {
     return readScoreboard(path, code);
   } catch (error) {
@@ -120,71 +126,74 @@ function boardAt(path: string, code: string, fresh: boolean): FoundScoreboard {
   }
 }
 
-/** The seeds of all campaigns must be exact numbers. Throws a UsageError. */
-function seedOf(flags: Texts, campaigns: number): number | undefined {
+/** Reads `--seed`. Throws a UsageError unless the seeds of all campaigns are safe integers. */
+function parseSeed(flags: Texts, campaigns: number): number | undefined {
   const seed = numberOf(flags, 'seed');
-  const most = Number.MAX_SAFE_INTEGER - campaigns * seedsApart;
-  if (seed === undefined || (Number.isInteger(seed) && seed >= 0 && seed <= most)) return seed;
-  throw new UsageError(`--seed must be a whole number from 0 to ${most}; got ${textOf(flags, 'seed')}.`);
+  const max = Number.MAX_SAFE_INTEGER - campaigns * seedsPerCampaign;
+  if (seed === undefined || (Number.isInteger(seed) && seed >= 0 && seed <= max)) return seed;
+  throw new UsageError(`--seed must be a whole number from 0 to ${max}; got ${textOf(flags, 'seed')}.`);
 }
 
 interface Publication {
   readonly planted: readonly Planted[];
-  readonly wanted: Wanted;
+  readonly wanted: BugFilter;
   readonly campaigns: number;
   readonly entries: readonly Entry[];
   readonly settings: ScoreboardSettings;
   readonly output: string | undefined;
 }
 
-/** Writes what was asked for to --output; else updates the systems on the project's page that were tried completely. */
+/**
+ * Writes the results to `--output`. Without that flag, updates the track record for each system that was measured in
+ * full.
+ */
 function publish({ planted, wanted, campaigns, entries, settings, output }: Publication, { note }: Terminal): void {
   const machine = `Node ${process.versions.node}, ${availableParallelism()} processors`;
   const systems = [...new Set(plantedBugs().map(({ system }) => system))];
   const known = (bugs: readonly Planted[]) =>
     bugs
-      .map((bug) => entryOf(entries, bug))
-      .flatMap((entry) => (entry.campaigns.length === 0 ? [] : [standingOf(entry)]));
-  const sectionOf = (system: string, standings: readonly Standing[], command: string) =>
+      .map((bug) => findEntry(entries, bug))
+      .flatMap((entry) => (entry.campaigns.length === 0 ? [] : [computeScore(entry)]));
+  const section = (system: string, standings: readonly Score[], command: string) =>
     recordSection(system, standings, { ...settings, command, machine });
   const requested = systems.filter((name) => planted.some(({ system }) => system === name));
   if (output !== undefined) {
-    const command = commandOf(wanted, campaigns, settings);
+    const command = reproduceCommand(wanted, campaigns, settings);
     const sections = requested.map((name) =>
-      sectionOf(name, known(planted.filter(({ system }) => system === name)), command),
+      section(name, known(planted.filter(({ system }) => system === name)), command),
     );
     writeWhole(output, recordPage('', sections, systems));
     return note(`Wrote ${output}`);
   }
-  if (!existsSync(page)) return;
+  if (!existsSync(trackRecordPath)) return;
   const complete = requested.flatMap((system) => {
     const every = plantedBugs({ system });
     const standings = known(every);
     if (!isRepresentative(standings, every.length, settings)) return [];
-    const least = Math.min(...standings.map((standing) => standing.campaigns));
-    return [sectionOf(system, standings, commandOf({ system }, least, settings))];
+    const minCampaigns = Math.min(...standings.map((standing) => standing.campaigns));
+    return [section(system, standings, reproduceCommand({ system }, minCampaigns, settings))];
   });
   const rest = requested.filter((name) => complete.every(({ system }) => system !== name));
   if (complete.length > 0) {
-    writeWhole(page, recordPage(readFileSync(page, 'utf8'), complete, systems));
-    note(`Wrote ${page}, ${complete.map(({ system }) => system).join(', ')}`);
+    writeWhole(trackRecordPath, recordPage(readFileSync(trackRecordPath, 'utf8'), complete, systems));
+    note(`Wrote ${trackRecordPath}, ${complete.map(({ system }) => system).join(', ')}`);
   }
-  const { campaigns: least, twinRuns, campaignSeconds } = ordinaryStrength;
+  const { campaigns: minCampaigns, twinRuns, campaignSeconds } = defaultEffort;
   if (rest.length > 0)
     note(
-      `${page} was not updated for ${rest.join(', ')}: that takes all bugs of the system, ${least} campaigns of ` +
-        `${campaignSeconds} s each, and ${twinRuns} runs of each twin. Use --output FILE to write these results.`,
+      `${trackRecordPath} was not updated for ${rest.join(', ')}. An update needs all bugs of the system, ${minCampaigns} campaigns of ` +
+        `${campaignSeconds} s each, and ${twinRuns} control runs per bug. Use --output FILE to write these results.`,
     );
 }
 
-/** The command that makes the same table, with the same seeds. */
-function commandOf({ system, bug }: Wanted, campaigns: number, settings: ScoreboardSettings): string {
+/** Returns the command that reproduces the table with the same seeds. */
+function reproduceCommand({ system, bug }: BugFilter, campaigns: number, settings: ScoreboardSettings): string {
   const { seed, campaignSeconds, twinRuns, nemesis } = settings;
-  const words = [
+  const filters = [
     ...(system === undefined ? [] : ['--system', system]),
     ...(bug === undefined ? [] : ['--bug', bug]),
     ...(nemesis === null ? [] : ['--nemesis', nemesis]),
   ];
   const numbers = `--seed ${seed} --campaigns ${campaigns} --campaign-seconds ${campaignSeconds} --control-runs ${twinRuns}`;
-  return [programName(), 'bugs', ...words, numbers, '--fresh'].join(' ');
+  return [programName(), 'bugs', ...filters, numbers, '--fresh'].join(' ');
 }

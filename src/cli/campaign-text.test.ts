@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { exploration } from '../explore/exploration.ts';
+import { judgeExploration } from '../explore/exploration.ts';
 import type { SeedResult } from '../harness/seed-result.ts';
 import { addUp } from '../harness/testing/add-up.ts';
-import { seedResultOf } from '../harness/testing/seed-results.ts';
+import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 import { type ExplorationDetails, formatDetails, formatSaveWarnings, formatVerdict } from './campaign-text.ts';
 
 function output(results: readonly SeedResult[], overrides: Partial<ExplorationDetails> = {}): string {
   const { requested = results.length } = overrides;
-  const report = exploration(addUp(results), requested);
+  const report = judgeExploration(addUp(results), requested);
   const details = formatDetails({
     exploration: report,
     requested,
@@ -23,13 +23,13 @@ function output(results: readonly SeedResult[], overrides: Partial<ExplorationDe
   return `${formatVerdict(report)}\n${details}`;
 }
 
-const passed = seedResultOf(1);
-const violated = seedResultOf(2, { kind: 'violated', headline: 'Raft violated linearizability.' });
-const crashed = seedResultOf(3, { kind: 'finding', headline: 'Raft crashed.', reasons: ['n2 crashed:\n  log gap'] });
+const passed = fakeSeedResult(1);
+const violated = fakeSeedResult(2, { kind: 'violated', headline: 'Raft violated linearizability.' });
+const crashed = fakeSeedResult(3, { kind: 'finding', headline: 'Raft crashed.', reasons: ['n2 crashed:\n  log gap'] });
 
 describe('the output of explore', () => {
   it('is short if all seeds pass', () => {
-    expect(output([passed, seedResultOf(2)])).toMatchInlineSnapshot();
+    expect(output([passed, fakeSeedResult(2)])).toMatchInlineSnapshot();
   });
 
   it('shows the verdict, cause, replay command and report of a failure', () => {
@@ -45,7 +45,7 @@ describe('the output of explore', () => {
   });
 
   it('adds full commands and statistics with --verbose', () => {
-    const inconclusive = seedResultOf(4, {
+    const inconclusive = fakeSeedResult(4, {
       kind: 'inconclusive',
       reasons: ['No cas succeeded.'],
       inputs: { 'vote > leader': 1 },

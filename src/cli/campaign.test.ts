@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { seedResultOf } from '../harness/testing/seed-results.ts';
+import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 import { saveRuns } from './campaign.ts';
 
-const [four, seven] = [seedResultOf(4), seedResultOf(7)];
+const [four, seven] = [fakeSeedResult(4), fakeSeedResult(7)];
 const complete = { unkept: null };
 
 it('saves every selected run, in order', async () => {

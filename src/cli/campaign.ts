@@ -56,7 +56,7 @@ export interface SavedRun<Run = FinishedRun> {
 export async function runCampaign<Report extends BatchReport>(
   command: RunCommand,
   campaign: Campaign<Report>,
-  pool: Pick<SeedPool, 'lanes'> | null,
+  pool: Pick<SeedPool, 'runners'> | null,
   signal: AbortSignal,
 ): Promise<CampaignResult<Report>> {
   const startedAt = new Date().toISOString();
@@ -82,7 +82,7 @@ interface FinishedSeeds {
 async function runSimulated(
   command: RunCommand,
   campaign: RunOptions,
-  pool: Pick<SeedPool, 'lanes'>,
+  pool: Pick<SeedPool, 'runners'>,
   signal: AbortSignal,
 ): Promise<FinishedSeeds> {
   let first: SeedResult | null = null;
@@ -90,7 +90,12 @@ async function runSimulated(
     if (first === null || result.seed < first.seed) first = result;
     campaign.onResult(result);
   };
-  const totals = await runSeeds(campaign.seeds, pool.lanes(campaign.requestFor, campaign.runsTwice), onResult, signal);
+  const totals = await runSeeds(
+    campaign.seeds,
+    pool.runners(campaign.requestFor, campaign.runsTwice),
+    onResult,
+    signal,
+  );
   return {
     totals,
     async save() {

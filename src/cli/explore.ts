@@ -2,9 +2,9 @@
 import { identityOf } from '../../reports/rows/summary.ts';
 import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { type Exploration, exploration } from '../explore/exploration.ts';
-import { type ExploredPart, writePart } from '../explore/part.ts';
-import { notableSeed } from '../harness/batch.ts';
+import { type Exploration, judgeExploration } from '../explore/exploration.ts';
+import { type ShardResult, writeShardResult } from '../explore/shard-result.ts';
+import { representativeSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { breakingNames } from '../harness/plan/plan.ts';
@@ -22,10 +22,10 @@ import { refuseOwnStore } from './own-store.ts';
 import { programName } from './program.ts';
 import { requestFrom } from './request.ts';
 import { commandRows } from './row-reporters.ts';
-import { searchFrom, swarmOf } from './seed-draws.ts';
+import { parseSearch, createSwarm } from './seed-draws.ts';
 import { SeedPool } from './seed-pool.ts';
-import { keptRow, rowOfSeeds } from './seeds-row.ts';
-import { askedIn, commandWith, mostSeeds, shardFrom, singleSeedCommand } from './shared-work.ts';
+import { savedRunRow, campaignRow } from './campaign-row.ts';
+import { selectWorkFlags, formatCommand, maxSeeds, parseShardFlag, singleSeedCommand } from './work-flags.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import { type TestCommand, testOf } from './test-command.ts';
 import { requireFolder } from './writable.ts';
@@ -44,14 +44,14 @@ export async function exploreCommand(given: Texts, terminal: Terminal): Promise<
   const rows = commandRows('explore', flags, terminal);
   const command = { request, chosen, catalogue, store, json, terminal, rows };
   requireFolder(command.store, '--store');
-  const wanted = countOf(flags, 'seeds', 1000, undefined, mostSeeds);
+  const wanted = countOf(flags, 'seeds', 1000, undefined, maxSeeds);
   const twice = countOf(flags, 'check-determinism', 0);
   if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
-    throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller seed.`);
-  const shard = shardFrom(flags);
+    throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
+  const shard = parseShardFlag(flags);
   const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : shareOf(shard, wanted);
   const first = request.seed + skipped;
-  const draw = swarmOf(request, chosen, searchFrom(flags));
+  const draw = createSwarm(request, chosen, parseSearch(flags));
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(
     `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${shardName(shard)})`}.`,
@@ -65,7 +65,7 @@ export async function exploreCommand(given: Texts, terminal: Terminal): Promise<
     shard,
     determinismSeeds: twice,
     draw,
-    workFlags: askedIn(flags),
+    workFlags: selectWorkFlags(flags),
     verbose: flags['verbose'] === true || rows.isQuiet,
   };
   return interruptible(terminal.note, (signal) => explore(command, options, signal));
@@ -99,7 +99,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const campaign: Campaign<Exploration> = {
     seeds,
     requestFor: draw,
-    judge: (totals) => exploration(totals, seeds.count),
+    judge: (totals) => judgeExploration(totals, seeds.count),
     runsTwice: (seed) => seed < request.seed + determinismSeeds,
     selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
     onResult: logProgress(terminal.note, rows.progressEvery, seeds.count),
@@ -141,7 +141,7 @@ const savedFailures = (saved: readonly SavedRun[]): ReadonlyMap<number, SavedFai
     saved.flatMap(({ result, run }) =>
       run?.folder == null
         ? []
-        : [[result.seed, { path: run.folder.path, cause: keptRow(run)?.sentence ?? null }] as const],
+        : [[result.seed, { path: run.folder.path, cause: savedRunRow(run)?.sentence ?? null }] as const],
     ),
   );
 
@@ -157,20 +157,20 @@ function summarize(
   const test = testOf(command, seed);
   const identity = {
     ...identityOf({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
-    repeat: fullCommand(totals.count === 0 ? first : notableSeed(report, totals)),
+    repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
   const missing = count - totals.count;
   const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: shardName(shard) };
-  const left = missing === 0 ? null : { count: missing, why: '', repeat: commandWith('explore', workFlags, rest) };
-  const kept = keptRow(saved.find(({ run }) => run !== null)?.run ?? null);
-  const row = rowOfSeeds({ ...result, identity, kept, left });
+  const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
+  const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? null);
+  const row = campaignRow({ ...result, identity, kept, left });
   return { ...row, plan: `explore ${row.plan}` };
 }
 
 /** A write error is reported rather than thrown, so that the shard still shows its verdict. */
-function saveShardResult({ store, rows }: TestCommand, result: ExploredPart): void {
+function saveShardResult({ store, rows }: TestCommand, result: ShardResult): void {
   try {
-    writePart(store, rows.id, result);
+    writeShardResult(store, rows.id, result);
   } catch (error) {
     rows.lose('result of this shard', `${messageOf(error)} Without it, harness merge cannot use this shard.`);
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
 import { Progress } from '../matrix/progress.ts';
-import { matrixText } from '../matrix/table.ts';
+import { formatMatrix } from '../matrix/table.ts';
 import { rowOf } from '../report/testing/rows.ts';
 import { commandRows } from './row-reporters.ts';
 
@@ -33,7 +33,7 @@ test('cells that were not run are in the log, the annotations, the summary, the 
   const read = (name: string): string => readFileSync(join(store, name), 'utf8');
 
   expect(record.exitCode).toBe(2);
-  expect(matrixText(record)).toContain(
+  expect(formatMatrix(record)).toContain(
     'Not run\n  raft × kill; raft × <b>pause</b>:\n    The matrix was interrupted.\n',
   );
   expect(parseWorkflowCommands(lines.join('\n')).filter(({ command }) => command === 'warning')).toMatchInlineSnapshot(`

@@ -1,13 +1,13 @@
 /** The committed page, and the measuring behind it, with the registries as they are. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { claimsTable, fewestNodes } from '../explore/claims-table.ts';
-import { claimed, measure, workloadsFor } from '../explore/measure.ts';
+import { claimsTable, formatMinNodes } from '../explore/claims-table.ts';
+import { listOptionSets, measure, workloadsFor } from '../explore/measure.ts';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
 import { listCommand } from './list.ts';
 
-const page = readFileSync(new URL('../../docs/consistency.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/generated/consistency.md', import.meta.url), 'utf8');
 
 /** System and options of each row of a table. */
 const rowsOf = (lines: readonly string[]): readonly string[] =>
@@ -21,18 +21,18 @@ const rowsOf = (lines: readonly string[]): readonly string[] =>
         .join(' '),
     );
 
-describe('docs/consistency.md', () => {
+describe('docs/generated/consistency.md', () => {
   it('shows what is claimed now; after a change, ./bin/harness list --claims --measured updates it', () => {
-    const [, promises = ''] = page.split('## What is promised');
+    const [, promises = ''] = page.split('## Claims');
     const table = promises
       .split('## ', 1)[0]
       ?.split('\n')
       .filter((line) => line.startsWith('|'));
-    expect(table).toEqual(claimsTable(claimed(catalogue)));
+    expect(table).toEqual(claimsTable(listOptionSets(catalogue)));
   });
 
   it('has a row for each option set in every table', () => {
-    const wanted = rowsOf(claimsTable(claimed(catalogue))).slice(1);
+    const wanted = rowsOf(claimsTable(listOptionSets(catalogue))).slice(1);
     const tables = page.split('## ').map((part) => rowsOf(part.split('\n')).filter((row) => wanted.includes(row)));
     expect(tables.filter((rows) => rows.length > 0)).toEqual([wanted, wanted, wanted, wanted]);
   });
@@ -83,11 +83,11 @@ describe('harness list --claims', () => {
   };
 
   it('prints the table, or the same for programs', async () => {
-    expect((await printed({ claims: true })).join('\n').split('\n')).toEqual(claimsTable(claimed(catalogue)));
+    expect((await printed({ claims: true })).join('\n').split('\n')).toEqual(claimsTable(listOptionSets(catalogue)));
     const { sets } = JSON.parse((await printed({ claims: true, json: true })).join('')) as {
       sets: { system: string }[];
     };
-    expect(sets.map(({ system }) => system)).toEqual(claimed(catalogue).map(({ system }) => system));
+    expect(sets.map(({ system }) => system)).toEqual(listOptionSets(catalogue).map(({ system }) => system));
   });
 
   it('refuses flags that mean nothing there', async () => {
@@ -103,8 +103,8 @@ describe('harness list --claims', () => {
     const live = (healthy: readonly unknown[]) =>
       healthy.length >= 4 ? ['read', 'write'] : healthy.length >= 2 ? ['read'] : [];
     const claim = { model: 'linearizable', operations: ['read', 'write'], assumes: {}, live } as const;
-    expect(fewestNodes(claim)).toBe('read 2, write 4');
-    expect(fewestNodes({ ...claim, operations: ['write'] })).toBe('4');
-    expect(fewestNodes({ ...claim, operations: ['cas'] })).toBe('never');
+    expect(formatMinNodes(claim)).toBe('read 2, write 4');
+    expect(formatMinNodes({ ...claim, operations: ['write'] })).toBe('4');
+    expect(formatMinNodes({ ...claim, operations: ['cas'] })).toBe('never');
   });
 });

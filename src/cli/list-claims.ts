@@ -5,7 +5,7 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { claimsTable } from '../explore/claims-table.ts';
 import { consistencyPage } from '../explore/consistency-page.ts';
-import { type Measurement, claimed, measure } from '../explore/measure.ts';
+import { type Measurement, listOptionSets, measure } from '../explore/measure.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
@@ -15,7 +15,7 @@ import { type Terminal, interruptible } from './terminal.ts';
 import { requireFile } from './writable.ts';
 
 /** The page of the project. Updated only if it exists. */
-const projectPage = join('docs', 'consistency.md');
+const projectPage = join('docs', 'generated', 'consistency.md');
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;
 
@@ -28,7 +28,7 @@ export async function listClaims(flags: Texts, terminal: Terminal): Promise<numb
   for (const flag of ['seed', 'output'])
     if (flags[flag] !== undefined)
       throw new UsageError(`--${flag} works only with --measured. Add --measured, or leave --${flag} out.`);
-  const all = claimed(catalogue).filter(({ system }) => name === undefined || system === name);
+  const all = listOptionSets(catalogue).filter(({ system }) => name === undefined || system === name);
   if (name !== undefined && all.length === 0) throw unknownName('system', name, Object.keys(catalogue.systems));
   terminal.print(flags['json'] === true ? json(all) : claimsTable(all).join('\n'));
   return 0;

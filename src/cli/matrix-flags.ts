@@ -7,8 +7,8 @@ import type { MatrixDefaults } from '../stores/define-config.ts';
 import { type Texts, textOf } from './flags.ts';
 import { currentFlagName } from '../harness/plan/aliases.ts';
 
-/** What the configuration says, as if it had been typed. */
-export const typedDefaults = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): Texts =>
+/** Converts the matrix defaults of the configuration to command-line flags. */
+export const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): Texts =>
   Object.fromEntries(
     Object.entries({
       systems: systems?.join(','),
@@ -20,49 +20,52 @@ export const typedDefaults = ({ systems, nemeses, workloads, ...others }: Matrix
       .map(([flag, value]) => [flag, typeof value === 'number' ? String(value) : value]),
   );
 
-/** The defaults of `harness test` in a configuration name a single system, workload and nemesis. */
-export function axesFrom(flags: Texts, { systems, nemeses }: Catalogue): Axes {
+/**
+ * Reads the axes from the flags. It falls back to `system` and `workload`, which the `harness test` defaults of a
+ * configuration may set.
+ */
+export function parseAxes(flags: Texts, { systems, nemeses }: Catalogue): Axes {
   const breaking = Object.values(nemeses).flatMap(({ name, variants }) => (variants.length > 0 ? [name] : []));
   const sets = flags['set'] as readonly string[] | string | undefined;
   return {
     systems:
-      listOf(flags, 'systems') ??
-      listOf(flags, 'system') ??
-      // Existing stores need their programs, so they are tested only if they are named.
+      parseList(flags, 'systems') ??
+      parseList(flags, 'system') ??
+      // Third-party stores must be installed, so they are tested only when named.
       Object.keys(systems).filter((name) => systems[name] !== stores[name]),
-    sets: sets === undefined ? ['defaults'] : distinct('set', [sets].flat()),
-    nemeses: listOf(flags, 'nemeses') ?? breaking,
-    workloads: listOf(flags, 'workloads') ?? listOf(flags, 'workload') ?? [],
-    bug: bugFrom(textOf(flags, 'bug'), listOf(flags, 'systems') ?? listOf(flags, 'system') ?? []),
+    sets: sets === undefined ? ['defaults'] : requireDistinct('set', [sets].flat()),
+    nemeses: parseList(flags, 'nemeses') ?? breaking,
+    workloads: parseList(flags, 'workloads') ?? parseList(flags, 'workload') ?? [],
+    bug: parseBug(textOf(flags, 'bug'), parseList(flags, 'systems') ?? parseList(flags, 'system') ?? []),
   };
 }
 
-/** `all` is the default. */
-function listOf(flags: Texts, flag: string): readonly string[] | undefined {
+/** Parses a comma-separated flag. Returns undefined if it is absent or `all`, the default. */
+function parseList(flags: Texts, flag: string): readonly string[] | undefined {
   const name = currentFlagName(flag);
   const given = textOf({ [name]: flags[flag] }, name);
   if (given === undefined || given.trim() === 'all') return undefined;
-  const words = given.split(',').map((word) => word.trim());
-  if (words.includes(''))
-    throw new UsageError(`--${name} must be names with commas between them; got "${given}". Remove the empty one.`);
-  return distinct(name, words);
+  const labels = given.split(',').map((word) => word.trim());
+  if (labels.includes(''))
+    throw new UsageError(`--${name} must be a comma-separated list of names; got "${given}". Remove the empty name.`);
+  return requireDistinct(name, labels);
 }
 
-/** Throws a UsageError if a value is there twice. */
-function distinct(flag: string, values: readonly string[]): readonly string[] {
-  const twice = values.find((value, place) => values.indexOf(value) !== place);
-  if (twice !== undefined) throw new UsageError(`--${flag} names ${twice} twice. Keep one.`);
+/** Throws a UsageError if a value occurs twice. */
+function requireDistinct(flag: string, values: readonly string[]): readonly string[] {
+  const twice = values.find((value, index) => values.indexOf(value) !== index);
+  if (twice !== undefined) throw new UsageError(`--${flag} lists ${twice} twice. Remove the duplicate.`);
   return values;
 }
 
 /** The name of the system may be left out if the matrix has only one. */
-function bugFrom(given: string | undefined, systems: readonly string[]): Axes['bug'] {
+function parseBug(given: string | undefined, systems: readonly string[]): Axes['bug'] {
   if (given === undefined) return null;
   const [, system, name] = /^([^:]+):(.+)$/.exec(given) ?? [];
   if (system !== undefined && name !== undefined) return { system, name };
   const [only, ...others] = systems;
   if (only !== undefined && others.length === 0 && !given.includes(':')) return { system: only, name: given };
   throw new UsageError(
-    `--bug must name its system, for example raft:stale-read; got "${given}". harness list shows them.`,
+    `--bug must include the system, for example raft:stale-read; got "${given}". Run harness list to see all bugs.`,
   );
 }

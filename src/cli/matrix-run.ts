@@ -1,15 +1,15 @@
-/** Runs the cells of a matrix, keeps its record up to date, and prints the table. */
 import { availableParallelism } from 'node:os';
 import pLimit from 'p-limit';
 import { identityOf, titleOf } from '../../reports/rows/summary.ts';
 import { UsageError } from '../core/errors.ts';
+import { pluralize } from '../core/format.ts';
 import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { quote, repeatCommand } from '../harness/plan/command.ts';
 import { takes } from '../harness/plan/shard.ts';
 import type { Cell } from '../matrix/cells.ts';
-import { jobsFor } from '../matrix/jobs.ts';
+import { limitJobs } from '../matrix/jobs.ts';
 import type { Progress } from '../matrix/progress.ts';
-import { matrixText } from '../matrix/table.ts';
+import { formatMatrix } from '../matrix/table.ts';
 import type { CommandRecord, Shard } from '../report/run-summary.ts';
 import type { CommandRows } from './command-rows.ts';
 import type { ChosenEnvironment, EnvironmentChoice } from './environments.ts';
@@ -25,9 +25,9 @@ export interface Matrix {
   readonly titles: readonly string[];
   readonly progress: Progress;
   readonly rows: CommandRows;
-  /** Of each cell. */
+  /** The number of seeds per cell. */
   readonly seeds: number;
-  /** Null: as many as suit the environment. */
+  /** Null selects the default for the environment. */
   readonly jobs: number | null;
   readonly choice: EnvironmentChoice;
   readonly pull: PullPolicy;
@@ -37,36 +37,41 @@ export interface Matrix {
 
 export function cellTitle(cell: Cell): string {
   if (cell.kind === 'impossible') {
-    const { set, workload } = cell.words;
-    return titleOf({ ...cell.words, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
+    const { set, workload } = cell.labels;
+    return titleOf({ ...cell.labels, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
   }
   const { plan } = cell.test;
   return identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(cell.test, programName())).title;
 }
 
-/** The places of the cells that belong to the shard. Impossible cells are dealt out apart, because they take no time. */
+/**
+ * Returns the indexes of the cells that belong to the shard. Impossible cells take no time, so they are distributed
+ * separately.
+ */
 export function ownCells(cells: readonly Cell[], shard: Shard | null): readonly number[] {
-  const placed = cells.map(({ kind }, place) => ({ kind, place }));
-  const possible = placed.filter(({ kind }) => kind === 'possible');
-  if (shard === null) return placed.map(({ place }) => place);
+  const indexed = cells.map(({ kind }, index) => ({ kind, index }));
+  const possible = indexed.filter(({ kind }) => kind === 'possible');
+  if (shard === null) return indexed.map(({ index }) => index);
   if (shard.count > possible.length)
-    throw new UsageError(`There are ${possible.length} cells to run, so use at most ${possible.length} shards.`);
-  const impossible = placed.filter(({ kind }) => kind === 'impossible');
+    throw new UsageError(
+      `The matrix has only ${pluralize(possible.length, 'cell')} to run. Use at most ${pluralize(possible.length, 'shard')}.`,
+    );
+  const impossible = indexed.filter(({ kind }) => kind === 'impossible');
   return [possible, impossible]
-    .flatMap((some) => some.filter((_, index) => takes(shard, index)))
-    .map(({ place }) => place)
+    .flatMap((some) => some.filter((_, position) => takes(shard, position)))
+    .map(({ index }) => index)
     .toSorted((one, other) => one - other);
 }
 
 /** Resolves to the exit code. */
 export async function runMatrix(matrix: Matrix): Promise<number> {
   const { cells, progress, rows, command } = matrix;
-  for (const place of progress.left) {
-    const cell = cells[place];
-    if (cell?.kind === 'impossible') progress.skip(place, cell.reason);
+  for (const index of progress.left) {
+    const cell = cells[index];
+    if (cell?.kind === 'impossible') progress.skip(index, cell.reason);
   }
   if (progress.left.length > 0) {
-    const chosen = await unlessAborted(() => opened(matrix), matrix.signal);
+    const chosen = await unlessAborted(() => openEnvironment(matrix), matrix.signal);
     if (chosen !== null) await runCells(matrix, chosen);
   }
   const record = await rows.end(progress.exitCode, progress.complete);
@@ -78,16 +83,16 @@ export async function runMatrix(matrix: Matrix): Promise<number> {
 export const showMatrix = (
   record: CommandRecord,
   { terminal, json }: { readonly terminal: Pick<Terminal, 'print'>; readonly json: boolean },
-): void => terminal.print(json ? JSON.stringify(record, null, 2) : matrixText(record));
+): void => terminal.print(json ? JSON.stringify(record, null, 2) : formatMatrix(record));
 
-/** The command that runs the cells that are left. */
+/** Returns the command that runs the remaining cells. */
 export const resumeCommand = (store: string): string => {
   const named = namedStoreOf({ store });
   return `${programName()} matrix --resume${named === undefined ? '' : ` --store ${quote(named)}`}`;
 };
 
-async function opened({ cells, progress, choice, pull, command, signal }: Matrix): Promise<ChosenEnvironment> {
-  const tryPackets = progress.left.some((place) => cells[place]?.words.nemesis.includes('packets'));
+async function openEnvironment({ cells, progress, choice, pull, command, signal }: Matrix): Promise<ChosenEnvironment> {
+  const tryPackets = progress.left.some((index) => cells[index]?.labels.nemesis.includes('packets'));
   const environment = await choice.open({ tryPackets, pull, progress: command.terminal.note, signal });
   return { environment, reason: choice.reason };
 }
@@ -96,25 +101,26 @@ async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void
   const { cells, titles, progress, rows, seeds, command, signal } = matrix;
   const { name } = chosen.environment;
   const processors = availableParallelism();
-  const jobs = jobsFor(name, matrix.jobs ?? 1, processors);
+  const jobs = limitJobs(name, matrix.jobs ?? 1, processors);
   if (jobs.reason !== null) command.terminal.note(jobs.reason);
   await using pool = name === 'sim' ? new SeedPool(chosen.reason, matrix.jobs ?? processors) : null;
   const limit = pLimit(jobs.count);
   const all = progress.left;
-  const runOne = async (place: number, index: number): Promise<void> => {
-    const cell = cells[place];
+  const runOne = async (index: number, position: number): Promise<void> => {
+    const cell = cells[index];
     if (signal.aborted || cell?.kind !== 'possible') return;
-    if (pool === null) command.terminal.note(`Running ${titles[place]} (${index + 1} of ${all.length})`);
+    if (pool === null) command.terminal.note(`Running ${titles[index]} (${position + 1} of ${all.length})`);
     const { request, test: planned } = cell;
     const result = await runCell({ command: { ...command, request, chosen }, planned, seeds, pool, signal });
-    if (result.kind === 'skipped') progress.skip(place, result.reason);
-    else if (result.isCut) command.terminal.note(`${titles[place]} was interrupted, and does not count.`);
+    if (result.kind === 'skipped') progress.skip(index, result.reason);
+    else if (result.isInterrupted)
+      command.terminal.note(`${titles[index]} was interrupted, so its result was discarded.`);
     else {
-      progress.add(place, result.row);
+      progress.add(index, result.row);
       rows.add(result.row, result.details);
-      if (result.unkept !== null) rows.lose(`run of ${titles[place]}`, result.unkept);
+      if (result.saveError !== null) rows.lose(`run of ${titles[index]}`, result.saveError);
     }
     rows.save(progress.exitCode, progress.complete);
   };
-  await Promise.all(all.map((place, index) => limit(runOne, place, index)));
+  await Promise.all(all.map((index, position) => limit(runOne, index, position)));
 }

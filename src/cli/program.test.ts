@@ -16,7 +16,7 @@ test('pages of the manual are named by where they lie', () => {
   const [folder, store] = ['/home/ada/store/node_modules/harness-ts', '/home/ada/store'];
   expect(withPages(text, folder, folder)).toBe(text);
   expect(withPages(text, store, folder)).toBe('one part; needs --seed (node_modules/harness-ts/docs/scale.md)');
-  expect(withPages('updates docs/consistency.md if it exists', store, folder)).toMatchInlineSnapshot(
-    `"updates docs/consistency.md if it exists"`,
+  expect(withPages('updates docs/generated/consistency.md if it exists', store, folder)).toMatchInlineSnapshot(
+    `"updates docs/generated/consistency.md if it exists"`,
   );
 });

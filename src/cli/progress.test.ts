@@ -9,8 +9,8 @@ const progress: Progress = {
   left: 11.2,
 };
 
-/** A stream and a clock of our own. */
-async function viewing(isTTY: boolean) {
+/** Creates a view with a fake stream and a fake clock. */
+async function makeView(isTTY: boolean) {
   const written: string[] = [];
   const clock = { now: 0 };
   const stream = { isTTY, columns: 80, rows: 24, write: (text: string) => written.push(text) };
@@ -18,16 +18,16 @@ async function viewing(isTTY: boolean) {
 }
 
 describe('progress', () => {
-  it('is a plain line every five seconds where there is no terminal', async () => {
-    const { view, written, clock } = await viewing(false);
+  it('prints a plain line every five seconds if the stream is not a terminal', async () => {
+    const { view, written, clock } = await makeView(false);
     for (clock.now = 0; clock.now <= 11_000; clock.now += 100) view.show(progress);
     view.end();
     const line = '93 operations (90 ok, 2 fail, 1 info) · partition n3 | n1 n2 · 12 s left\n';
     expect(written).toEqual([line, line]);
   });
 
-  it('says what it waits for outside of the main phase', async () => {
-    const { view, written, clock } = await viewing(false);
+  it('names the current phase outside the main phase', async () => {
+    const { view, written, clock } = await makeView(false);
     clock.now = 6_000;
     view.show({ ...progress, phase: 'quiesce', active: [] });
     expect(written).toMatchInlineSnapshot(`
@@ -38,8 +38,8 @@ describe('progress', () => {
     `);
   });
 
-  it('is one block on a terminal, and gone at the end', async () => {
-    const { view, written } = await viewing(true);
+  it('shows one block on a terminal and clears it at the end', async () => {
+    const { view, written } = await makeView(true);
     view.show(progress);
     const text = written.join('');
     for (const part of ['12 s left', '90 ok, 2 fail, 1 info', 'partition n3 | n1 n2']) expect(text).toContain(part);

@@ -1,4 +1,6 @@
-/** Shows the progress of a run: a block that updates in place on a terminal, else a line every few seconds. */
+/**
+ * Shows the progress of a run: as a block that updates in place on a terminal, otherwise as a line every few seconds.
+ */
 import type { Progress } from '../harness/drive/progress.ts';
 
 export interface ProgressView {
@@ -8,32 +10,35 @@ export interface ProgressView {
 }
 
 const phases = {
-  setup: 'waiting until the cluster is ready',
+  setup: 'waiting for the cluster to start',
   main: 'main phase',
   liveness: 'waiting for the healthy nodes to make progress',
-  heal: 'healing',
-  quiesce: 'waiting until the cluster has recovered',
+  heal: 'healing faults',
+  quiesce: 'waiting for the cluster to recover',
   final: 'final reads',
-  converge: 'waiting until the nodes agree',
-  end: 'ended',
+  converge: 'waiting for the replicas to converge',
+  end: 'finished',
 } as const;
 
-const blockEvery = 200;
+/** Milliseconds between redraws on a terminal. */ const redrawInterval = 200;
 
-/** `milliseconds` reads a monotonic clock, and `lineEvery` counts it between two lines. */
+/**
+ * `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in milliseconds, if the stream is
+ * not a terminal.
+ */
 export async function progressView(
   stream: NodeJS.WriteStream,
   milliseconds: () => number,
-  lineEvery: number,
+  lineInterval: number,
 ): Promise<ProgressView> {
   const block = stream.isTTY ? (await import('log-update')).createLogUpdate(stream) : null;
-  const every = block === null ? lineEvery : blockEvery;
-  let next = block === null ? milliseconds() + lineEvery : 0;
+  const interval = block === null ? lineInterval : redrawInterval;
+  let next = block === null ? milliseconds() + lineInterval : 0;
   return {
     show(progress) {
       const now = milliseconds();
       if (now < next) return;
-      next = now + every;
+      next = now + interval;
       if (block === null) stream.write(`${progressLine(progress)}\n`);
       else block(progressBlock(progress));
     },
@@ -44,7 +49,7 @@ export async function progressView(
   };
 }
 
-/** `38 s left`, `final reads` */
+/** Returns the remaining time during the main phase (`38 s left`), otherwise the name of the phase (`final reads`). */
 export const phaseText = ({ phase, left }: Pick<Progress, 'phase' | 'left'>): string =>
   phase === 'main' ? `${Math.ceil(left)} s left` : phases[phase];
 

@@ -1,4 +1,4 @@
-/** `harness replay`: repeats a simulated run from its stored plan, and checks that it took the same steps. */
+/** `harness replay`: reruns a simulated run from its stored plan, and compares the two traces. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
@@ -25,14 +25,14 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
   const { plan, versions, command } = stored;
   if (plan.environment !== 'sim')
     throw new UsageError(
-      `${path} ran on real nodes (${plan.environment}), which never take the same steps twice. Repeat it with: ${command}`,
+      `${path} ran on real nodes (${plan.environment}), so it cannot be replayed exactly. Run the same test again with: ${command}`,
     );
   requireFolder(store, '--store');
   const { catalogue, reports, source } = await configuredAgain(plan.source, own, textOf(flags, 'config'));
   const located = { ...plan, source: plan.source && (source ?? plan.source) };
   const json = flags['json'] === true;
-  // Read now, because the new run takes over the link to the latest one.
-  const trace = traceOf(path);
+  // Read the trace first: `path` may be the `latest` link, which the new run replaces.
+  const trace = readTrace(path);
   const environment = simulation();
   return interruptible(terminal.note, async (signal) => {
     const finished = await run({
@@ -46,13 +46,13 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
       signal,
     });
     await showRun({ terminal, reports, json }, finished);
-    (json ? terminal.note : terminal.print)(`  ${comparison(trace, finished.report.trace, versions.harness)}`);
+    (json ? terminal.note : terminal.print)(`  ${compareTraces(trace, finished.report.trace, versions.harness)}`);
     return finished.report.outcome.exitCode;
   });
 }
 
-/** Null if the folder lacks the report. */
-function traceOf(path: string): RunReport['trace'] {
+/** Returns null if results.json is missing or unreadable. */
+function readTrace(path: string): RunReport['trace'] {
   try {
     return (JSON.parse(readFileSync(join(path, 'results.json'), 'utf8')) as RunReport).trace;
   } catch {
@@ -60,9 +60,10 @@ function traceOf(path: string): RunReport['trace'] {
   }
 }
 
-function comparison(before: RunReport['trace'], now: RunReport['trace'], version: string): string {
-  if (before === null || now === null) return 'steps       nothing to compare with: results.json of the run is missing';
+function compareTraces(before: RunReport['trace'], now: RunReport['trace'], version: string): string {
+  if (before === null || now === null) return 'steps       not compared: the original run has no readable results.json';
   if (before.hash === now.hash) return `steps       the same ${now.events.toLocaleString('en')} events as before`;
-  const other = version === harnessVersion() ? 'The code has changed since' : `The run was made by version ${version}`;
-  return `steps       NOT the same as before (${before.events.toLocaleString('en')} events, hash ${before.hash}). ${other}.`;
+  const other =
+    version === harnessVersion() ? 'The code has changed since that run' : `That run used harness ${version}`;
+  return `steps       DIFFERENT from the original run (${before.events.toLocaleString('en')} events, hash ${before.hash}). ${other}.`;
 }

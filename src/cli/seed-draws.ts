@@ -1,4 +1,4 @@
-/** How the options of each seed are drawn. */
+/** Connects the command line to the swarm, which draws the options of each seed. */
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../explore/swarm.ts';
@@ -8,21 +8,21 @@ import type { ChosenEnvironment } from './environments.ts';
 import { type Texts, textOf } from './flags.ts';
 import { testOf } from './test-command.ts';
 
-/** Throws a UsageError for an unknown name. */
-export function searchFrom(flags: Texts): Search {
+/** Reads `--search`. Throws a UsageError for an unknown name. */
+export function parseSearch(flags: Texts): Search {
   const search = textOf(flags, 'search') ?? 'mixed';
   if (isSearch(search)) return search;
   throw unknownName('search', search, searches);
 }
 
 /** Returns a function that draws the request of each seed. Throws a UsageError if the request cannot be run. */
-export function swarmOf(
+export function createSwarm(
   request: PlanRequest,
   chosen: ChosenEnvironment,
   search: Search = 'mixed',
 ): (seed: number) => PlanRequest {
   if (search === 'classic' && request.strikes !== undefined)
-    throw new UsageError('--search classic draws no strikes. Leave one of --search and --strikes out.');
+    throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
   const widest = testOf(
     { request: { ...request, nodeCount: request.nodeCount ?? maxNodes }, chosen, catalogue },
     request.seed,

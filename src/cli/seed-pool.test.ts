@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { seedResultOf } from '../harness/testing/seed-results.ts';
+import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 import { type RunSeed, runSeeds } from '../harness/run-seeds.ts';
 import type { SeedResult } from '../harness/seed-result.ts';
 import { SeedPool, type SeedRunner } from './seed-pool.ts';
 
-/** Threads that each take different steps, which a check of determinism must detect if it uses two of them. */
-function strangers(): { readonly start: () => SeedRunner; readonly closed: number[] } {
+/** Fake workers whose traces all differ, so a determinism check fails whenever it uses two of them. */
+function divergentWorkers(): { readonly start: () => SeedRunner; readonly closed: number[] } {
   const closed: number[] = [];
   let started = 0;
   const start = (): SeedRunner => {
     const thread = started++;
     return {
-      run: async ({ seed }) => seedResultOf(seed, { trace: { events: 1, hash: `thread ${thread}` } }),
+      run: async ({ seed }) => fakeSeedResult(seed, { trace: { events: 1, hash: `thread ${thread}` } }),
       record: async () => [{ at: thread, who: 'n1', kind: 'peer', input: '' }],
       close: async () => void closed.push(thread),
     };
@@ -19,21 +19,21 @@ function strangers(): { readonly start: () => SeedRunner; readonly closed: numbe
   return { start, closed };
 }
 
-const requestOf = (seed: number) => ({ system: 'ledger', seed });
-async function all(lanes: readonly RunSeed[], count: number): Promise<readonly SeedResult[]> {
+const requestFor = (seed: number) => ({ system: 'ledger', seed });
+async function runAll(lanes: readonly RunSeed[], count: number): Promise<readonly SeedResult[]> {
   const results: SeedResult[] = [];
   const take = (result: SeedResult): void => void results.push(result);
   await runSeeds({ first: 1, count, keepGoing: true }, lanes, take, new AbortController().signal);
   return results.toSorted((one, other) => one.seed - other.seed);
 }
 
-describe('a pool of threads', () => {
-  it('runs a seed that is wanted twice in two threads, and compares what both did', async () => {
-    const { start, closed } = strangers();
+describe('SeedPool', () => {
+  it('checks determinism by running a seed in two threads', async () => {
+    const { start, closed } = divergentWorkers();
     {
       await using pool = new SeedPool('', 2, start);
-      const results = await all(
-        pool.lanes(requestOf, (seed) => seed <= 3),
+      const results = await runAll(
+        pool.runners(requestFor, (seed) => seed <= 3),
         6,
       );
       expect(results.map(({ kind }) => kind)).toEqual(['finding', 'finding', 'finding', 'valid', 'valid', 'valid']);
@@ -48,18 +48,18 @@ describe('a pool of threads', () => {
         ]
       `);
       expect(results[0]?.headline).toMatch(
-        /^It took different steps when it was run again: trace thread \d, then thread \d\.$/,
+        /^The run is not deterministic: it produced the traces thread \d and thread \d\.$/,
       );
     }
     expect(new Set(closed).size).toBe(closed.length);
     expect(closed.length).toBeGreaterThan(1);
   });
 
-  it('starts no second thread where nothing is run twice', async () => {
-    const { start, closed } = strangers();
+  it('starts no second thread if no seed is run twice', async () => {
+    const { start, closed } = divergentWorkers();
     {
       await using pool = new SeedPool('', 1, start);
-      expect((await all(pool.lanes(requestOf), 4)).map(({ kind }) => kind)).toEqual(Array(4).fill('valid'));
+      expect((await runAll(pool.runners(requestFor), 4)).map(({ kind }) => kind)).toEqual(Array(4).fill('valid'));
     }
     expect(closed).toEqual([0]);
   });

@@ -1,6 +1,6 @@
-/** The threads that run simulated seeds, one per processor. Each seed has its own request. */
+/** A pool of worker threads that run simulated seeds, one at a time per processor. */
 import { availableParallelism } from 'node:os';
-import { type Twin, runTwice } from '../explore/determinism.ts';
+import { type SeedThread, runTwice } from '../explore/determinism.ts';
 import type { RunSeed } from '../harness/run-seeds.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { SeedWorker } from './seed-worker.ts';
@@ -9,25 +9,28 @@ export type SeedRunner = Pick<SeedWorker, 'run' | 'record' | 'close'>;
 
 export class SeedPool implements AsyncDisposable {
   readonly #workers: SeedRunner[] = [];
-  readonly #lanes: number;
+  readonly #size: number;
   readonly #start: () => SeedRunner;
 
-  /** `most`: the maximum number of threads that work at the same time. */
-  constructor(reason: string, most: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
+  /** `maxThreads` limits how many threads run at the same time. */
+  constructor(reason: string, maxThreads: number, start: () => SeedRunner = () => new SeedWorker({ reason })) {
     this.#start = start;
-    this.#lanes = Math.max(1, Math.min(most, availableParallelism()));
+    this.#size = Math.max(1, Math.min(maxThreads, availableParallelism()));
   }
 
-  /** Runs seeds for which `isTwice` returns true in two threads, one after the other, and compares them. */
-  lanes(
-    requestOf: (seed: number) => PlanRequest,
-    isTwice: (seed: number) => boolean = () => false,
+  /**
+   * Returns one `RunSeed` function per slot of the pool. Seeds for which `runsTwice` is true are run in two threads,
+   * one after the other, and their traces are compared.
+   */
+  runners(
+    requestFor: (seed: number) => PlanRequest,
+    runsTwice: (seed: number) => boolean = () => false,
   ): readonly RunSeed[] {
-    return Array.from({ length: this.#lanes }, (_, index): RunSeed => {
-      const first = this.#twin(2 * index, requestOf);
+    return Array.from({ length: this.#size }, (_, index): RunSeed => {
+      const first = this.#thread(2 * index, requestFor);
       // The second thread is only started when it is needed.
-      const twice: RunSeed = (seed) => runTwice(first, this.#twin(2 * index + 1, requestOf))(seed);
-      return (seed) => (isTwice(seed) ? twice(seed) : first.run(seed));
+      const twice: RunSeed = (seed) => runTwice(first, this.#thread(2 * index + 1, requestFor))(seed);
+      return (seed) => (runsTwice(seed) ? twice(seed) : first.run(seed));
     });
   }
 
@@ -35,8 +38,8 @@ export class SeedPool implements AsyncDisposable {
     await Promise.all(Object.values(this.#workers).map((worker) => worker.close()));
   }
 
-  #twin(index: number, requestOf: (seed: number) => PlanRequest): Twin {
+  #thread(index: number, requestFor: (seed: number) => PlanRequest): SeedThread {
     const worker = (this.#workers[index] ??= this.#start());
-    return { run: (seed) => worker.run(requestOf(seed)), record: (seed) => worker.record(requestOf(seed)) };
+    return { run: (seed) => worker.run(requestFor(seed)), record: (seed) => worker.record(requestFor(seed)) };
   }
 }

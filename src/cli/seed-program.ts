@@ -1,4 +1,7 @@
-/** The program of a thread that runs the simulated seeds it is sent, one after the other. Keeps nothing on disk. */
+/**
+ * The entry point of a worker thread. It runs the simulated seeds that it receives, one at a time, and writes nothing
+ * to disk.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../core/errors.ts';
 import { simulation } from '../environments/simulation/simulation.ts';
@@ -15,13 +18,13 @@ import { configuredAgain } from './configuration.ts';
 
 export interface WorkerTask {
   readonly reason: string;
-  /** Whether the systems check their assertions. Default: they do. */
+  /** Whether the systems check their assertions. Defaults to true. */
   readonly assertions?: boolean;
 }
 
 export interface SeedJob {
   readonly request: PlanRequest;
-  /** Whether to send back every step, too. */
+  /** Whether to also return every simulation step. */
   readonly record: boolean;
 }
 
@@ -31,7 +34,7 @@ export interface SeedRun {
   readonly steps: readonly Step[];
 }
 
-export type WorkerAnswer =
+export type WorkerReply =
   | { readonly ok: true; readonly value: SeedRun }
   | { readonly ok: false; readonly error: string };
 
@@ -42,21 +45,21 @@ const limits = { ...ordinaryLimits, workers: 0, onlyClaims: true } as const;
 
 const catalogues = new Map<string, Promise<Catalogue>>();
 
-/** With the parts of the user's file, which is loaded once. */
-function catalogueOf(source: Source | undefined): Catalogue | Promise<Catalogue> {
+/** Returns the catalogue, extended by the user's configuration file if there is one. Each file is loaded only once. */
+function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogue> {
   if (source === undefined) return own;
   const known = catalogues.get(source.path) ?? configuredAgain(source, own).then(({ catalogue }) => catalogue);
   catalogues.set(source.path, known);
   return known;
 }
 
-async function runSeed({ request, record }: SeedJob): Promise<WorkerAnswer> {
+async function runSeed({ request, record }: SeedJob): Promise<WorkerReply> {
   const steps: Step[] = [];
   const environment = record
     ? simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) })
     : simulation();
   try {
-    const test = expand(request, { ...environment, reason }, await catalogueOf(request.source));
+    const test = expand(request, { ...environment, reason }, await loadCatalogue(request.source));
     const finished = await run({ test, environment, store: null, version: '', program: '', limits, signal });
     return { ok: true, value: { result: seedResult(finished, breakingNames(test)), steps } };
   } catch (error) {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../core/time.ts';
 import type { Shares } from '../harness/judge/availability.ts';
-import { capText } from './cap.ts';
-import { recoveryText, sharesText } from './consistency-page.ts';
+import { formatCapSection } from './cap.ts';
+import { formatRecovery, formatAvailability } from './consistency-page.ts';
 import type { Measurement } from './measure.ts';
 
 const shares = (read: number, write: number): Shares => ({
@@ -13,7 +13,7 @@ const shares = (read: number, write: number): Shares => ({
 interface Figures {
   readonly claim: 'linearizable' | 'eventual' | null;
   readonly held: readonly string[];
-  /** Of 200 reads and 200 writes on sides without a majority. */
+  /** How many of 200 reads and 200 writes were served on the sides without a majority. */
   readonly minority: readonly [read: number, write: number];
   readonly oneDown?: readonly [read: number, write: number];
 }
@@ -46,10 +46,10 @@ const reader = measured('reader', {
 const lax = measured('lax', { claim: 'eventual', held: ['pram', 'eventual'], minority: [200, 198] });
 const lucky = measured('lucky', { claim: 'eventual', held: ['linearizable', 'eventual'], minority: [150, 150] });
 const all = [strict, reader, lax, lucky];
-const textOf = (some: readonly Measurement[]): string => capText(some).join('\n');
+const render = (some: readonly Measurement[]): string => formatCapSection(some).join('\n');
 
-test('what promises a strong model and keeps it is consistent, what answers nearly everything is available', () => {
-  const list = capText(all).filter((line) => line.startsWith('- ') || line.startsWith('  - '));
+test('lists systems by whether they were consistent and whether they were available', () => {
+  const list = formatCapSection(all).filter((line) => line.startsWith('- ') || line.startsWith('  - '));
   expect(list).toMatchInlineSnapshot(`
     [
       "- **Consistent, and not available**:",
@@ -64,38 +64,38 @@ test('what promises a strong model and keeps it is consistent, what answers near
   `);
 });
 
-test('a store that nobody asked while it was split is not available for that', () => {
+test('a system is not available if no operation was attempted during the partition', () => {
   const split = measured('split', { claim: 'eventual', held: ['eventual'], minority: [200, 200] });
   const cut = { ...split.situations.noMajority, minority: {} };
   const unasked = { ...split, situations: { ...split.situations, noMajority: cut, minorityAway: cut } };
-  expect(textOf([unasked])).toContain('- **Neither**:\n  - split `defaults`: nothing tried');
+  expect(render([unasked])).toContain('- **Neither**:\n  - split `defaults`: no operations attempted');
 });
 
-test('a measurement against the theorem is not passed over', () => {
+test('a result that contradicts the theorem is flagged', () => {
   const wonder = measured('wonder', { claim: 'linearizable', held: ['linearizable'], minority: [200, 200] });
-  expect(textOf([wonder])).toContain(
-    '- **Both, which cannot be, so that the measurement is wrong**:\n  - wonder `defaults`: 100% served',
+  expect(render([wonder])).toContain(
+    '- **Both (impossible, so the measurement is wrong)**:\n  - wonder `defaults`: 100% served',
   );
   const liar = measured('liar', { claim: 'linearizable', held: ['pram'], minority: [200, 200] });
-  expect(textOf([liar])).toContain('- **Available, and not consistent**:\n  - liar');
+  expect(render([liar])).toContain('- **Available but not consistent**:\n  - liar');
 });
 
-test('who stops with one node down, who still reads, and who comes to agree are named', () => {
-  const text = textOf(all);
-  expect(text).toContain('failed under reader `defaults`; all was served again within 0.7 s of its return.');
-  expect(text).toContain('and the promise is about order and not about time: reader `defaults`.'.slice(4));
-  expect(text).toContain('agreed in every run under lax `defaults`, 0.3 s after healing at the latest.');
-  expect(textOf([strict])).toContain('agreed in every run under none');
+test('names the systems that block with one node down, serve in a minority, or converge', () => {
+  const text = render(all);
+  expect(text).toContain('failed for reader `defaults`. Service resumed within 0.7 s after the node returned.');
+  expect(text).toContain('do not promise fresh results: reader `defaults`.');
+  expect(text).toContain('converged in every run, at most 0.3 s after healing: lax `defaults`.');
+  expect(render([strict])).toContain('after healing: none.');
 });
 
-test('functions that differ are listed, and 100% is every single one', () => {
-  expect(sharesText(shares(200, 200))).toBe('100%');
-  expect(sharesText(shares(200, 199))).toBe('read 100%, write 99%');
-  expect(sharesText({})).toBe('-');
+test('availability is listed per operation type if it differs, and is rounded down', () => {
+  expect(formatAvailability(shares(200, 200))).toBe('100%');
+  expect(formatAvailability(shares(200, 199))).toBe('read 100%, write 99%');
+  expect(formatAvailability({})).toBe('-');
 });
 
-test('recovery is the median and the worst', () => {
-  expect(recoveryText({ recoveries: [0.9, 0.1, 0.3].map(seconds) })).toBe('0.3, 0.9');
-  expect(recoveryText({ recoveries: [seconds(0.1), null] })).toMatchInlineSnapshot(`"0.1, not before the next"`);
-  expect(recoveryText({ recoveries: [] })).toBe('-');
+test('recovery shows the median and the maximum', () => {
+  expect(formatRecovery({ recoveries: [0.9, 0.1, 0.3].map(seconds) })).toBe('0.3, 0.9');
+  expect(formatRecovery({ recoveries: [seconds(0.1), null] })).toMatchInlineSnapshot(`"0.1, not before the next"`);
+  expect(formatRecovery({ recoveries: [] })).toBe('-');
 });

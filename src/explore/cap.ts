@@ -1,6 +1,6 @@
 /**
- * The section on the CAP theorem: its statement, and which option sets confirm it. The lists come from the measurements, so
- * that the page claims nothing that was not measured.
+ * The section of the consistency page about the CAP theorem. Its lists are derived from the measurements, so the page
+ * makes no unmeasured claims.
  */
 import { inSeconds } from '../core/time.ts';
 import type { Shares } from '../harness/judge/availability.ts';
@@ -9,11 +9,11 @@ import type { Measurement } from './measure.ts';
 /** The models that count as consistent. */
 const strong: ReadonlySet<string> = new Set(['strict-serializable', 'linearizable', 'sequential']);
 
-/** The theorem asks for every operation. Here, 99 of 100 must be served. */
-const leastAvailable = 0.99;
-const leastWorking = 0.5;
+/** The theorem requires every operation to be served; the measurement requires 99%. */
+const minAvailable = 0.99;
+const minWorking = 0.5;
 
-export function capText(all: readonly Measurement[]): readonly string[] {
+export function formatCapSection(all: readonly Measurement[]): readonly string[] {
   const consistent = all.filter(isConsistent);
   const available = all.filter(isAvailable);
   const both = consistent.filter((one) => available.includes(one));
@@ -22,104 +22,109 @@ export function capText(all: readonly Measurement[]): readonly string[] {
   return [
     '## Consistency or availability',
     '',
-    "Gilbert & Lynch (_Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services_, 2002)",
-    'prove the CAP theorem with two nodes. Cut the link between them, write through one, and read through the other, which cannot',
-    'know of the write. Either it does not answer, and is not available, or it answers with an old value, and is not consistent.',
-    'Links do break, so a store can only choose what to give up while they are broken. Here, a system is consistent if it promises',
-    'a strong model and kept it in every run. It is available if it answered at least 99 of 100 operations of every function on',
-    'sides without a majority.',
+    "During a partition, a system cannot be both consistent and available (Gilbert and Lynch, _Brewer's Conjecture and the",
+    'Feasibility of Consistent, Available, Partition-Tolerant Web Services_, 2002). A node that is cut off from a write must',
+    'either refuse a read or return a stale value.',
     '',
-    ...item(
-      'Consistent, and not available',
+    'Here, _consistent_ means that the system claims sequential consistency or a stronger model, and passed in every run.',
+    '_Available_ means that it served at least 99% of each operation type on the sides without a majority.',
+    '',
+    ...listItem(
+      'Consistent but not available',
       consistent.filter((one) => !both.includes(one)),
-      minorityShares,
+      formatMinorityAvailability,
     ),
-    ...item(
-      'Available, and not consistent',
+    ...listItem(
+      'Available but not consistent',
       onlyAvailable,
       ({ models }) => `held ${models.held.join(', ') || 'nothing'}`,
     ),
-    ...item('Neither', neither, minorityShares),
+    ...listItem('Neither', neither, formatMinorityAvailability),
     ...(both.length === 0
-      ? ['- **Both**: none, as the theorem has it.']
-      : item('Both, which cannot be, so that the measurement is wrong', both, minorityShares)),
+      ? ['- **Both**: none, as the theorem predicts.']
+      : listItem('Both (impossible, so the measurement is wrong)', both, formatMinorityAvailability)),
     '',
-    ...quietSides(all),
+    ...formatMinorityService(all),
     '',
-    ...allReplicas(all),
+    ...formatOneNodeDown(all),
     '',
-    ...weakConsistency(onlyAvailable),
+    ...formatConvergence(onlyAvailable),
   ];
 }
 
-function quietSides(all: readonly Measurement[]): readonly string[] {
-  const readers = all.filter((one) => isConsistent(one) && !isAvailable(one) && servesSome(minorityOf(one)));
+function formatMinorityService(all: readonly Measurement[]): readonly string[] {
+  const readers = all.filter((one) => isConsistent(one) && !isAvailable(one) && servesSome(minorityAvailability(one)));
   return [
-    'Neither word is all or nothing. These are consistent, and still answered some operations on sides without a majority,',
-    `where an answer could be known to be right, or the promise is about order and not about time: ${named(readers)}.`,
+    'Some consistent systems still served operations without a majority, because they could verify the result locally or',
+    `do not promise fresh results: ${formatNames(readers)}.`,
   ];
 }
 
-function allReplicas(all: readonly Measurement[]): readonly string[] {
-  const stopped = all.filter((one) => anyBelow(one.situations.oneDown.majority, leastWorking));
+function formatOneNodeDown(all: readonly Measurement[]): readonly string[] {
+  const stopped = all.filter((one) => anyBelow(one.situations.oneDown.majority, minWorking));
   const recoveries = stopped.flatMap(({ situations }) => situations.oneDown.recoveries.map((one) => one ?? Infinity));
   const worst = Math.max(0, ...recoveries);
   const again =
-    worst === Infinity ? 'not always before the next fault' : `within ${(worst / 1e9).toFixed(1)} s of its return`;
+    worst === Infinity
+      ? 'did not always resume before the next fault'
+      : `resumed within ${(worst / 1e9).toFixed(1)} s after the node returned`;
   return [
-    'Two-phase commit, the notes say, is consistent, and available while nothing fails; but with a part of the nodes out of',
-    'reach it blocks, then aborts, and does no useful work. The same is true of whatever needs every replica. With a single',
-    `node down, more than half of some kind of operation failed under ${named(stopped)}; all was served again ${again}.`,
-    'The others went on without that node.',
+    'Protocols that need every replica, such as two-phase commit, stop when one node is down. In that situation, more than',
+    `half of the operations of some type failed for ${formatNames(stopped)}. Service ${again}.`,
+    'The other systems kept working.',
   ];
 }
 
-function weakConsistency(available: readonly Measurement[]): readonly string[] {
+function formatConvergence(available: readonly Measurement[]): readonly string[] {
   const agreed = available.filter(({ agreedAfter }) => agreedAfter !== null);
   const worst = Math.max(0, ...agreed.map(({ agreedAfter }) => (agreedAfter === null ? 0 : inSeconds(agreedAfter))));
   return [
-    'And if weak consistency is enough, the notes ask, can a store have all three? While the network is split, one side',
-    'lacks what the other wrote; but if every partition ends, replicas can come to agree once it has. Measured: of those that',
-    `were available and not consistent, replicas agreed in every run under ${named(agreed)}, ${worst.toFixed(1)} s after healing at the latest.`,
+    'Available systems diverge during a partition, but can converge once it heals. The replicas of these systems',
+    `converged in every run, at most ${worst.toFixed(1)} s after healing: ${formatNames(agreed)}.`,
   ];
 }
 
 const isConsistent = ({ set, models }: Measurement): boolean =>
   set.claims.some(({ model }) => strong.has(model) && [...strong].some((one) => models.held.includes(one)));
 
-/** The shares on sides without a majority, in both kinds of partition. */
-const minorityOf = ({ situations: { minorityAway, noMajority } }: Measurement): readonly Shares[] => [
+/** Returns the availability on the sides without a majority, for both kinds of partition. */
+const minorityAvailability = ({ situations: { minorityAway, noMajority } }: Measurement): readonly Shares[] => [
   minorityAway.minority,
   noMajority.minority,
 ];
 
-/** Without any tried operation, nothing shows that the system is available. */
+/** A system does not count as available if no operation was attempted. */
 const isAvailable = (one: Measurement): boolean =>
-  minorityOf(one).every((shares) => isTried(shares) && !anyBelow(shares, leastAvailable));
+  minorityAvailability(one).every((shares) => isTried(shares) && !anyBelow(shares, minAvailable));
 
 const isTried = (shares: Shares): boolean => Object.values(shares).some(({ tried }) => tried > 0);
 
-const anyBelow = (shares: Shares, least: number): boolean =>
-  Object.values(shares).some(({ served, tried }) => served < least * tried);
+const anyBelow = (shares: Shares, min: number): boolean =>
+  Object.values(shares).some(({ served, tried }) => served < min * tried);
 
 const servesSome = (all: readonly Shares[]): boolean =>
   all.some((shares) => Object.values(shares).some(({ served }) => served > 0));
 
-function minorityShares(one: Measurement): string {
+function formatMinorityAvailability(one: Measurement): string {
   const [tried, served] = (['tried', 'served'] as const).map((what) =>
-    minorityOf(one).reduce(
+    minorityAvailability(one).reduce(
       (sum, shares) => sum + Object.values(shares).reduce((all, share) => all + share[what], 0),
       0,
     ),
   );
-  return tried === 0 ? 'nothing tried' : `${Math.floor((100 * (served ?? 0)) / (tried ?? 1))}% served`;
+  return tried === 0 ? 'no operations attempted' : `${Math.floor((100 * (served ?? 0)) / (tried ?? 1))}% served`;
 }
 
-const nameOf = ({ system, set }: Measurement): string => `${system} \`${set.title}\``;
+const formatName = ({ system, set }: Measurement): string => `${system} \`${set.title}\``;
 
-const named = (some: readonly Measurement[]): string => (some.length === 0 ? 'none' : some.map(nameOf).join(', '));
+const formatNames = (some: readonly Measurement[]): string =>
+  some.length === 0 ? 'none' : some.map(formatName).join(', ');
 
-const item = (title: string, some: readonly Measurement[], figure: (one: Measurement) => string): readonly string[] =>
+const listItem = (
+  title: string,
+  some: readonly Measurement[],
+  figure: (one: Measurement) => string,
+): readonly string[] =>
   some.length === 0
     ? [`- **${title}**: none.`]
-    : [`- **${title}**:`, ...some.map((one) => `  - ${nameOf(one)}: ${figure(one)}`)];
+    : [`- **${title}**:`, ...some.map((one) => `  - ${formatName(one)}: ${figure(one)}`)];

@@ -1,25 +1,25 @@
-/** What each option set of each system promises, as a table. */
+/** The table of what each system claims under each option set. */
 import { nodeNames } from '../core/ids.ts';
 import { type Measurement, conditions } from './measure.ts';
-import { table } from './table.ts';
+import { markdownTable } from './markdown-table.ts';
 
 type Claimed = Pick<Measurement, 'system' | 'set'>;
 type Claim = Claimed['set']['claims'][number];
 
 const nodes = nodeNames(conditions.nodeCount);
 
-/** Rows of Markdown. A test compares them with the committed page. */
+/** Returns the lines of a Markdown table. A test compares them with the committed page. */
 export const claimsTable = (all: readonly Claimed[]): readonly string[] =>
-  table([
-    ['system', 'options', 'promises', 'assumes', `healthy nodes needed (of ${nodes.length})`],
+  markdownTable([
+    ['system', 'options', 'claims', 'assumes', `healthy nodes needed (of ${nodes.length})`],
     ...all.map(({ system, set: { title, claims: complete } }) => {
       const claims = complete.map(withoutDerived);
       return [
         system,
         `\`${title}\``,
-        eachOf(claims, ({ model, operations }) => `${model} (${operations.join(', ')})`),
-        eachOf(claims, assumption),
-        eachOf(claims, fewestNodes),
+        formatEach(claims, ({ model, operations }) => `${model} (${operations.join(', ')})`),
+        formatEach(claims, formatAssumptions),
+        formatEach(claims, formatMinNodes),
       ];
     }),
   ]);
@@ -29,21 +29,21 @@ const withoutDerived = (claim: Claim): Claim => ({
   operations: claim.operations.filter((f) => claim.derived?.includes(f) !== true),
 });
 
-const eachOf = (claims: readonly Claim[], text: (claim: Claim) => string): string =>
+const formatEach = (claims: readonly Claim[], text: (claim: Claim) => string): string =>
   claims.length === 0 ? 'nothing' : claims.map(text).join('; ');
 
-function assumption({ assumes: { maxDrift, maxDown, noCrash, noFaults } }: Claim): string {
-  const words = [
+function formatAssumptions({ assumes: { maxDrift, maxDown, noCrash, noFaults } }: Claim): string {
+  const parts = [
     ...(maxDrift === undefined ? [] : [`clocks drift by at most ${Number((maxDrift * 100).toPrecision(3))}%`]),
     ...(maxDown === undefined ? [] : [`at most ${maxDown} nodes are down or cut off`]),
     ...(noCrash === true ? ['no node crashes'] : []),
     ...(noFaults === true ? ['there are no faults'] : []),
   ];
-  return words.length === 0 ? 'nothing' : words.join(', ');
+  return parts.length === 0 ? 'nothing' : parts.join(', ');
 }
 
-/** By function, the smallest number of nodes with which it must succeed: `read 3, write 5`. */
-export function fewestNodes(claim: Claim): string {
+/** Returns the minimum number of healthy nodes that each operation type needs, such as `read 3, write 5`. */
+export function formatMinNodes(claim: Claim): string {
   const fewest = claim.operations.map((f) => {
     const count = nodes.findIndex((_, index) => claim.live(nodes.slice(0, index + 1), nodes).includes(f)) + 1;
     return { f, count: count === 0 ? 'never' : String(count) };

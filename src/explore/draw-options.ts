@@ -1,4 +1,4 @@
-/** Draws the options that the user did not set: the number of nodes, and options of the system and the workload. */
+/** Draws the options that the user did not set: the node count, and the options of the system and the workload. */
 import { UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
@@ -10,20 +10,25 @@ import { timesIn } from '../harness/plan/pace.ts';
 import { type Test, defaultsOf, systemOptionsOf } from '../harness/plan/plan.ts';
 
 /**
- * The numbers of nodes that the options allow. Claims may depend on the number: R=1 and W=5 are linearizable on five nodes
- * and only eventual on six. If the workload can decide the claims for the default number of nodes, it must also be able to
- * for those that are drawn.
+ * Filters `counts` to the node counts that the options allow. Claims may depend on the count: R=1 and W=5 are
+ * linearizable on five nodes but only eventually consistent on six. If the workload can check the claims for the
+ * default count, counts for which it cannot are dropped too.
  */
 export function nodeCountsFor(widest: Test, counts: readonly number[]): readonly number[] {
   const possible = counts.filter((count) => accepts(widest, count));
-  const ordinary = defaultsOf(widest.plan.environment).nodeCount;
-  const [usual = ordinary] = possible.toSorted((one, other) => Math.abs(one - ordinary) - Math.abs(other - ordinary));
+  const defaultCount = defaultsOf(widest.plan.environment).nodeCount;
+  const [closest = defaultCount] = possible.toSorted(
+    (one, other) => Math.abs(one - defaultCount) - Math.abs(other - defaultCount),
+  );
   const isDecidable = (count: number): boolean =>
     areClaimsDecidable({ ...widest, plan: { ...widest.plan, nodes: nodeNames(count) } });
-  return isDecidable(usual) ? possible.filter(isDecidable) : possible;
+  return isDecidable(closest) ? possible.filter(isDecidable) : possible;
 }
 
-/** Whether the system accepts these options, besides those of the plan, with this many nodes: a quorum of five needs five. */
+/**
+ * Whether the system accepts `options`, on top of the plan's, with this many nodes. For example, a quorum of five needs
+ * five nodes.
+ */
 function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan']['systemOptions'] = {}): boolean {
   const systemOptions = { ...plan.systemOptions, ...options };
   try {
@@ -35,20 +40,20 @@ function accepts({ system, plan }: Test, nodeCount: number, options: Test['plan'
   }
 }
 
-/** The options that the user set, by owner. */
-export const settingsOf = ({ set = [] }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
+/** Returns the options that the user set, grouped by owner (system or workload). */
+export const userSettings = ({ set = [] }: PlanRequest, { system, workload }: Test): ReturnType<typeof parseSettings> =>
   parseSettings(set, [
     { owner: 'system', name: system.name, definitions: system.options },
     { owner: 'workload', name: workload.name, definitions: workload.options },
   ]);
 
-/** Whether an option of the system must keep its value: the user set it, or a planted bug needs it. */
-const isGiven = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
+/** Whether a system option must keep its value, because the user set it or a planted bug needs it. */
+const isPinned = (set: Test['plan']['systemOptions'], { bug }: Pick<Test, 'bug'>, name: string): boolean =>
   Object.hasOwn(set, name) || Object.hasOwn(bug?.options ?? {}, name);
 
 /**
- * Draws only from the values in `explored`, because the options of a system decide what it claims. Options that a planted bug
- * needs are left alone, because other values may hide it.
+ * Draws system options, using only the values in `explored` because options determine what a system claims. Options
+ * that a planted bug needs are not drawn, since other values may hide the bug.
  */
 export const drawSystem = (
   set: Test['plan']['systemOptions'],
@@ -57,31 +62,31 @@ export const drawSystem = (
 ): readonly string[] =>
   test.system.options.flatMap(({ name, explored }) => {
     const own = random.fork(originalOptionName('system', test.system, name));
-    if (explored === undefined || isGiven(set, test, name) || own.chance(0.5)) return [];
+    if (explored === undefined || isPinned(set, test, name) || own.chance(0.5)) return [];
     return [`system.${name}=${own.pick(explored)}`];
   });
 
 export interface Scaling {
   readonly nodeCount: number;
-  /** Maps the default of a time to its new value, in milliseconds. */
+  /** Scales the default value of a timing option, in milliseconds. */
   readonly scaled: (time: number) => number;
-  /** Each time is then longer or shorter by up to this factor. */
+  /** Each scaled value is then multiplied or divided by a random factor of at most this size. */
   readonly spread: number;
 }
 
-/** Draws the times of the system that are not given. Empty if the system accepts none of the draws. */
+/** Draws the system's timing options that are not pinned. Returns no options if the system rejects every attempt. */
 export function drawTimes(
   widest: Test,
   set: Test['plan']['systemOptions'],
   { nodeCount, scaled, spread }: Scaling,
   random: Random,
 ): { readonly [name: string]: number } {
-  const free = timesIn(widest.system.options).filter(({ name }) => !isGiven(set, widest, name));
+  const free = timesIn(widest.system.options).filter(({ name }) => !isPinned(set, widest, name));
   for (const factor of [spread, spread, spread, spread, 1]) {
     const times = Object.fromEntries(
-      free.map(({ name, fallback, range: [least, most] = [1, Infinity] }) => {
+      free.map(({ name, fallback, range: [min, max] = [1, Infinity] }) => {
         const drawn = Math.round(scaled(Number(fallback)) * factor ** (2 * random.unit() - 1));
-        return [name, Math.min(most, Math.max(least, drawn))];
+        return [name, Math.min(max, Math.max(min, drawn))];
       }),
     );
     if (accepts(widest, nodeCount, times)) return times;
@@ -89,7 +94,9 @@ export function drawTimes(
   return {};
 }
 
-/** Takes the values in `drawn` for the options of these names, within their ranges, and draws the others with `drawKnobs`. */
+/**
+ * Draws workload options. Options named in `drawn` take that value, clamped to their range; `drawKnobs` draws the rest.
+ */
 export function drawWorkload(
   set: Test['plan']['workloadOptions'],
   widest: Test,
@@ -99,14 +106,17 @@ export function drawWorkload(
   const own = widest.workload.options.flatMap(({ name, range, shareOf }) => {
     const value = Object.hasOwn(set, name) ? undefined : drawn.get(name);
     if (value === undefined || range === undefined) return [];
-    // A function that is switched off stays so, because the system or the checker may not know it.
+    // A disabled operation type stays disabled, because the system or the checker may not support it.
     if (shareOf !== undefined && widest.plan.workloadOptions[name] === 0) return [];
     return [`workload.${name}=${Math.min(range[1], Math.max(range[0], value))}`];
   });
   return [...drawKnobs({ ...set, ...Object.fromEntries(drawn) }, widest, random), ...own];
 }
 
-/** Draws numbers of the workload between a quarter and four times their defaults. Most that are 0 stay 0. */
+/**
+ * Draws numeric workload options between a quarter and four times their defaults. Options that default to 0 usually
+ * stay 0.
+ */
 export function drawKnobs(
   set: Test['plan']['workloadOptions'],
   { system, workload }: Test,
@@ -116,16 +126,16 @@ export function drawKnobs(
     const own = random.fork(originalOptionName('workload', workload, name));
     if (shareOf !== undefined && !system.operations.includes(shareOf)) return [];
     if (Object.hasOwn(set, name) || typeof fallback !== 'number' || range === undefined || own.chance(0.5)) return [];
-    const [least, most] = range;
-    const drawn = fallback === 0 ? (own.chance(0.4) ? most * own.unit() : 0) : fallback * 4 ** (2 * own.unit() - 1);
-    const whole = Number.isInteger(fallback) && most > 1 ? Math.round(drawn) : rounded(drawn);
-    const value = Math.min(most, Math.max(least, whole));
+    const [min, max] = range;
+    const drawn = fallback === 0 ? (own.chance(0.4) ? max * own.unit() : 0) : fallback * 4 ** (2 * own.unit() - 1);
+    const whole = Number.isInteger(fallback) && max > 1 ? Math.round(drawn) : rounded(drawn);
+    const value = Math.min(max, Math.max(min, whole));
     return value === fallback ? [] : [`workload.${name}=${value}`];
   });
 }
 
-/** Every order of magnitude is equally likely. */
-export const between = (least: number, most: number, random: Random): number => least * (most / least) ** random.unit();
+/** Draws from a log-uniform distribution: every order of magnitude is equally likely. */
+export const logUniform = (min: number, max: number, random: Random): number => min * (max / min) ** random.unit();
 
-/** Two digits, so that commands stay readable. */
+/** Rounds to two significant digits, so that commands stay readable. */
 export const rounded = (number: number): number => Number(number.toPrecision(2));

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { addUp } from '../harness/testing/add-up.ts';
-import { exploration } from './exploration.ts';
-import { seedResultOf } from '../harness/testing/seed-results.ts';
+import { judgeExploration } from './exploration.ts';
+import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 
 describe('an exploration', () => {
-  it('adds up variants and inputs, and lists every failure', () => {
+  it('sums fault variants and inputs, and lists every failure', () => {
     const failing = { kind: 'finding' as const, headline: 'It crashed.' };
-    const explored = exploration(
+    const explored = judgeExploration(
       addUp([
-        seedResultOf(1, { provenVariants: { 'kill:one': 2, 'kill:all': 1 }, inputs: { 'vote > leader': 1 } }),
-        seedResultOf(2, failing),
-        seedResultOf(3),
-        seedResultOf(4, failing),
+        fakeSeedResult(1, { provenVariants: { 'kill:one': 2, 'kill:all': 1 }, inputs: { 'vote > leader': 1 } }),
+        fakeSeedResult(2, failing),
+        fakeSeedResult(3),
+        fakeSeedResult(4, failing),
       ]),
       4,
     );
@@ -22,19 +22,20 @@ describe('an exploration', () => {
     expect(explored.outcome).toMatchObject({ exitCode: 1, headline: 'Seed 2: It crashed.' });
   });
 
-  it('counts the seeds that were run twice, as they say themselves', () => {
-    const compared = exploration(addUp([seedResultOf(1, { compared: true }), seedResultOf(2)]), 2);
+  it('counts the seeds that were run twice', () => {
+    const compared = judgeExploration(addUp([fakeSeedResult(1, { compared: true }), fakeSeedResult(2)]), 2);
     expect(compared.compared).toBe(1);
   });
 
-  it('says why seeds were inconclusive, the most frequent reason first', () => {
-    const vague = (seed: number, reason: string) => seedResultOf(seed, { kind: 'inconclusive', reasons: [reason] });
-    const explored = exploration(
+  it('lists why seeds were inconclusive, most frequent reason first', () => {
+    const inconclusive = (seed: number, reason: string) =>
+      fakeSeedResult(seed, { kind: 'inconclusive', reasons: [reason] });
+    const explored = judgeExploration(
       addUp([
-        vague(1, 'No cas swapped.'),
-        vague(2, 'Fault 3 did not heal.'),
-        seedResultOf(3),
-        vague(4, 'Fault 7 did not heal.'),
+        inconclusive(1, 'No cas swapped.'),
+        inconclusive(2, 'Fault 3 did not heal.'),
+        fakeSeedResult(3),
+        inconclusive(4, 'Fault 7 did not heal.'),
       ]),
       4,
     );
@@ -44,12 +45,12 @@ describe('an exploration', () => {
     ]);
   });
 
-  it('asks only for proof of the nemeses that some seed was given', () => {
-    const given = (nemeses: readonly string[]) => addUp([seedResultOf(1, { nemeses }), seedResultOf(2)]);
-    expect(exploration(given(['kill']), 2).outcome.kind).toBe('valid');
-    expect(exploration(given(['kill', 'pause']), 2).outcome).toMatchObject({
+  it('requires confirmed faults only from nemeses that some seed used', () => {
+    const given = (nemeses: readonly string[]) => addUp([fakeSeedResult(1, { nemeses }), fakeSeedResult(2)]);
+    expect(judgeExploration(given(['kill']), 2).outcome.kind).toBe('valid');
+    expect(judgeExploration(given(['kill', 'pause']), 2).outcome).toMatchObject({
       kind: 'inconclusive',
-      reasons: ['No fault of pause was proven in any seed.'],
+      reasons: ['No pause fault was confirmed in any seed.'],
     });
   });
 });

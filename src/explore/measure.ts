@@ -1,7 +1,7 @@
 /**
- * Measures each option set of each system in simulation: which models held, how many operations were served during faults,
- * and how soon the cluster recovered. These are normal runs, one per situation, that depend only on the seed. So the same
- * code measures the same numbers on every machine.
+ * Measures every option set of every system in simulation: which models held, how many operations were served during
+ * faults, and how quickly the cluster recovered. The runs depend only on the seed, so the same code gives the same
+ * numbers on every machine.
  */
 import { type Duration, nanoseconds } from '../core/time.ts';
 import { nodeNames } from '../core/ids.ts';
@@ -17,15 +17,15 @@ import { unsupported } from '../harness/plan/support.ts';
 import { type FinishedRun, type RunSettings, run } from '../harness/run.ts';
 import { minorityAway, noMajority, oneDown } from '../harness/plan/situations.ts';
 
-/** The conditions of all runs, which the page describes. */
+/** The settings shared by all runs. The generated page lists them. */
 export const conditions = {
   nodeCount: 5,
   rate: 100,
-  /** Seconds. */
+  /** In seconds. */
   timeLimit: 24,
-  /** Seconds. */
+  /** In seconds. */
   nemesisInterval: 2,
-  /** Seconds, for an attempt and for the whole operation. */
+  /** In seconds, for both a single attempt and the whole operation. */
   timeout: 1,
 } as const;
 
@@ -47,14 +47,20 @@ export interface Measurement {
   readonly set: OptionSet;
   readonly models: Verdicts;
   readonly situations: { readonly [name in SituationName]: Availability };
-  /** From the healing of all faults until the last replica had its final value; null where they never agreed. */
+  /**
+   * The time from healing all faults until the last replica had its final value; null if the replicas never converged.
+   */
   readonly agreedAfter: Duration | null;
-  /** Sentences about runs with a violation or a finding, and (`gaps`) about situations that were never proven. */
+  /** One message for each run with a violation or a finding. */
   readonly accusations: readonly string[];
+  /** One message for each situation whose fault was never confirmed. */
   readonly gaps: readonly string[];
 }
 
-/** The models over all runs whose faults the claims allow. `held`: the strongest that held in all of them. */
+/**
+ * The model verdicts over all runs whose faults the claims allow. `held` lists the strongest models that held in every
+ * run.
+ */
 export interface Verdicts {
   readonly runs: number;
   readonly held: readonly string[];
@@ -62,18 +68,18 @@ export interface Verdicts {
   readonly undecided: readonly string[];
 }
 
-/** The claims of all option sets. Services are left out, because they cannot be simulated. */
-export const claimed = ({ systems }: Catalogue): readonly Pick<Measurement, 'system' | 'set'>[] =>
+/** Lists the claims of every option set. Services are omitted because they cannot be simulated. */
+export const listOptionSets = ({ systems }: Catalogue): readonly Pick<Measurement, 'system' | 'set'>[] =>
   Object.values(systems).flatMap((system) =>
     system.kind === 'protocol'
       ? optionSetsOf(system, nodeNames(conditions.nodeCount)).map((set) => ({ system: system.name, set }))
       : [],
   );
 
-/** Resolves to null if the signal aborted. Rejects if a run fails. */
+/** Resolves to null if the signal aborts. Rejects if a run throws. */
 export async function measure(plan: MeasurePlan): Promise<readonly Measurement[] | null> {
   const measured: Measurement[] = [];
-  for (const { system, set } of claimed(plan.catalogue)) {
+  for (const { system, set } of listOptionSets(plan.catalogue)) {
     if (plan.signal.aborted) return null;
     plan.note(`${system}, ${set.title}`);
     measured.push(await measureSet(plan, system, set));
@@ -87,27 +93,34 @@ async function measureSet(plan: MeasurePlan, system: string, set: OptionSet): Pr
     for (const name of [...situationNames, everything] as const)
       runs.set(name, [...(runs.get(name) ?? []), await runOne(plan, system, set, workload, name)]);
   const nodes = nodeNames(conditions.nodeCount);
-  const of = (name: SituationName): Availability =>
-    combined((runs.get(name) ?? []).map(({ history }) => availabilityOf(history, nodes)));
+  const availabilityIn = (name: SituationName): Availability =>
+    combineAvailability((runs.get(name) ?? []).map(({ history }) => availabilityOf(history, nodes)));
   const all = [...runs.values()].flat();
   const name = `${system}, ${set.title}`;
-  const met = { minorityAway: of('minorityAway'), noMajority: of('noMajority'), oneDown: of('oneDown') };
+  const measured = {
+    minorityAway: availabilityIn('minorityAway'),
+    noMajority: availabilityIn('noMajority'),
+    oneDown: availabilityIn('oneDown'),
+  };
   return {
     system,
     set,
-    models: verdictsOf(all, set),
-    situations: met,
-    agreedAfter: agreedAfter(all),
+    models: combineVerdicts(all, set),
+    situations: measured,
+    agreedAfter: maxConvergenceTime(all),
     accusations: all.flatMap(({ report }) =>
       isFailing(report.outcome) ? [`${name}, ${report.plan.nemeses.join(',')}: ${report.outcome.headline}`] : [],
     ),
     gaps: situationNames.flatMap((one) =>
-      met[one].recoveries.length === 0 ? [`${name}: no fault of ${situations[one].name} was proven.`] : [],
+      measured[one].recoveries.length === 0 ? [`${name}: no ${situations[one].name} fault was confirmed.`] : [],
     ),
   };
 }
 
-/** Every nemesis that the simulation supports and the claims allow. Only for the models, not for availability. */
+/**
+ * The run with every nemesis that the simulation supports and the claims allow. It counts for the models, but not for
+ * availability.
+ */
 const everything = 'everything';
 
 function runOne(
@@ -139,8 +152,8 @@ function runOne(
 }
 
 /**
- * The workloads that together decide all models that any workload decides, without those that add no model. Workloads that
- * compare replicas come first. Those that the system does not support are left out.
+ * Selects workloads that together can check every checkable model. It skips workloads that the system does not support
+ * or that add no model. Workloads that compare replicas are preferred.
  */
 export function workloadsFor({ systems, workloads }: Catalogue, name: string): readonly string[] {
   const system = systems[name];
@@ -150,9 +163,9 @@ export function workloadsFor({ systems, workloads }: Catalogue, name: string): r
     (one, other) => Number(other.peeks ?? false) - Number(one.peeks ?? false),
   );
   return inOrder.flatMap((workload) => {
-    const understood = unsupported(workload, system, workloadFallbacks(workload, system)).length === 0;
+    const isSupported = unsupported(workload, system, workloadFallbacks(workload, system)).length === 0;
     const models = workload.decides.map(({ model }) => model);
-    if (!understood || models.every((model) => decided.has(model))) return [];
+    if (!isSupported || models.every((model) => decided.has(model))) return [];
     for (const model of models) decided.add(model);
     return [workload.name];
   });
@@ -160,14 +173,14 @@ export function workloadsFor({ systems, workloads }: Catalogue, name: string): r
 
 type Valid = true | false | 'unknown';
 
-function verdictsOf(runs: readonly FinishedRun[], { claims }: OptionSet): Verdicts {
+function combineVerdicts(runs: readonly FinishedRun[], { claims }: OptionSet): Verdicts {
   const judged = runs.filter(({ report }) => claims.length === 0 || report.models.some((model) => model.judged));
   const verdicts = new Map<string, Valid>();
   for (const { report } of judged)
     for (const { model, valid } of report.models) verdicts.set(model, worse(verdicts.get(model), valid));
   const reports = [...verdicts].map(([model, valid]) => ({ model, valid }));
   const { holds, breaks } = extremes(reports);
-  // Separate, because no other model implies it, and it implies none.
+  // Eventual consistency is handled separately, because it neither implies nor is implied by another model.
   const eventual = (wanted: Valid): readonly string[] => (verdicts.get('eventual') === wanted ? ['eventual'] : []);
   return {
     runs: judged.length,
@@ -177,28 +190,28 @@ function verdictsOf(runs: readonly FinishedRun[], { claims }: OptionSet): Verdic
   };
 }
 
-/** False wins over unknown, and unknown over true. */
+/** False takes precedence over unknown, and unknown over true. */
 const worse = (one: Valid | undefined, other: Valid): Valid => {
   if (one === false || other === false) return false;
   return one === 'unknown' || other === 'unknown' ? 'unknown' : true;
 };
 
-/** The maximum over the runs; null if replicas did not agree in some run, or no run compared them. */
-function agreedAfter(runs: readonly FinishedRun[]): Duration | null {
+/** Returns the longest convergence time, or null if some run did not converge or no run compared replicas. */
+function maxConvergenceTime(runs: readonly FinishedRun[]): Duration | null {
   const after = runs.flatMap(({ report }) => (report.convergence === undefined ? [] : [report.convergence.after]));
   return after.length === 0 || after.includes(null) ? null : nanoseconds(Math.max(...after.map(Number)));
 }
 
 /** Combines several runs of one situation. */
-function combined(all: readonly Availability[]): Availability {
+function combineAvailability(all: readonly Availability[]): Availability {
   return {
-    majority: sums(all.map(({ majority }) => majority)),
-    minority: sums(all.map(({ minority }) => minority)),
+    majority: sumByOperation(all.map(({ majority }) => majority)),
+    minority: sumByOperation(all.map(({ minority }) => minority)),
     recoveries: all.flatMap(({ recoveries }) => recoveries),
   };
 }
 
-function sums(all: readonly Shares[]): Shares {
+function sumByOperation(all: readonly Shares[]): Shares {
   const total = new Map<string, Share>();
   for (const shares of all)
     for (const [f, { tried, served }] of Object.entries(shares)) {

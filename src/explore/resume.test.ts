@@ -27,21 +27,21 @@ const request = (more: Partial<ResumeRequest> = {}): ResumeRequest => ({
 });
 const bugs = (entries: readonly Entry[]): readonly string[] => entries.map(({ bug }) => bug);
 
-describe('a scoreboard that is there', () => {
-  it('goes on with its own seed', () => {
+describe('resuming a scoreboard', () => {
+  it('continues with the stored seed', () => {
     const { settings: now, entries, note } = resume(ours, request());
     expect(now).toEqual(settings);
     expect(bugs(entries)).toEqual(['blot', 'smear']);
     expect(note).toMatchInlineSnapshot(`"Resuming scoreboard.json after one campaign. Use --fresh to start over."`);
   });
 
-  it('is started over, in one line, when other code made it', () => {
+  it('starts over if the scoreboard was made by different code', () => {
     for (const code of ['0123456789abcdef', null]) {
       const { settings: now, entries, note } = resume({ kind: 'foreign', code }, request());
       expect(now).toEqual({ ...settings, seed: 77 });
       expect(entries).toEqual([]);
       const theirs = code === null ? 'unknown' : '0123456789ab';
-      expect(note).toBe(`scoreboard.json was made by other code (${theirs}; this is c0de). Starting over.`);
+      expect(note).toBe(`scoreboard.json was made by different code (${theirs}; this is c0de). Starting over.`);
     }
   });
 
@@ -50,24 +50,24 @@ describe('a scoreboard that is there', () => {
     ['campaignSeconds', { campaignSeconds: 5 }],
     ['twinRuns', { twinRuns: 10 }],
     ['nemesis', { nemesis: 'none' }],
-  ])('is not mixed with one of another %s', (name, other) => {
+  ])('refuses a different %s', (name, other) => {
     expect(() => resume(ours, request(other))).toThrow(
-      new RegExp(`^scoreboard\\.json has other settings: its ${name} is .* Start over with --fresh for all bugs`),
+      new RegExp(`^scoreboard\\.json has different settings: its ${name} is .* Start over with --fresh for all bugs`),
     );
   });
 
-  it('with --fresh loses only what is run again', () => {
+  it('discards only the selected bugs with --fresh', () => {
     const one = resume(ours, request({ fresh: true }));
     expect(bugs(one.entries)).toEqual(['smear']);
     expect(one.settings).toEqual(settings);
     expect(one.note).toBeNull();
-    // The others would be of another scoreboard.
+    // The remaining entries were measured with the stored seed.
     expect(() => resume(ours, request({ fresh: true, seed: 10 }))).toThrow('its seed is 9, not 10');
     const all = resume(ours, request({ fresh: true, contenders: [blot, { system: 'ledger', bug: 'smear' }] }));
     expect(all).toEqual({ settings: { ...settings, seed: 77 }, entries: [], note: null });
   });
 
-  it('uses the settings of the request if there is none', () => {
+  it('uses the requested settings if no scoreboard is stored', () => {
     expect(resume({ kind: 'none' }, request()).settings.seed).toBe(77);
     expect(resume({ kind: 'none' }, request({ seed: 5 })).settings.seed).toBe(5);
   });

@@ -12,7 +12,7 @@ export interface ScoreboardSettings {
   readonly seed: number;
   readonly campaignSeconds: number;
   readonly twinRuns: number;
-  /** Replaces the nemeses that the bugs name; null: uses those. */
+  /** Overrides the nemeses that each bug lists; null keeps them. */
   readonly nemesis: string | null;
 }
 
@@ -56,34 +56,34 @@ const schema: v.GenericSchema<unknown, StoredScoreboard> = v.object({
   ),
 });
 
-/** Read first, to decide whether to read the rest. Scoreboards with schema 1 have no `code`. */
+/** The fields that are read first, to decide whether to read the rest. Scoreboards with schema 1 have no `code`. */
 const origin = v.object({ schema: number, settings: v.object({ code: v.optional(v.string()) }) });
 
 export type FoundScoreboard =
   | { readonly kind: 'none' }
-  /** Made by other code, which includes those with another schema. */
+  /** The file was written by different code, possibly with a different schema. */
   | { readonly kind: 'foreign'; readonly code: string | null }
   | { readonly kind: 'ours'; readonly board: StoredScoreboard };
 
-/** `code`: the hash of the code that runs now. Throws a UsageError if the file exists but cannot be read. */
+/** `code` is the hash of the running code. Throws a UsageError if the file exists but cannot be read. */
 export function readScoreboard(path: string, code: string): FoundScoreboard {
   if (!existsSync(path)) return { kind: 'none' };
   try {
     const content: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    const { settings } = read(origin, content);
+    const { settings } = parse(origin, content);
     if (settings.code !== code) return { kind: 'foreign', code: settings.code ?? null };
-    return { kind: 'ours', board: read(schema, content) };
+    return { kind: 'ours', board: parse(schema, content) };
   } catch (error) {
     throw new UsageError(`Cannot resume ${path}: ${messageOf(error)}. Start over with --fresh.`);
   }
 }
 
 /** Throws an Error with one line per problem. */
-function read<T>(wanted: v.GenericSchema<unknown, T>, content: unknown): T {
-  const parsed = v.safeParse(wanted, content);
+function parse<T>(expected: v.GenericSchema<unknown, T>, content: unknown): T {
+  const parsed = v.safeParse(expected, content);
   if (parsed.success) return parsed.output;
-  const complaints = parsed.issues.map((issue) => `  ${v.getDotPath(issue) ?? 'all of it'}: ${issue.message}`);
-  throw new Error(['it is not a scoreboard of harness bugs:', ...complaints].join('\n'));
+  const problems = parsed.issues.map((issue) => `  ${v.getDotPath(issue) ?? '(root)'}: ${issue.message}`);
+  throw new Error(['it is not a valid scoreboard:', ...problems].join('\n'));
 }
 
 export function writeScoreboard(path: string, scoreboard: StoredScoreboard): void {

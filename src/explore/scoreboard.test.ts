@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RunSeed } from '../harness/run-seeds.ts';
 import type { SeedResult } from '../harness/seed-result.ts';
-import { type Contender, type Entry, type ScoreboardPlan, runScoreboard } from './scoreboard.ts';
-import { seedResultOf } from '../harness/testing/seed-results.ts';
+import { type BugTarget, type Entry, type ScoreboardPlan, runScoreboard } from './scoreboard.ts';
+import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 
 interface Tried {
   readonly buggy: number[];
@@ -12,27 +12,27 @@ interface Tried {
 
 const repeat = { buggy: (seed: number) => `buggy --seed ${seed}`, correct: (seed: number) => `correct --seed ${seed}` };
 
-const contender = (
+const target = (
   bug: string,
   tried: Tried,
   buggy: (seed: number) => Partial<SeedResult>,
   correct: (seed: number) => Partial<SeedResult> = () => ({}),
-): Contender => {
-  const lane =
+): BugTarget => {
+  const runner =
     (seeds: number[], more: (seed: number) => Partial<SeedResult>): RunSeed =>
     async (seed) => {
       await new Promise((resume) => setImmediate(resume));
       seeds.push(seed);
-      return seedResultOf(seed, more(seed));
+      return fakeSeedResult(seed, more(seed));
     };
-  // Without assertions, only what a client sees is left.
+  // Without assertions, only client-visible failures remain.
   const seen = (seed: number): Partial<SeedResult> => (buggy(seed).kind === 'finding' ? {} : buggy(seed));
   return {
     system: 'ledger',
     bug,
-    buggy: [lane(tried.buggy, buggy)],
-    blind: [lane(tried.blind, seen)],
-    correct: [lane(tried.correct, correct)],
+    buggy: [runner(tried.buggy, buggy)],
+    blind: [runner(tried.blind, seen)],
+    correct: [runner(tried.correct, correct)],
     repeat,
   };
 };
@@ -41,10 +41,10 @@ const violated = { kind: 'violated' as const, headline: 'Broken.' };
 const every = (nth: number) => (seed: number) => (seed % nth === 0 ? violated : {});
 const nothing = (): Tried => ({ buggy: [], blind: [], correct: [] });
 
-async function scored(contenders: readonly Contender[], more: Partial<ScoreboardPlan> = {}) {
+async function runBoard(targets: readonly BugTarget[], more: Partial<ScoreboardPlan> = {}) {
   const [notes, saved]: [string[], (readonly Entry[])[]] = [[], []];
   const entries = await runScoreboard({
-    contenders,
+    targets,
     campaigns: 3,
     seed: 1,
     campaignSeconds: 60,
@@ -61,23 +61,23 @@ async function scored(contenders: readonly Contender[], more: Partial<Scoreboard
 }
 
 describe('the scoreboard', () => {
-  it('searches again without assertions where one of them has found the bug, and only there', async () => {
+  it('repeats a campaign without assertions only if it ended in a finding', async () => {
     const tried = nothing();
     const asserted = { kind: 'finding' as const, headline: 'Crashed.', findings: ['crash'] };
     const buggy = (seed: number): Partial<SeedResult> => (seed % 10 === 3 ? asserted : seed % 10 === 8 ? violated : {});
-    const { entries } = await scored([contender('blot', tried, buggy)], { campaigns: 1, twinRuns: 1 });
+    const { entries } = await runBoard([target('blot', tried, buggy)], { campaigns: 1, twinRuns: 1 });
     expect(entries[0]?.campaigns[0]).toMatchObject({ runs: 3, found: { kind: 'finding' } });
     expect(entries[0]?.blind[0]).toMatchObject({ runs: 8, found: { kind: 'violation' } });
 
     const seen = nothing();
-    const { entries: others } = await scored([contender('smear', seen, every(4))], { campaigns: 1, twinRuns: 1 });
+    const { entries: others } = await runBoard([target('smear', seen, every(4))], { campaigns: 1, twinRuns: 1 });
     expect(others[0]?.blind).toEqual(others[0]?.campaigns);
     expect(seen.blind).toEqual([]);
   });
 
-  it('searches for a bug with fresh seeds in each campaign, until the first that finds it', async () => {
+  it('uses new seeds for each campaign and stops at the first failure', async () => {
     const tried = nothing();
-    const { entries, notes } = await scored([contender('blot', tried, every(7))]);
+    const { entries, notes } = await runBoard([target('blot', tried, every(7))]);
     expect(entries[0]?.campaigns).toEqual([
       { first: 1, runs: 7, seconds: 0, found: { seed: 7, kind: 'violation', headline: 'Broken.' } },
       { first: 1_000_001, runs: 6, seconds: 0, found: { seed: 1_000_006, kind: 'violation', headline: 'Broken.' } },
@@ -89,9 +89,9 @@ describe('the scoreboard', () => {
     );
   });
 
-  it('runs the correct twin with the same seeds, some hundreds at least, and as many as were needed', async () => {
+  it('makes control runs with the same seeds, at least the minimum number and as many as the campaign needed', async () => {
     const tried = nothing();
-    const { entries } = await scored([contender('blot', tried, every(130))]);
+    const { entries } = await runBoard([target('blot', tried, every(130))]);
     expect(entries[0]?.campaigns.map(({ runs }) => runs)).toEqual([130, 90, 50]);
     expect(entries[0]?.twins.map(({ first, runs }) => [first, runs])).toEqual([
       [1, 130],
@@ -101,8 +101,8 @@ describe('the scoreboard', () => {
     expect(tried.correct.slice(0, 130)).toEqual(tried.buggy.slice(0, 130));
   });
 
-  it('counts every accusation of the correct twin, and goes on after one', async () => {
-    const { entries, notes } = await scored([contender('blot', nothing(), every(2), every(50))], { campaigns: 1 });
+  it('counts every false positive without stopping', async () => {
+    const { entries, notes } = await runBoard([target('blot', nothing(), every(2), every(50))], { campaigns: 1 });
     expect(entries[0]?.twins).toEqual([
       { first: 1, runs: 300, accused: [50, 100, 150, 200, 250, 300], conclusiveShare: 1 },
     ]);
@@ -114,14 +114,14 @@ describe('the scoreboard', () => {
     `);
   });
 
-  it('gives a campaign up at its limit of time, and only the campaign', async () => {
+  it('ends only the current campaign at its time limit', async () => {
     const limits: number[] = [];
     const cap = new AbortController();
     const slow = (seed: number): Partial<SeedResult> => {
       if (seed === 5) cap.abort();
       return {};
     };
-    const { entries, notes } = await scored([contender('blot', nothing(), slow)], {
+    const { entries, notes } = await runBoard([target('blot', nothing(), slow)], {
       campaigns: 1,
       campaignSeconds: 60,
       after: (seconds) => {
@@ -132,27 +132,27 @@ describe('the scoreboard', () => {
     expect(limits).toEqual([60]);
     expect(entries[0]?.campaigns).toEqual([{ first: 1, runs: 5, seconds: 0, found: null }]);
     expect(notes[0]).toBe('ledger blot, campaign 1 of 1: NOT FOUND in 5 runs, 0 s');
-    // That it was not found asks for no more of the twin than ever.
+    // A missed bug does not increase the number of control runs.
     expect(entries[0]?.twins[0]?.runs).toBe(300);
   });
 
   it('records how a bug was detected', async () => {
     const wrong = (findings: readonly string[]) => (): Partial<SeedResult> => ({ kind: 'finding', findings });
-    const kindOf = async (first: () => Partial<SeedResult>) => {
+    const detect = async (first: () => Partial<SeedResult>) => {
       const buggy = (seed: number) => (seed === 1 ? first() : violated);
-      const { entries } = await scored([contender('blot', nothing(), buggy)], { campaigns: 1, twinRuns: 1 });
+      const { entries } = await runBoard([target('blot', nothing(), buggy)], { campaigns: 1, twinRuns: 1 });
       return entries[0]?.campaigns[0]?.found?.kind;
     };
-    expect(await kindOf(() => ({ kind: 'violated', findings: ['liveness'] }))).toBe('violation');
-    expect(await kindOf(wrong(['liveness', 'liveness']))).toBe('liveness');
-    expect(await kindOf(wrong(['crash', 'liveness']))).toBe('finding');
-    expect(await kindOf(wrong([]))).toBe('finding');
+    expect(await detect(() => ({ kind: 'violated', findings: ['liveness'] }))).toBe('violation');
+    expect(await detect(wrong(['liveness', 'liveness']))).toBe('liveness');
+    expect(await detect(wrong(['crash', 'liveness']))).toBe('finding');
+    expect(await detect(wrong([]))).toBe('finding');
   });
 
-  it('goes on where it was interrupted, and repeats nothing that was done', async () => {
+  it('resumes after an interruption without repeating work', async () => {
     const [whole, again] = [nothing(), nothing()];
     const controller = new AbortController();
-    const first = await scored([contender('blot', whole, every(7))], {
+    const first = await runBoard([target('blot', whole, every(7))], {
       signal: controller.signal,
       note: (text) => {
         if (text.includes('campaign 2 of 3: found')) controller.abort();
@@ -161,10 +161,10 @@ describe('the scoreboard', () => {
     expect(first.entries[0]?.campaigns).toHaveLength(2);
     expect(first.entries[0]?.twins).toHaveLength(1);
     expect(first.saved.at(-1)).toEqual(first.entries);
-    const second = await scored([contender('blot', again, every(7))], { entries: first.entries });
+    const second = await runBoard([target('blot', again, every(7))], { entries: first.entries });
     expect(again.buggy[0]).toBe(2_000_001);
     expect(again.correct[0]).toBe(1_000_001);
-    const straight = await scored([contender('blot', nothing(), every(7))]);
+    const straight = await runBoard([target('blot', nothing(), every(7))]);
     expect(second.entries).toEqual(straight.entries);
   });
 });

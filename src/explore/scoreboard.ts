@@ -1,30 +1,31 @@
 /**
- * Measures the harness with planted bugs. Every campaign, with its own seeds and a limit of real time, must find its bug.
- * The correct twin, with the same options, nemeses and seeds, must never be accused. The score is the median effort to find
- * each bug. There are several campaigns because single ones differ by chance (Klees et al., "Evaluating Fuzz Testing", CCS
- * 2018). Results go to `save` after each step, so that an interrupted scoreboard can be resumed.
+ * Measures how well the harness finds planted bugs. Every campaign has its own seeds and a real-time limit, and must
+ * find its bug. Control runs use the same options, nemeses and seeds without the bug, and must never fail. The score is
+ * the median effort to find each bug. Several campaigns are needed because single ones vary widely (Klees et al.,
+ * "Evaluating Fuzz Testing", CCS 2018). Results are saved after each step, so an interrupted scoreboard can be resumed.
  */
+import { pluralize } from '../core/format.ts';
 import { type RunSeed, runSeeds } from '../harness/run-seeds.ts';
 import type { SeedResult } from '../harness/seed-result.ts';
-import { exploration } from './exploration.ts';
+import { judgeExploration } from './exploration.ts';
 
-/** A planted bug, and the runs that search for it. */
-export interface Contender {
+/** A planted bug and the functions that run seeds for it. */
+export interface BugTarget {
   readonly system: string;
   readonly bug: string;
-  /** Runs of the system with the bug. */
+  /** Runs the system with the bug. */
   readonly buggy: readonly RunSeed[];
-  /** The same without the assertions of the system, which other stores do not have. */
+  /** Runs it with the bug but without assertions, which third-party stores lack. */
   readonly blind: readonly RunSeed[];
-  /** Runs of its correct twin: the same seed gives the same run except for the bug. */
+  /** Runs it without the bug. A seed draws the same options as it does with the bug. */
   readonly correct: readonly RunSeed[];
   /** Returns the command that repeats a seed. */
   readonly repeat: Readonly<Record<'buggy' | 'correct', (seed: number) => string>>;
 }
 
 /**
- * How a bug was detected: `violation`: the checkers proved that a promise was broken; `finding`: usually a failed assertion
- * of the system; `liveness`: the healthy nodes made no progress.
+ * How a bug was detected. `violation`: a checker found a violated claim. `finding`: usually a failed assertion in the
+ * system. `liveness`: the healthy nodes made no progress.
  */
 export const detections = ['violation', 'finding', 'liveness'] as const;
 export type Detection = (typeof detections)[number];
@@ -33,16 +34,16 @@ export interface Campaign {
   readonly first: number;
   /** The number of runs, up to and including the first that failed. */
   readonly runs: number;
-  /** Seconds of real time. */
+  /** Real time, in seconds. */
   readonly seconds: number;
   /** The seed that found the bug, and how; null if none did. */
   readonly found: { readonly seed: number; readonly kind: Detection; readonly headline: string } | null;
 }
 
-export interface Twin {
+export interface ControlRuns {
   readonly first: number;
   readonly runs: number;
-  /** The seeds under which the correct system was accused. */
+  /** The seeds whose control run failed, that is, the false positives. */
   readonly accused: readonly number[];
   readonly conclusiveShare: number;
 }
@@ -53,23 +54,23 @@ export interface Entry {
   readonly campaigns: readonly Campaign[];
   /** The same campaigns without the assertions of the system. */
   readonly blind: readonly Campaign[];
-  /** One for each campaign. */
-  readonly twins: readonly Twin[];
+  /** The control runs of each campaign. */
+  readonly twins: readonly ControlRuns[];
 }
 
 export interface ScoreboardPlan {
-  readonly contenders: readonly Contender[];
+  readonly targets: readonly BugTarget[];
   readonly campaigns: number;
   readonly seed: number;
   /** The time limit of a campaign, in seconds of real time. */
   readonly campaignSeconds: number;
-  /** The minimum number of runs of the correct twin, over all campaigns, even if the bug is found at once. */
+  /** The minimum number of control runs over all campaigns, even if the bug is found at once. */
   readonly twinRuns: number;
-  /** The results so far, if it is resumed. */
+  /** The earlier results, when resuming. */
   readonly entries: readonly Entry[];
   readonly save: (entries: readonly Entry[]) => void;
   readonly note: (text: string) => void;
-  /** Seconds of a monotonic clock. */
+  /** Reads a monotonic clock, in seconds. */
   readonly clock: () => number;
   /** Returns a signal that aborts after this many seconds of real time. */
   readonly after: (seconds: number) => AbortSignal;
@@ -77,15 +78,15 @@ export interface ScoreboardPlan {
 }
 
 /** The distance between the first seeds of two campaigns. No campaign runs this many seeds. */
-export const seedsApart = 1_000_000;
+export const seedsPerCampaign = 1_000_000;
 
-/** Resolves to all entries. Those of the contenders are complete unless the signal aborted. */
+/** Resolves to all entries. The entries of the selected bugs are complete unless the signal aborted. */
 export async function runScoreboard(plan: ScoreboardPlan): Promise<readonly Entry[]> {
   let entries = plan.entries;
-  for (const contender of plan.contenders) {
+  for (const target of plan.targets) {
     for (let number = 0; number < plan.campaigns && !plan.signal.aborted; number++) {
-      const entry = entryOf(entries, contender);
-      const next = await step(plan, contender, entry, number);
+      const entry = findEntry(entries, target);
+      const next = await completeCampaign(plan, target, entry, number);
       if (next === entry) continue;
       entries = [...entries.filter((one) => one !== entry), next];
       plan.save(entries);
@@ -94,7 +95,7 @@ export async function runScoreboard(plan: ScoreboardPlan): Promise<readonly Entr
   return entries;
 }
 
-export const entryOf = (entries: readonly Entry[], { system, bug }: Pick<Contender, 'system' | 'bug'>): Entry =>
+export const findEntry = (entries: readonly Entry[], { system, bug }: Pick<BugTarget, 'system' | 'bug'>): Entry =>
   entries.find((entry) => entry.system === system && entry.bug === bug) ?? {
     system,
     bug,
@@ -103,85 +104,85 @@ export const entryOf = (entries: readonly Entry[], { system, bug }: Pick<Contend
     twins: [],
   };
 
-/** Runs one campaign and its twin, or what is missing of them. */
-async function step(plan: ScoreboardPlan, contender: Contender, entry: Entry, number: number): Promise<Entry> {
-  const first = plan.seed + number * seedsApart;
-  const title = `${contender.system} ${contender.bug}, campaign ${number + 1} of ${plan.campaigns}`;
-  const campaign = entry.campaigns[number] ?? (await explore(plan, contender.buggy, first));
+/** Runs whichever parts of a campaign are missing: the search, the search without assertions, and the control runs. */
+async function completeCampaign(plan: ScoreboardPlan, target: BugTarget, entry: Entry, number: number): Promise<Entry> {
+  const first = plan.seed + number * seedsPerCampaign;
+  const title = `${target.system} ${target.bug}, campaign ${number + 1} of ${plan.campaigns}`;
+  const campaign = entry.campaigns[number] ?? (await search(plan, target.buggy, first));
   if (campaign === null) return entry;
-  if (entry.campaigns[number] === undefined) plan.note(`${title}: ${campaignText(campaign, contender)}`);
+  if (entry.campaigns[number] === undefined) plan.note(`${title}: ${formatCampaign(campaign, target)}`);
   const campaigns = entry.campaigns[number] === undefined ? [...entry.campaigns, campaign] : entry.campaigns;
-  const blind = entry.blind[number] ?? (await exploreBlindly(plan, contender, campaign));
+  const blind = entry.blind[number] ?? (await searchWithoutAssertions(plan, target, campaign));
   if (blind === null) return { ...entry, campaigns };
   const both = { campaigns, blind: entry.blind[number] === undefined ? [...entry.blind, blind] : entry.blind };
   if (entry.twins[number] !== undefined) return { ...entry, ...both };
   const needed = campaign.found === null ? 0 : campaign.runs;
-  const twin = await runTwin(
+  const control = await runControls(
     plan,
-    contender.correct,
+    target.correct,
     first,
     Math.max(needed, Math.ceil(plan.twinRuns / plan.campaigns)),
   );
-  if (twin === null) return { ...entry, ...both };
-  plan.note(`${title}: ${twinText(twin, contender)}`);
-  return { ...entry, ...both, twins: [...entry.twins, twin] };
+  if (control === null) return { ...entry, ...both };
+  plan.note(`${title}: ${formatControlRuns(control, target)}`);
+  return { ...entry, ...both, twins: [...entry.twins, control] };
 }
 
-/** Where no assertion spoke, the campaign would be the same. */
-const exploreBlindly = async (
+/** Disabling assertions changes the result only if the campaign ended in a finding. */
+const searchWithoutAssertions = async (
   plan: ScoreboardPlan,
-  { blind }: Contender,
+  { blind }: BugTarget,
   campaign: Campaign,
 ): Promise<Campaign | null> =>
-  campaign.found?.kind === 'finding' ? await explore(plan, blind, campaign.first) : campaign;
+  campaign.found?.kind === 'finding' ? await search(plan, blind, campaign.first) : campaign;
 
-async function explore(plan: ScoreboardPlan, lanes: readonly RunSeed[], first: number): Promise<Campaign | null> {
-  const begun = plan.clock();
-  const cap = plan.after(plan.campaignSeconds);
-  const signal = AbortSignal.any([plan.signal, cap]);
-  const totals = await runSeeds({ first, count: seedsApart }, lanes, () => {}, signal);
+async function search(plan: ScoreboardPlan, runners: readonly RunSeed[], first: number): Promise<Campaign | null> {
+  const start = plan.clock();
+  const timeout = plan.after(plan.campaignSeconds);
+  const signal = AbortSignal.any([plan.signal, timeout]);
+  const totals = await runSeeds({ first, count: seedsPerCampaign }, runners, () => {}, signal);
   const [failing] = totals.failures;
   if (failing === undefined && plan.signal.aborted) return null;
-  const seconds = Math.round((plan.clock() - begun) * 10) / 10;
-  return { first, runs: totals.count, seconds, found: failing === undefined ? null : foundBy(failing) };
+  const seconds = Math.round((plan.clock() - start) * 10) / 10;
+  return { first, runs: totals.count, seconds, found: failing === undefined ? null : classifyFailure(failing) };
 }
 
-function foundBy({ seed, kind, headline, findings }: SeedResult): Campaign['found'] {
+function classifyFailure({ seed, kind, headline, findings }: SeedResult): Campaign['found'] {
   if (kind === 'violated') return { seed, kind: 'violation', headline };
   const isStuck = findings.length > 0 && findings.every((finding) => finding === 'liveness');
   return { seed, kind: isStuck ? 'liveness' : 'finding', headline };
 }
 
-async function runTwin(
+async function runControls(
   plan: ScoreboardPlan,
-  lanes: readonly RunSeed[],
+  runners: readonly RunSeed[],
   first: number,
   count: number,
-): Promise<Twin | null> {
-  const totals = await runSeeds({ first, count, keepGoing: true }, lanes, () => {}, plan.signal);
+): Promise<ControlRuns | null> {
+  const totals = await runSeeds({ first, count, keepGoing: true }, runners, () => {}, plan.signal);
   if (totals.count < count) return null;
-  const { failures, conclusiveShare } = exploration(totals, count);
+  const { failures, conclusiveShare } = judgeExploration(totals, count);
   return { first, runs: count, accused: failures.map(({ seed }) => seed), conclusiveShare };
 }
 
 const maxCommands = 3;
 
-/** The commands that repeat the first of these seeds, one per line. */
-export const commandLines = (seeds: readonly number[], repeat: (seed: number) => string): string =>
+/** Formats the commands that repeat the first few seeds, one per line. */
+export const formatCommands = (seeds: readonly number[], repeat: (seed: number) => string): string =>
   seeds
     .slice(0, maxCommands)
     .map((seed) => `\n  ${repeat(seed)}`)
     .join('');
 
-function campaignText({ runs, seconds, found }: Campaign, { repeat }: Contender): string {
-  if (found === null) return `NOT FOUND in ${runs} runs, ${seconds} s`;
+function formatCampaign({ runs, seconds, found }: Campaign, { repeat }: BugTarget): string {
+  if (found === null) return `NOT FOUND in ${pluralize(runs, 'run')}, ${seconds} s`;
   const { seed, kind } = found;
-  const effort = `${runs === 1 ? 'one run' : `${runs} runs`}, ${seconds} s`;
-  return `found by seed ${seed} after ${effort} (${kind})${commandLines([seed], repeat.buggy)}`;
+  const effort = `${pluralize(runs, 'run')}, ${seconds} s`;
+  return `found by seed ${seed} after ${effort} (${kind})${formatCommands([seed], repeat.buggy)}`;
 }
 
-function twinText({ runs, accused }: Twin, { repeat }: Contender): string {
-  if (accused.length === 0) return `the correct twin was not accused in ${runs} runs`;
-  const seeds = `seeds ${accused.join(', ')}`;
-  return `the correct twin was ACCUSED in ${accused.length} of ${runs} runs: ${seeds}${commandLines(accused, repeat.correct)}`;
+function formatControlRuns({ runs, accused }: ControlRuns, { repeat }: BugTarget): string {
+  if (accused.length === 0) return `no false positives in ${pluralize(runs, 'control run')}`;
+  const seeds = `${accused.length === 1 ? 'seed' : 'seeds'} ${accused.join(', ')}`;
+  return `FALSE POSITIVES in ${accused.length} of ${pluralize(runs, 'control run')}: ${seeds}${formatCommands(accused, repeat.correct)}`;
 }

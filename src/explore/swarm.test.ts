@@ -11,17 +11,17 @@ const drawn = (more: Partial<PlanRequest> = {}): readonly PlanRequest[] =>
   seeds.map((seed) => drawSwarm({ ...base, ...more }, widest, seed));
 
 describe('the swarm', () => {
-  it('draws the same for the same seed, and other things for other seeds', () => {
+  it('draws the same options for the same seed, and different options for different seeds', () => {
     expect(drawSwarm(base, widest, 7)).toEqual(drawSwarm(base, widest, 7));
     expect(new Set(drawn().map(({ seed: _seed, ...rest }) => JSON.stringify(rest))).size).toBeGreaterThan(390);
   });
 
-  it('draws the same for a system with a bug and for its correct twin', () => {
+  it('draws the same options with and without a bug', () => {
     const { bug: _bug, ...rest } = drawSwarm({ ...base, bug: 'blot' }, widest, 7);
     expect(rest).toEqual(drawSwarm(base, widest, 7));
   });
 
-  it('varies everything that was left open, within bounds', () => {
+  it('varies every unset option within bounds', () => {
     const all = drawn();
     expect(new Set(all.map(({ nodeCount }) => nodeCount))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]));
     expect(new Set(all.map(({ concurrency }) => concurrency))).toEqual(new Set(['1n', '2n', '3n']));
@@ -42,8 +42,8 @@ describe('the swarm', () => {
     expect(new Set(pages)).toEqual(new Set([undefined, 'system.pages=1', 'system.pages=2']));
   });
 
-  it('leaves alone what the user has said', () => {
-    const said = {
+  it('keeps the options that the user set', () => {
+    const given = {
       nodeCount: 3,
       rate: 77,
       concurrency: '5',
@@ -52,10 +52,10 @@ describe('the swarm', () => {
       weather: 'loss=0.5',
       set: ['lines=2', 'swaps=3', 'ink=red', 'system.pages=9'],
     };
-    for (const request of drawn(said)) expect(request).toMatchObject(said);
+    for (const request of drawn(given)) expect(request).toMatchObject(given);
   });
 
-  it('leaves alone what the user has said in one word, and a name that both have as the one of its owner', () => {
+  it('keeps comma-separated settings, and resolves a shared option name to its owner', () => {
     const swarm = drawn({ set: ['swaps=3,pages=9,lines=2'] });
     expect(new Set(swarm.map(({ set = [] }) => set.join(' ')))).toEqual(new Set(['swaps=3,pages=9,lines=2']));
     const { workload } = widest;
@@ -71,18 +71,18 @@ describe('the swarm', () => {
     expect(new Set(sizes('workload.size=2'))).toEqual(new Set(['workload.size=2']));
   });
 
-  it('leaves alone the options that a planted bug needs, and its twin draws the same', () => {
+  it('keeps the options that a planted bug needs, and draws the same for its control run', () => {
     const bug = 'blot';
     const withBug = fakeTest({ ...base, bug, nodeCount: 7 });
-    const twinBase = { ...base, set: ['system.pages=2'] };
+    const controlBase = { ...base, set: ['system.pages=2'] };
     for (const seed of seeds) {
       const { bug: _bug, set, ...rest } = drawSwarm({ ...base, bug }, withBug, seed);
       expect(fakeTest({ ...rest, bug, set }).plan.systemOptions).toMatchObject({ pages: 2 });
-      expect({ ...rest, set: [...twinBase.set, ...(set ?? [])] }).toEqual(drawSwarm(twinBase, widest, seed));
+      expect({ ...rest, set: [...controlBase.set, ...(set ?? [])] }).toEqual(drawSwarm(controlBase, widest, seed));
     }
   });
 
-  it('draws only numbers of nodes that the options of the system can have', () => {
+  it("draws only node counts that the system's options allow", () => {
     const { system } = widest;
     const claims: typeof system.claims = (options, nodes) => {
       if (nodes.length < 4) throw new UsageError('needs four');
@@ -92,7 +92,7 @@ describe('the swarm', () => {
     expect(new Set(counts)).toEqual(new Set([4, 5, 6, 7]));
   });
 
-  it('draws only numbers of nodes on which the workload can decide what is claimed, if it usually can', () => {
+  it('draws only node counts for which the workload can check the claims, if it can for the default count', () => {
     const { system } = widest;
     const [claim] = system.claims({ bug: null, values: {} }, []);
     if (claim === undefined) throw new Error('no claim');
@@ -108,14 +108,14 @@ describe('the swarm', () => {
     expect(countsWith([1])).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]));
   });
 
-  it('makes the run longer rather than the interval shorter that the user has said', () => {
+  it("extends the run instead of shortening the user's nemesis interval", () => {
     for (const { nemesisInterval, timeLimit = 0 } of drawn({ nemesisInterval: 8 })) {
       expect(nemesisInterval).toBe(8);
       expect(timeLimit).toBeGreaterThanOrEqual(16);
     }
   });
 
-  it('always gives a plan that can be run, also where the system does not support every call', () => {
+  it('always draws a valid plan, even if the system lacks some operations', () => {
     for (const request of drawn()) expect(fakeTest(request).plan.seed).toBe(request.seed);
     const limited = { ...base, system: 'chronicle' };
     for (const seed of seeds) {
@@ -151,7 +151,7 @@ describe('the nemeses of a swarm', () => {
   const of = (nodeCount: number, test = { ...widest, selections: selected }): ReadonlySet<string> =>
     new Set(seeds.map((seed) => drawSwarm({ ...base, nodeCount }, test, seed).nemesis ?? ''));
 
-  it('are on and off, some with a part of their variants, and never all off', () => {
+  it('vary by seed, sometimes use only some variants, and are never all disabled', () => {
     const all = of(5);
     for (const some of ['kill', 'pause', 'ring', 'kill,pause', 'pause,ring', 'kill,pause,ring'])
       expect(all).toContain(some);
@@ -159,7 +159,7 @@ describe('the nemeses of a swarm', () => {
     expect([...all].filter((some) => some === 'none' || some === '')).toEqual([]);
   });
 
-  it('are dropped with the variants that the nodes cannot carry', () => {
+  it('omit variants that need more nodes', () => {
     const words = (nodeCount: number) => [...of(nodeCount)].flatMap((some) => some.split(','));
     expect(new Set(words(1))).toEqual(new Set(['kill', 'pause']));
     expect(words(3)).not.toContain('kill:most');
@@ -168,7 +168,7 @@ describe('the nemeses of a swarm', () => {
     expect(of(2, onlyRing)).toEqual(new Set(['none']));
   });
 
-  it('keep to the variants that were asked for', () => {
+  it('use only the requested variants', () => {
     const [kill] = selected;
     if (kill === undefined) throw new Error('no kill');
     const asked = { ...widest, selections: [{ ...kill, variants: kill.variants.slice(1) }] };

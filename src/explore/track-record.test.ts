@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { recordPage, recordSection } from './record-page.ts';
 import { type ScoreboardSettings, readScoreboard, writeScoreboard } from './scoreboard-file.ts';
-import type { Campaign, Entry, Detection, Twin } from './scoreboard.ts';
-import { complaintOf, exitCodeOf, isRepresentative, standingOf } from './track-record.ts';
+import type { Campaign, Entry, Detection, ControlRuns } from './scoreboard.ts';
+import { describeProblem, scoreboardExitCode, isRepresentative, computeScore } from './track-record.ts';
 
 const campaign = (runs: number, found = true): Campaign => ({
   first: 1,
@@ -13,22 +13,28 @@ const campaign = (runs: number, found = true): Campaign => ({
   seconds: runs / 10,
   found: found ? { seed: runs, kind: 'violation', headline: 'Broken.' } : null,
 });
-const twin = (more: Partial<Twin> = {}): Twin => ({ first: 1, runs: 100, accused: [], conclusiveShare: 0.95, ...more });
-const entry = (campaigns: readonly Campaign[], twins: readonly Twin[]): Entry => ({
+const control = (more: Partial<ControlRuns> = {}): ControlRuns => ({
+  first: 1,
+  runs: 100,
+  accused: [],
+  conclusiveShare: 0.95,
+  ...more,
+});
+const entry = (campaigns: readonly Campaign[], twins: readonly ControlRuns[]): Entry => ({
   system: 'ledger',
   bug: 'blot',
   campaigns,
   blind: campaigns,
   twins,
 });
-const good = standingOf(entry([campaign(4), campaign(30), campaign(5)], [twin(), twin(), twin()]));
-const missed = standingOf(entry([campaign(4), campaign(900, false)], [twin(), twin()]));
-const accused = standingOf(entry([campaign(4), campaign(6)], [twin(), twin({ accused: [17] })]));
-const vague = standingOf(entry([campaign(4), campaign(6)], [twin(), twin({ conclusiveShare: 0.5 })]));
-const never = standingOf(entry([campaign(900, false)], [twin()]));
+const good = computeScore(entry([campaign(4), campaign(30), campaign(5)], [control(), control(), control()]));
+const missed = computeScore(entry([campaign(4), campaign(900, false)], [control(), control()]));
+const falsePositive = computeScore(entry([campaign(4), campaign(6)], [control(), control({ accused: [17] })]));
+const inconclusive = computeScore(entry([campaign(4), campaign(6)], [control(), control({ conclusiveShare: 0.5 })]));
+const never = computeScore(entry([campaign(900, false)], [control()]));
 
-describe('a standing', () => {
-  it('has medians over all campaigns, of which one that did not find the bug is endless', () => {
+describe('a score', () => {
+  it('has medians over all campaigns, with a missed bug counting as infinite', () => {
     expect(good).toEqual({
       system: 'ledger',
       bug: 'blot',
@@ -43,13 +49,13 @@ describe('a standing', () => {
       accused: [],
       conclusiveShare: 0.95,
     });
-    expect(accused.medianRuns).toBe(5);
+    expect(falsePositive.medianRuns).toBe(5);
     const medians = [
       entry([campaign(4), campaign(900, false), campaign(8)], []),
       entry([campaign(4), campaign(900, false)], []),
       entry([campaign(900, false)], []),
       entry([], []),
-    ].map((one) => [standingOf(one).medianRuns, standingOf(one).medianSeconds]);
+    ].map((one) => [computeScore(one).medianRuns, computeScore(one).medianSeconds]);
     expect(medians).toEqual([
       [8, 0.8],
       [null, null],
@@ -58,15 +64,15 @@ describe('a standing', () => {
     ]);
   });
 
-  it('is red when a bug was missed or a twin accused, and unknown when too little was run', () => {
+  it('fails on a missed bug or a false positive, and is unknown if too few runs were made', () => {
     const wanted = (campaigns: number, twinRuns: number) => ({ campaigns, twinRuns });
-    expect(exitCodeOf([good], wanted(3, 300))).toBe(0);
-    expect(exitCodeOf([good, missed], wanted(2, 200))).toBe(1);
-    expect(exitCodeOf([good, accused], wanted(2, 200))).toBe(1);
-    expect(exitCodeOf([good, vague], wanted(2, 200))).toBe(2);
-    expect(exitCodeOf([good], wanted(5, 300))).toBe(2);
-    expect(exitCodeOf([vague, never], wanted(1, 100))).toBe(1);
-    expect([good, missed, accused, vague].map((standing) => complaintOf(standing, wanted(2, 200))))
+    expect(scoreboardExitCode([good], wanted(3, 300))).toBe(0);
+    expect(scoreboardExitCode([good, missed], wanted(2, 200))).toBe(1);
+    expect(scoreboardExitCode([good, falsePositive], wanted(2, 200))).toBe(1);
+    expect(scoreboardExitCode([good, inconclusive], wanted(2, 200))).toBe(2);
+    expect(scoreboardExitCode([good], wanted(5, 300))).toBe(2);
+    expect(scoreboardExitCode([inconclusive, never], wanted(1, 100))).toBe(1);
+    expect([good, missed, falsePositive, inconclusive].map((standing) => describeProblem(standing, wanted(2, 200))))
       .toMatchInlineSnapshot(`
       [
         null,
@@ -77,28 +83,30 @@ describe('a standing', () => {
     `);
   });
 
-  it('is not good before its twin has had all its runs: an interrupted scoreboard proves nothing', () => {
+  it('does not pass until all control runs have finished', () => {
     const wanted = { campaigns: 2, twinRuns: 200 };
     const interrupted = [
       entry([], []),
       entry([campaign(4)], []),
-      entry([campaign(4)], [twin()]),
-      entry([campaign(4), campaign(5)], [twin()]),
-      entry([campaign(4), campaign(5)], [twin(), twin({ runs: 90 })]),
-    ].map(standingOf);
-    expect(interrupted.map((standing) => [exitCodeOf([standing], wanted), complaintOf(standing, wanted)])).toEqual([
+      entry([campaign(4)], [control()]),
+      entry([campaign(4), campaign(5)], [control()]),
+      entry([campaign(4), campaign(5)], [control(), control({ runs: 90 })]),
+    ].map(computeScore);
+    expect(
+      interrupted.map((standing) => [scoreboardExitCode([standing], wanted), describeProblem(standing, wanted)]),
+    ).toEqual([
       [2, 'ledger blot: only 0 of 2 campaigns were run.'],
       [2, 'ledger blot: only 1 of 2 campaigns were run.'],
       [2, 'ledger blot: only 1 of 2 campaigns were run.'],
-      [2, 'ledger blot: its correct twin was run in only 1 of 2 campaigns.'],
-      [2, 'ledger blot: its correct twin was run only 190 times of 200.'],
+      [2, 'ledger blot: control runs finished in only 1 of 2 campaigns.'],
+      [2, 'ledger blot: only 190 of 200 control runs were made.'],
     ]);
   });
 });
 
 describe('the track record', () => {
-  it('is a page with a table, and says how it was made', () => {
-    const circumstances = {
+  it('shows a table and how to reproduce it', () => {
+    const provenance = {
       command: './bin/harness bugs --seed 9',
       seed: 9,
       campaignSeconds: 120,
@@ -109,10 +117,10 @@ describe('the track record', () => {
       ...campaign(runs),
       found: { seed: runs, kind, headline: 'Broken.' },
     });
-    const mixed = standingOf(
-      entry([found(4, 'liveness'), found(5, 'finding'), found(6, 'finding')], [twin(), twin(), twin()]),
+    const mixed = computeScore(
+      entry([found(4, 'liveness'), found(5, 'finding'), found(6, 'finding')], [control(), control(), control()]),
     );
-    const page = recordPage('', [recordSection('ledger', [good, mixed, never], circumstances)], ['ledger']);
+    const page = recordPage('', [recordSection('ledger', [good, mixed, never], provenance)], ['ledger']);
     expect(page.split('\n').slice(12)).toMatchInlineSnapshot(`
       [
         "## ledger",
@@ -132,7 +140,7 @@ describe('the track record', () => {
     expect(page).toContain('<!-- Generated by `harness bugs`: do not edit. -->');
   });
 
-  it('renews the sections of the systems that were run, and keeps the others as they are', () => {
+  it('replaces only the sections of the systems that were run', () => {
     const first = recordPage(
       '# Old',
       [
@@ -158,13 +166,13 @@ describe('the track record', () => {
     expect(recordPage(second, [], ['ledger'])).not.toContain('abacus');
   });
 
-  it('is of all bugs, by their own faults, at no less than the ordinary strength', () => {
+  it('requires all bugs, their own nemeses, and at least the default effort', () => {
     const settings = { campaignSeconds: 120, nemesis: null };
     const five = Array.from({ length: 5 }, () => campaign(4));
-    const whole = standingOf(
+    const whole = computeScore(
       entry(
         five,
-        Array.from({ length: 5 }, () => twin({ runs: 60 })),
+        Array.from({ length: 5 }, () => control({ runs: 60 })),
       ),
     );
     expect(isRepresentative([whole, whole], 2, settings)).toBe(true);
@@ -176,8 +184,8 @@ describe('the track record', () => {
   });
 });
 
-describe('the file of a scoreboard', () => {
-  it('gives back what was written, and refuses what is none', () => {
+describe('the scoreboard file', () => {
+  it('round-trips, and rejects invalid content', () => {
     const folder = mkdtempSync(join(tmpdir(), 'scoreboard-'));
     try {
       const path = join(folder, 'bugs', 'scoreboard.json');
@@ -189,7 +197,7 @@ describe('the file of a scoreboard', () => {
         twinRuns: 300,
         nemesis: null,
       };
-      const entries = [entry([campaign(4), campaign(9, false)], [twin({ accused: [3] })])];
+      const entries = [entry([campaign(4), campaign(9, false)], [control({ accused: [3] })])];
       writeScoreboard(path, { schema: 2, settings, entries });
       expect(readScoreboard(path, 'c0de')).toEqual({ kind: 'ours', board: { schema: 2, settings, entries } });
       expect(readScoreboard(path, 'c0ffee')).toEqual({ kind: 'foreign', code: 'c0de' });

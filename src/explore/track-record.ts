@@ -1,48 +1,48 @@
-/** The verdict of the scoreboard of planted bugs, and its table. */
-import { formatPercentFloor } from '../core/format.ts';
+/** Computes the score of each planted bug, the overall verdict, and the table that shows them. */
+import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { type Entry, type Detection, detections } from './scoreboard.ts';
-import { table } from './table.ts';
+import { markdownTable } from './markdown-table.ts';
 
-export interface Standing {
+export interface Score {
   readonly system: string;
   readonly bug: string;
   readonly found: number;
   readonly campaigns: number;
-  /** The number of campaigns that detected the bug in this way. */
+  /** The number of campaigns that detected the bug, by kind of detection. */
   readonly kinds: { readonly [kind in Detection]: number };
-  /** The median over all campaigns, where one that did not find the bug counts as infinite. Null: infinite. */
+  /** The median over all campaigns, with a missed bug counting as infinite. Null if the median is infinite. */
   readonly medianRuns: number | null;
   readonly medianSeconds: number | null;
-  /** The same without the assertions of the system. */
+  /** The results with the system's assertions disabled. */
   readonly blind: { readonly found: number; readonly medianSeconds: number | null };
-  /** The number of complete campaigns of the correct twin. */
+  /** The number of campaigns whose control runs finished. */
   readonly twins: number;
   readonly twinRuns: number;
-  /** The seeds under which the correct twin was accused. */
+  /** The seeds whose control run failed, that is, the false positives. */
   readonly accused: readonly number[];
   readonly conclusiveShare: number;
 }
 
-/** The size of a scoreboard. */
-export interface Strength {
+/** How much work a scoreboard does per bug. */
+export interface Effort {
   readonly campaigns: number;
-  /** The minimum number of runs of the twin, over all campaigns. */
+  /** The minimum number of control runs over all campaigns. */
   readonly twinRuns: number;
   /** The time limit of a campaign, in seconds of real time. */
   readonly campaignSeconds: number;
 }
 
-export const ordinaryStrength: Strength = { campaigns: 5, twinRuns: 300, campaignSeconds: 120 };
+export const defaultEffort: Effort = { campaigns: 5, twinRuns: 300, campaignSeconds: 120 };
 
-/** With a smaller share of conclusive seeds, it proves too little that a twin was not accused. */
-const leastConclusive = 0.8;
+/** If fewer control runs are conclusive, the absence of false positives means little. */
+const minConclusiveFraction = 0.8;
 
-export function standingOf({ system, bug, campaigns, blind, twins }: Entry): Standing {
+export function computeScore({ system, bug, campaigns, blind, twins }: Entry): Score {
   const found = campaigns.flatMap((campaign) => campaign.found ?? []);
   const twinRuns = twins.reduce((sum, { runs }) => sum + runs, 0);
   const conclusive = twins.reduce((sum, { runs, conclusiveShare }) => sum + runs * conclusiveShare, 0);
   const median = (what: 'runs' | 'seconds', all = campaigns): number | null =>
-    medianOf(all.map((campaign) => (campaign.found === null ? Infinity : campaign[what])));
+    finiteMedian(all.map((campaign) => (campaign.found === null ? Infinity : campaign[what])));
   return {
     system,
     bug,
@@ -66,92 +66,89 @@ export function standingOf({ system, bug, campaigns, blind, twins }: Entry): Sta
   };
 }
 
-/** The problem of a standing, for people; null if the bug was always found and its twin never accused. */
-export function complaintOf(standing: Standing, wanted: Pick<Strength, 'campaigns' | 'twinRuns'>): string | null {
-  const { system, bug, found, campaigns, twins, twinRuns, accused, conclusiveShare } = standing;
+/** Describes why a score does not pass. Returns null if it passes. */
+export function describeProblem(score: Score, wanted: Pick<Effort, 'campaigns' | 'twinRuns'>): string | null {
+  const { system, bug, found, campaigns, twins, twinRuns, accused, conclusiveShare } = score;
   const name = `${system} ${bug}`;
   if (accused.length > 0)
-    return `${name}: its correct twin was accused ${times(accused.length)} in ${twinRuns} runs: seeds ${accused.join(', ')}.`;
+    return `${name}: ${pluralize(accused.length, 'false positive')} in ${pluralize(twinRuns, 'control run')} (${accused.length === 1 ? 'seed' : 'seeds'} ${accused.join(', ')}).`;
   if (found < campaigns) return `${name}: not found in ${campaigns - found} of ${campaigns} campaigns.`;
   if (campaigns < wanted.campaigns) return `${name}: only ${campaigns} of ${wanted.campaigns} campaigns were run.`;
   if (twins < wanted.campaigns)
-    return `${name}: its correct twin was run in only ${twins} of ${wanted.campaigns} campaigns.`;
-  if (twinRuns < wanted.twinRuns)
-    return `${name}: its correct twin was run only ${times(twinRuns)} of ${wanted.twinRuns}.`;
-  if (conclusiveShare < leastConclusive)
-    return `${name}: only ${formatPercentFloor(conclusiveShare)} of the runs of its twin were conclusive.`;
+    return `${name}: control runs finished in only ${twins} of ${wanted.campaigns} campaigns.`;
+  if (twinRuns < wanted.twinRuns) return `${name}: only ${twinRuns} of ${wanted.twinRuns} control runs were made.`;
+  if (conclusiveShare < minConclusiveFraction)
+    return `${name}: only ${formatPercentFloor(conclusiveShare)} of the control runs were conclusive.`;
   return null;
 }
 
-/** 0: all bugs found in all campaigns, no twin accused. 1: a bug missed or a twin accused. 2: too few or inconclusive runs. */
-export function exitCodeOf(
-  standings: readonly Standing[],
-  wanted: Pick<Strength, 'campaigns' | 'twinRuns'>,
+/** Returns 1 for a missed bug or a false positive, 2 for too few or inconclusive runs, and 0 otherwise. */
+export function scoreboardExitCode(
+  scores: readonly Score[],
+  wanted: Pick<Effort, 'campaigns' | 'twinRuns'>,
 ): 0 | 1 | 2 {
-  if (standings.some(({ found, campaigns, accused }) => found < campaigns || accused.length > 0)) return 1;
-  return standings.some((standing) => complaintOf(standing, wanted) !== null) ? 2 : 0;
+  if (scores.some(({ found, campaigns, accused }) => found < campaigns || accused.length > 0)) return 1;
+  return scores.some((standing) => describeProblem(standing, wanted) !== null) ? 2 : 0;
 }
 
 /**
- * Whether the standings may replace the section of a system: they cover all its planted bugs, with the nemeses that the bugs
- * name, and have at least the ordinary strength.
+ * Whether the scores may replace a system's section of the track record. They must cover all its planted bugs, use each
+ * bug's own nemeses, and have at least the default effort.
  */
 export const isRepresentative = (
-  standings: readonly Standing[],
+  scores: readonly Score[],
   planted: number,
   { campaignSeconds, nemesis }: { readonly campaignSeconds: number; readonly nemesis: string | null },
 ): boolean =>
   nemesis === null &&
-  campaignSeconds >= ordinaryStrength.campaignSeconds &&
-  standings.length === planted &&
-  standings.every(
+  campaignSeconds >= defaultEffort.campaignSeconds &&
+  scores.length === planted &&
+  scores.every(
     ({ campaigns, twins, twinRuns }) =>
-      campaigns >= ordinaryStrength.campaigns && twins >= campaigns && twinRuns >= ordinaryStrength.twinRuns,
+      campaigns >= defaultEffort.campaigns && twins >= campaigns && twinRuns >= defaultEffort.twinRuns,
   );
 
-/** The beginning of the hash, which is enough to distinguish builds. */
+/** Abbreviates a code hash. Twelve digits are enough to tell builds apart. */
 export const shortCode = (code: string): string => code.slice(0, 12);
 
-export function standingTable(
-  standings: readonly Standing[],
-  nameOf: (bug: string) => string = (bug) => bug,
+export function scoreTable(
+  scores: readonly Score[],
+  formatBug: (bug: string) => string = (bug) => bug,
 ): readonly string[] {
   const header = [
     'system',
     'bug',
     'found',
-    'as',
+    'detected as',
     'median runs',
     'median seconds',
     'without assertions',
-    'twin accused',
-    'twin conclusive',
+    'false positives',
+    'controls conclusive',
   ];
-  const rows = standings.map((one) => [
+  const rows = scores.map((one) => [
     one.system,
-    nameOf(one.bug),
+    formatBug(one.bug),
     `${one.found} of ${one.campaigns}`,
-    kindsText(one),
+    formatDetections(one),
     one.medianRuns === null ? '-' : String(one.medianRuns),
     one.medianSeconds === null ? '-' : one.medianSeconds.toFixed(1),
     `${one.blind.found} of ${one.campaigns}${one.blind.medianSeconds === null ? '' : `, ${one.blind.medianSeconds.toFixed(1)} s`}`,
     `${one.accused.length} in ${one.twinRuns} runs`,
     formatPercentFloor(one.conclusiveShare),
   ]);
-  return table([header, ...rows]);
+  return markdownTable([header, ...rows]);
 }
 
-/** `violation`, or `4 violation, 1 finding`. */
-function kindsText({ kinds, found }: Standing): string {
+/** For example `violation`, or `4 violation, 1 finding`. */
+function formatDetections({ kinds, found }: Score): string {
   const shown = detections.filter((kind) => kinds[kind] > 0);
   if (shown.length === 0) return '-';
   return shown.map((kind) => (kinds[kind] === found ? kind : `${kinds[kind]} ${kind}`)).join(', ');
 }
 
-const times = (count: number): string => (count === 1 ? 'once' : `${count} times`);
-
-/** Null for no numbers, and for an infinite median. */
-function medianOf(numbers: readonly number[]): number | null {
+/** Returns null if there are no numbers or the median is infinite. */
+function finiteMedian(numbers: readonly number[]): number | null {
   const sorted = numbers.toSorted((one, other) => one - other);
   const middle = Math.floor(sorted.length / 2);
   const [low, high] = [sorted[sorted.length % 2 === 0 ? middle - 1 : middle], sorted[middle]];

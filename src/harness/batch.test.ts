@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SeedResult } from './seed-result.ts';
-import { batchReport, checkedAgain } from './batch.ts';
+import { batchReport, checkRerun } from './batch.ts';
 import { addUp } from './testing/add-up.ts';
 
 const result = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
@@ -26,8 +26,8 @@ const result = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
 const seeds = (count: number, more: (seed: number) => Partial<SeedResult> = () => ({})): readonly SeedResult[] =>
   Array.from({ length: count }, (_, index) => result(index + 1, more(index + 1)));
 
-describe('a batch', () => {
-  it('adds up what its seeds did', () => {
+describe('batchReport', () => {
+  it('sums the results of its seeds', () => {
     expect(batchReport(addUp(seeds(4)), 4, ['kill'])).toEqual({
       schema: 1,
       first: 1,
@@ -38,20 +38,20 @@ describe('a batch', () => {
       leaderChanges: 12,
       proven: { kill: 8 },
       events: 400,
-      outcome: { kind: 'valid', exitCode: 0, headline: 'All 4 seeds kept the promise.', reasons: [] },
+      outcome: { kind: 'valid', exitCode: 0, headline: 'All 4 seeds passed.', reasons: [] },
       failing: null,
     });
   });
 
-  it('says how many seeds kept the promise, if some proved too little', () => {
+  it('reports how many seeds passed if some were inconclusive', () => {
     const mixed = seeds(10, (seed) => (seed > 8 ? { kind: 'inconclusive' } : {}));
     expect(batchReport(addUp(mixed), 10, ['kill']).outcome).toMatchObject({
       exitCode: 0,
-      headline: '8 of 10 seeds kept the promise, and the others proved too little.',
+      headline: '8 of 10 seeds passed; the rest were inconclusive.',
     });
   });
 
-  it('lets a violation win over an unknown', () => {
+  it('prefers a violation to an unknown outcome', () => {
     const mixed = seeds(3, (seed) => (seed === 1 ? { kind: 'unknown' } : seed === 3 ? { kind: 'violated' } : {}));
     expect(batchReport(addUp(mixed), 3, []).outcome).toMatchObject({
       kind: 'violated',
@@ -74,7 +74,7 @@ describe('a batch', () => {
     `);
   });
 
-  it('is inconclusive, and says what was judged, when no checker can decide what is claimed', () => {
+  it('is inconclusive and lists what was checked if no checker can decide the claim', () => {
     const local = (more: Partial<SeedResult> = {}): readonly SeedResult[] =>
       seeds(10, () => ({ kind: 'inconclusive', undecidable: ['sequential'], ...more }));
     expect(batchReport(addUp(local()), 10, [])).toMatchObject({
@@ -82,19 +82,19 @@ describe('a batch', () => {
       outcome: {
         kind: 'inconclusive',
         exitCode: 2,
-        headline: 'Nothing went wrong in 10 seeds, but whether sequential holds was not decided.',
+        headline: 'No failures in 10 seeds, but sequential could not be checked.',
         reasons: [
-          'No checker can decide sequential on this workload: only crashes, liveness and determinism were judged.',
+          'No checker can decide sequential on this workload. Only crashes, liveness and determinism were checked.',
         ],
       },
     });
-    // Seeds that lack something else, too, are counted as ever.
+    // Seeds that also miss a coverage goal do not count as conclusive.
     expect(batchReport(addUp(local({ coverage: [{ name: 'read ok', met: false }] })), 10, []).conclusiveShare).toBe(0);
     const failing = [...local().slice(0, 9), result(10, { kind: 'finding' })];
     expect(batchReport(addUp(failing), 10, []).outcome).toMatchObject({ kind: 'finding', exitCode: 1 });
   });
 
-  it('needs four of five seeds to be conclusive', () => {
+  it('requires 80% of the seeds to be conclusive', () => {
     const some = (bad: number): readonly SeedResult[] =>
       seeds(10, (seed) => (seed <= bad ? { kind: 'inconclusive', reasons: ['No cas ever swapped.'] } : {}));
     expect(batchReport(addUp(some(2)), 10, []).outcome.kind).toBe('valid');
@@ -111,7 +111,7 @@ describe('a batch', () => {
     `);
   });
 
-  it('needs each nemesis proven and each kind of operation ok in some seed', () => {
+  it('requires each nemesis to be confirmed and each coverage goal to be met by some seed', () => {
     const idle = seeds(10, (seed) => ({
       coverage: [
         { name: 'cas swapped', met: false },
@@ -126,7 +126,7 @@ describe('a batch', () => {
     `);
   });
 
-  it('is inconclusive when it was interrupted, or ran nothing', () => {
+  it('is inconclusive if it was interrupted or ran no seeds', () => {
     expect(batchReport(addUp(seeds(3)), 5, []).outcome).toMatchObject({
       exitCode: 2,
       reasons: ['Only 3 of 5 seeds were run.'],
@@ -135,13 +135,13 @@ describe('a batch', () => {
   });
 });
 
-describe('a seed that was run again', () => {
+describe('checkRerun', () => {
   const other = result(1, { trace: { events: 100, hash: 'y' } });
 
-  it('is a finding when it took different steps', () => {
+  it('reports a finding if the traces differ', () => {
     const report = batchReport(addUp(seeds(2)), 2, []);
-    expect(checkedAgain(report, result(1), result(1))).toBe(report);
-    expect(checkedAgain(report, result(1), other).outcome).toMatchInlineSnapshot(`
+    expect(checkRerun(report, result(1), result(1))).toBe(report);
+    expect(checkRerun(report, result(1), other).outcome).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
         "headline": "Seed 1 gave two different runs: trace x, then y.",
@@ -156,6 +156,6 @@ describe('a seed that was run again', () => {
 
   it('does not hide a violation', () => {
     const report = batchReport(addUp([result(1, { kind: 'violated' })]), 1, []);
-    expect(checkedAgain(report, result(1), other)).toBe(report);
+    expect(checkRerun(report, result(1), other)).toBe(report);
   });
 });

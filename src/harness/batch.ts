@@ -1,8 +1,9 @@
 /**
- * Judges many seeds of one plan together. The coverage gate applies to the batch: every nemesis proven, everything else met
- * by some seed, and at least 80% of the seeds conclusive. A proven violation wins over an unknown.
+ * Judges many seeds together. Coverage is required of the batch as a whole: every nemesis must be confirmed and every
+ * other coverage goal met by some seed, and at least 80% of the seeds must be conclusive. A violation takes precedence
+ * over an unknown outcome.
  */
-import { formatPercentFloor } from '../core/format.ts';
+import { formatPercentFloor, pluralize } from '../core/format.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { SeedResult } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
@@ -17,21 +18,29 @@ export interface BatchReport {
   readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
   readonly leaderChanges: number;
   readonly proven: { readonly [nemesis: string]: number };
-  /** Simulated steps of all machines. */
+  /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
   readonly outcome: RunOutcome;
   /** The first seed with a violation or a finding. The batch stops there. */
   readonly failing: SeedResult | null;
 }
 
-/** The seed that the outcome is about: one that failed, else one that is undecided or proved too little, else the first. */
-export const notableSeed = ({ failing, outcome }: BatchReport, { undecided, doubts, first }: SeedTotals): number =>
-  failing?.seed ?? (outcome.exitCode === 0 ? undefined : (undecided[0]?.seed ?? doubts[0]?.first)) ?? first;
+/**
+ * Returns the seed that best explains the outcome: a failed seed, else an undecided or inconclusive one, else the
+ * first.
+ */
+export const representativeSeed = (
+  { failing, outcome }: BatchReport,
+  { undecided, doubts, first }: SeedTotals,
+): number => failing?.seed ?? (outcome.exitCode === 0 ? undefined : (undecided[0]?.seed ?? doubts[0]?.first)) ?? first;
 
-const leastConclusive = 0.8;
+const minConclusiveFraction = 0.8;
 
-/** `wanted`: the requested number of seeds; an interrupted batch has fewer. `nemeses`: those that inject faults. */
-export function batchReport(totals: SeedTotals, wanted: number, nemeses: readonly string[]): BatchReport {
+/**
+ * Judges a batch. `requested` is the requested number of seeds; an interrupted batch has fewer. `nemeses` lists the
+ * nemeses that must be confirmed.
+ */
+export function batchReport(totals: SeedTotals, requested: number, nemeses: readonly string[]): BatchReport {
   const { count, first, last, kinds, conclusive, counts, leaderChanges, events, failures } = totals;
   const proven = { ...Object.fromEntries(nemeses.map((nemesis) => [nemesis, 0])), ...totals.proven };
   const conclusiveShare = count === 0 ? 0 : conclusive / count;
@@ -45,18 +54,18 @@ export function batchReport(totals: SeedTotals, wanted: number, nemeses: readonl
     leaderChanges,
     proven,
     events,
-    outcome: outcomeOf(totals, { wanted, proven, conclusiveShare }),
+    outcome: decideOutcome(totals, { requested, proven, conclusiveShare }),
     failing: failures[0] ?? null,
   };
 }
 
-interface Gate {
-  readonly wanted: number;
+interface CoverageGate {
+  readonly requested: number;
   readonly proven: BatchReport['proven'];
   readonly conclusiveShare: number;
 }
 
-function outcomeOf(totals: SeedTotals, gate: Gate): RunOutcome {
+function decideOutcome(totals: SeedTotals, gate: CoverageGate): RunOutcome {
   const { count, kinds, undecided, undecidable, failures } = totals;
   const [failing] = failures;
   if (failing !== undefined) {
@@ -64,36 +73,41 @@ function outcomeOf(totals: SeedTotals, gate: Gate): RunOutcome {
     return { kind, exitCode: 1, headline: `Seed ${seed}: ${headline}`, reasons };
   }
   if (kinds.unknown > 0) {
-    const headline = `${kinds.unknown} of ${count} seeds could not be decided.`;
+    const headline = `${kinds.unknown} of ${pluralize(count, 'seed')} could not be decided.`;
     const reasons = undecided.map(({ seed, reason }) => `Seed ${seed}: ${reason}`);
     return { kind: 'unknown', exitCode: 2, headline, reasons };
   }
-  const gaps = gapsOf(totals, gate);
+  const gaps = findCoverageGaps(totals, gate);
   if (undecidable.length > 0) {
     const models = undecidable.join(', ');
-    const text = `No checker can decide ${models} on this workload: only crashes, liveness and determinism were judged.`;
-    const headline = `Nothing went wrong in ${count} seeds, but whether ${models} holds was not decided.`;
+    const text = `No checker can decide ${models} on this workload. Only crashes, liveness and determinism were checked.`;
+    const headline = `No failures in ${pluralize(count, 'seed')}, but ${models} could not be checked.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [text, ...gaps] };
   }
   if (gaps.length > 0)
-    return { kind: 'inconclusive', exitCode: 2, headline: 'The batch proved too little.', reasons: gaps };
+    return { kind: 'inconclusive', exitCode: 2, headline: 'The batch was inconclusive.', reasons: gaps };
   const headline =
     kinds.valid === count
-      ? `All ${count} seeds kept the promise.`
-      : `${kinds.valid} of ${count} seeds kept the promise, and the others proved too little.`;
+      ? count === 1
+        ? 'The seed passed.'
+        : `All ${count} seeds passed.`
+      : `${kinds.valid} of ${count} seeds passed; the rest were inconclusive.`;
   return { kind: 'valid', exitCode: 0, headline, reasons: [] };
 }
 
-function gapsOf({ count, coverage, doubts }: SeedTotals, { wanted, proven, conclusiveShare }: Gate): string[] {
+function findCoverageGaps(
+  { count, coverage, doubts }: SeedTotals,
+  { requested: wanted, proven, conclusiveShare }: CoverageGate,
+): string[] {
   const gaps: string[] = [];
   if (count < wanted) gaps.push(`Only ${count} of ${wanted} seeds were run.`);
   for (const [nemesis, faults] of Object.entries(proven))
-    if (faults === 0) gaps.push(`No fault of ${nemesis} was proven in any seed.`);
+    if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
-    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met: ${name}.`);
-  if (conclusiveShare < leastConclusive) {
+    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met the coverage goal "${name}".`);
+  if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
-      `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; at least ${formatPercentFloor(leastConclusive)} must be.`,
+      `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,
     );
     const [doubt] = doubts;
     if (doubt !== undefined) gaps.push(`Seed ${doubt.first}: ${doubt.reason}`);
@@ -101,12 +115,12 @@ function gapsOf({ count, coverage, doubts }: SeedTotals, { wanted, proven, concl
   return gaps;
 }
 
-/** Adds a finding if a seed took different steps when it was run again. */
-export function checkedAgain(report: BatchReport, one: SeedResult, again: SeedResult): BatchReport {
+/** Turns the outcome into a finding if rerunning a seed produced a different trace. A violation is left as it is. */
+export function checkRerun(report: BatchReport, one: SeedResult, again: SeedResult): BatchReport {
   if (one.trace?.hash === again.trace?.hash || report.outcome.kind === 'violated') return report;
-  const headline = `Seed ${one.seed} gave two different runs: trace ${one.trace?.hash}, then ${again.trace?.hash}.`;
+  const headline = `Seed ${one.seed} is not deterministic: two runs produced the traces ${one.trace?.hash} and ${again.trace?.hash}.`;
   const reasons = [
-    'Something in the system or in the harness does not depend on the seed alone.',
+    'The system or the harness depends on something besides the seed, such as the real clock.',
     report.outcome.headline,
   ];
   return { ...report, outcome: { kind: 'finding', exitCode: 1, headline, reasons } };

@@ -1,4 +1,7 @@
-/** Whole runs on a fake cluster that must not pass because they tested too little, and similar ones that must. */
+/**
+ * Tests coverage requirements with whole runs on a fake cluster. Runs that tested too little must not pass; similar
+ * runs that tested enough must.
+ */
 import { describe, expect, it } from 'vitest';
 import { type NodeId, nodeId, nodeNames } from '../core/ids.ts';
 import { type Instant, instant, seconds } from '../core/time.ts';
@@ -12,7 +15,7 @@ import { marksOf } from './results/marks.ts';
 import { type FakeBehaviour, fakeEnvironment } from './testing/fake-cluster.ts';
 import { fakeTest } from './testing/fake-test.ts';
 
-async function ran(behaviour: FakeBehaviour, request: Partial<PlanRequest>) {
+async function runFake(behaviour: FakeBehaviour, request: Partial<PlanRequest>) {
   const test = fakeTest(request);
   const workload = { ...test.workload, final: () => finalReads({ newest: 1, sample: 0, repeats: 10 }) };
   const { report, history } = await run({
@@ -25,14 +28,14 @@ async function ran(behaviour: FakeBehaviour, request: Partial<PlanRequest>) {
     signal: new AbortController().signal,
   });
   const marks = marksOf(history);
-  const timesOf = (name: string) =>
+  const markTimes = (name: string) =>
     marks.flatMap(({ at, mark }) => (mark.mark === name ? Math.round(at / 1e8) / 10 : []));
-  return { report, verdict: [report.outcome.kind, ...report.outcome.reasons], timesOf };
+  return { report, verdict: [report.outcome.kind, ...report.outcome.reasons], timesOf: markTimes };
 }
 
 type Generator = ReturnType<typeof finalReads>;
 
-/** Final reads look for keys named k1, k2 and so on. */
+/** Moves every call to key k1, because final reads look for keys named k1, k2 and so on. */
 const onKey = (inner: Generator): Generator => ({
   next(context) {
     const step = inner.next(context);
@@ -44,7 +47,7 @@ const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 const sides = (...groups: NodeId[][]): Fault => ({ kind: 'partition', cut: between(groups) });
 const cutOffN3 = sides([n1, n2], [n3]);
 
-const scheduleOf = (fault: Fault, ...times: (readonly [number, number])[]): PlannedSchedule => ({
+const makeSchedule = (fault: Fault, ...times: (readonly [number, number])[]): PlannedSchedule => ({
   file: 'faults.json',
   timesFrom: 'main-phase',
   faults: times.map(([at, until]) => ({
@@ -65,13 +68,13 @@ describe('a schedule', () => {
   };
 
   it('counts from the start of the main phase', async () => {
-    const { verdict, timesOf } = await ran(slowStart, { schedule: scheduleOf(cutOffN3, [1, 3]) });
+    const { verdict, timesOf } = await runFake(slowStart, { schedule: makeSchedule(cutOffN3, [1, 3]) });
     expect([verdict, timesOf('begin'), timesOf('end')]).toEqual([['valid'], [7], [9]]);
   });
 
-  it('without the marker counts from the start of the run, and is inconclusive if the set-up swallows a fault', async () => {
-    const schedule = { ...scheduleOf(cutOffN3, [1, 3], [7, 9]), timesFrom: undefined };
-    const { verdict, timesOf } = await ran(slowStart, { schedule });
+  it('counts from the start of the run without timesFrom, and is inconclusive if setup overlaps most of a fault', async () => {
+    const schedule = { ...makeSchedule(cutOffN3, [1, 3], [7, 9]), timesFrom: undefined };
+    const { verdict, timesOf } = await runFake(slowStart, { schedule });
     expect(timesOf('end')).toEqual([6, 9]);
     expect(verdict).toMatchInlineSnapshot(`
       [
@@ -81,13 +84,13 @@ describe('a schedule', () => {
     `);
   });
 
-  it('holds a fault beyond the time limit, until its scheduled end', async () => {
-    const { verdict, timesOf } = await ran({}, { timeLimit: 5, schedule: scheduleOf(cutOffN3, [4, 8]) });
+  it('keeps a fault active past the time limit, until its scheduled end', async () => {
+    const { verdict, timesOf } = await runFake({}, { timeLimit: 5, schedule: makeSchedule(cutOffN3, [4, 8]) });
     expect([verdict, timesOf('end')]).toEqual([['valid'], [8]]);
   });
 
   it('is inconclusive if a fault starts after the time limit', async () => {
-    const { verdict } = await ran({}, { timeLimit: 5, schedule: scheduleOf(cutOffN3, [1, 2], [6, 7.5]) });
+    const { verdict } = await runFake({}, { timeLimit: 5, schedule: makeSchedule(cutOffN3, [1, 2], [6, 7.5]) });
     expect(verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
@@ -100,7 +103,7 @@ describe('a schedule', () => {
     ['starts after the time limit', [6, 7], 'None of the faults in faults.json was injected.'],
     ['fills the whole run', [0, 5], 'Leave a gap without faults in the schedule, or raise --time-limit.'],
   ])('gets no advice about --nemesis-interval if it %s', async (_case, times, advice) => {
-    const { report } = await ran({}, { timeLimit: 5, schedule: scheduleOf(cutOffN3, times) });
+    const { report } = await runFake({}, { timeLimit: 5, schedule: makeSchedule(cutOffN3, times) });
     const texts = report.coverage.map(({ text }) => text).join('\n');
     expect(texts).toContain(advice);
     expect(texts).not.toContain('--nemesis-interval');
@@ -110,8 +113,8 @@ describe('a schedule', () => {
 describe('a run in which no operation succeeds during faults', () => {
   const refuses: FakeBehaviour['refuses'] = (_node, _now, active) => active.length > 0;
   const during = async (fault: Fault, length: number, more: FakeBehaviour = {}) => {
-    const request = { timeLimit: 10, operationTimeout: 1, schedule: scheduleOf(fault, [3, 3 + length]) };
-    return (await ran({ refuses, ...more }, request)).verdict.filter((text) => !text.startsWith('Failover'));
+    const request = { timeLimit: 10, operationTimeout: 1, schedule: makeSchedule(fault, [3, 3 + length]) };
+    return (await runFake({ refuses, ...more }, request)).verdict.filter((text) => !text.startsWith('Failover'));
   };
   const remark =
     'No operation succeeded during any fault, so only recovery was tested. If the system should stay available during faults, make the faults longer.';
@@ -139,12 +142,12 @@ describe('final reads', () => {
   const downUntil = (end: number): FakeBehaviour => ({
     refuses: (node: NodeId, now: Instant) => node === nodeId('n2') && now > seconds(4.9) && now < seconds(end),
   });
-  const gateOf = ({ report }: Awaited<ReturnType<typeof ran>>) =>
+  const recoveryNote = ({ report }: Awaited<ReturnType<typeof runFake>>) =>
     report.coverage.find(({ name }) => name === 'served after healing')?.text;
 
-  it('are retried until the node serves, and failed attempts do not count', async () => {
-    const result = await ran(downUntil(12), {});
-    expect([result.verdict, gateOf(result)]).toMatchInlineSnapshot(`
+  it('are retried until the node responds, and failed attempts are ignored', async () => {
+    const result = await runFake(downUntil(12), {});
+    expect([result.verdict, recoveryNote(result)]).toMatchInlineSnapshot(`
       [
         [
           "valid",
@@ -155,7 +158,7 @@ describe('final reads', () => {
   });
 
   it('make the run inconclusive if one of them never succeeds', async () => {
-    expect((await ran(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
+    expect((await runFake(downUntil(1000), {})).verdict).toMatchInlineSnapshot(`
       [
         "inconclusive",
         "Only 2 of 3 final reads succeeded after all faults had healed. The others kept failing on n2. Check the node logs.",
@@ -168,7 +171,7 @@ describe('final reads', () => {
       ok: true,
       value: { role: node === n1 && (now < seconds(4) || now > seconds(9)) ? 'leader' : 'follower' },
     });
-    const [, , , final] = (await ran({ inspect }, {})).timesOf('phase');
+    const [, , , final] = (await runFake({ inspect }, {})).timesOf('phase');
     expect(final).toBeGreaterThan(9);
   });
 });

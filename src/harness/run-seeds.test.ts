@@ -1,45 +1,45 @@
 import { describe, expect, it } from 'vitest';
 import { runSeeds } from './run-seeds.ts';
 import type { SeedResult } from './seed-result.ts';
-import { seedResultOf } from './testing/seed-results.ts';
+import { fakeSeedResult } from './testing/seed-results.ts';
 
 const never = new AbortController().signal;
 
-function laterOn(): { readonly promise: Promise<void>; readonly finish: () => void } {
+function deferred(): { readonly promise: Promise<void>; readonly finish: () => void } {
   let finish = (): void => {};
   const promise = new Promise<void>((resolve) => (finish = resolve));
   return { promise, finish: () => finish() };
 }
 
-describe('running seeds', () => {
-  const lane = (delay: (seed: number) => number, failing: readonly number[]) => async (seed: number) => {
+describe('runSeeds', () => {
+  const worker = (delay: (seed: number) => number, failing: readonly number[]) => async (seed: number) => {
     for (let turn = delay(seed); turn > 0; turn--) await Promise.resolve();
-    return seedResultOf(seed, failing.includes(seed) ? { kind: 'violated' } : {});
+    return fakeSeedResult(seed, failing.includes(seed) ? { kind: 'violated' } : {});
   };
 
-  it('ends with the lowest seed that failed, whichever lane was faster', async () => {
+  it('stops at the lowest failing seed, regardless of worker speed', async () => {
     for (const delay of [(seed: number) => 100 - seed, (seed: number) => seed, (seed: number) => (seed % 3) * 40]) {
-      const lanes = [lane(delay, [5, 6, 7]), lane(delay, [5, 6, 7]), lane(delay, [5, 6, 7])];
-      const totals = await runSeeds({ first: 1, count: 50 }, lanes, () => {}, never);
+      const workers = [worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7]), worker(delay, [5, 6, 7])];
+      const totals = await runSeeds({ first: 1, count: 50 }, workers, () => {}, never);
       expect(totals).toMatchObject({ count: 5, first: 1, last: 5, kinds: { valid: 4, violated: 1 } });
     }
   });
 
-  it('runs each seed once and in all', async () => {
+  it('runs every seed exactly once', async () => {
     const seen: number[] = [];
     await runSeeds(
       { first: 10, count: 7 },
-      [lane(() => 1, []), lane(() => 5, [])],
+      [worker(() => 1, []), worker(() => 5, [])],
       ({ seed }) => void seen.push(seed),
       never,
     );
     expect(seen.toSorted((one, other) => one - other)).toEqual([10, 11, 12, 13, 14, 15, 16]);
   });
 
-  it('rejects when a run fails, but not when it was the abort that ended it', async () => {
+  it('rejects if a run throws, unless the signal has aborted', async () => {
     const controller = new AbortController();
     const failing = async (seed: number): Promise<SeedResult> => {
-      if (seed < 3) return seedResultOf(seed);
+      if (seed < 3) return fakeSeedResult(seed);
       throw new Error('no more');
     };
     const run = (onResult: () => void) => runSeeds({ first: 1, count: 9 }, [failing], onResult, controller.signal);
@@ -52,23 +52,23 @@ describe('running seeds', () => {
     expect(totals).toMatchObject({ count: 2, first: 1, last: 2 });
   });
 
-  it('takes no more seeds once it is aborted', async () => {
+  it('starts no more seeds after an abort', async () => {
     const controller = new AbortController();
     const totals = await runSeeds(
       { first: 1, count: 50 },
-      [lane(() => 1, [])],
+      [worker(() => 1, [])],
       () => controller.abort(),
       controller.signal,
     );
     expect(totals).toMatchObject({ count: 1, last: 1 });
   });
 
-  it('lets no lane run far ahead of the slowest seed, whose result the others wait for', async () => {
-    const { promise, finish } = laterOn();
+  it('limits how far workers run ahead of the slowest seed', async () => {
+    const { promise, finish } = deferred();
     const ended: number[] = [];
     const slow = async (seed: number): Promise<SeedResult> => {
       if (seed === 1) await promise;
-      return seedResultOf(seed);
+      return fakeSeedResult(seed);
     };
     const onResult = ({ seed }: SeedResult): void => {
       ended.push(seed);

@@ -1,6 +1,6 @@
-/** Runs many seeds in parallel, and adds up what they did. */
+/** Runs many seeds in parallel and sums their results. */
 import { type SeedResult, isFailing } from './seed-result.ts';
-import { type SeedTotals, joined, noSeeds, totalsOf } from './seed-totals.ts';
+import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from './seed-totals.ts';
 
 export type RunSeed = (seed: number) => Promise<SeedResult>;
 
@@ -11,45 +11,45 @@ export interface Seeds {
   readonly keepGoing?: boolean;
 }
 
-/** How many seeds may be ahead of the slowest one. Their results wait for it. */
-const mostAhead = 1_000;
+/** The maximum number of seeds that may start ahead of the slowest one. This bounds the number of buffered results. */
+const maxAhead = 1_000;
 
 /**
- * Runs the seeds in order on all lanes in parallel, until one fails or the signal aborts. The totals end with the lowest
- * seed that failed, so they do not depend on the speed of the lanes. `onResult` gets every result as soon as it is there.
+ * Distributes the seeds, in order, over `workers` until a seed fails or the signal aborts. The totals end at the lowest
+ * failing seed, so they do not depend on worker speed. `onResult` is called as soon as each seed finishes.
  */
 export async function runSeeds(
   seeds: Seeds,
-  lanes: readonly RunSeed[],
+  workers: readonly RunSeed[],
   onResult: (result: SeedResult) => void,
   signal: AbortSignal,
 ): Promise<SeedTotals> {
-  /** Null: the run was aborted before there was anything to judge. */
+  /** Results that wait for a lower seed to finish. Null marks a run that was aborted without a result. */
   const waiting = new Map<number, SeedResult | null>();
-  let totals = noSeeds;
+  let totals = emptyTotals;
   let next = seeds.first;
-  /** The lowest seed that is not in the totals. */
+  /** The lowest seed that has not been added to the totals. */
   let due = seeds.first;
   let end = seeds.first + seeds.count;
   let wake: (() => void) | undefined;
-  const turn = (): Promise<void> => new Promise((resolve) => (wake = resolve));
-  let advance = turn();
+  const waitForProgress = (): Promise<void> => new Promise((resolve) => (wake = resolve));
+  let progress = waitForProgress();
 
-  const addUp = (): void => {
+  const flush = (): void => {
     const before = due;
     for (let result = waiting.get(due); due < end && result !== undefined; result = waiting.get(due)) {
       waiting.delete(due++);
-      if (result !== null) totals = joined(totals, totalsOf(result));
+      if (result !== null) totals = mergeTotals(totals, toTotals(result));
     }
     if (due === before) return;
     wake?.();
-    advance = turn();
+    progress = waitForProgress();
   };
 
   const work = async (run: RunSeed): Promise<void> => {
     while (next < end && !signal.aborted) {
-      if (next - due >= mostAhead) {
-        await advance;
+      if (next - due >= maxAhead) {
+        await progress;
         continue;
       }
       const seed = next++;
@@ -59,10 +59,10 @@ export async function runSeeds(
       });
       waiting.set(seed, result);
       if (result !== null && isFailing(result) && seeds.keepGoing !== true) end = Math.min(end, seed + 1);
-      addUp();
+      flush();
       if (result !== null) onResult(result);
     }
   };
-  await Promise.all(lanes.map(work));
+  await Promise.all(workers.map(work));
   return totals;
 }

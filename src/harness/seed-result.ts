@@ -1,4 +1,4 @@
-/** What many runs keep of each: plain data, because it is sent between threads. */
+/** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
 import { figuresOf } from '../report/figures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
@@ -14,29 +14,29 @@ export interface SeedResult {
   readonly leaderChanges: number;
   /** The nemeses of the run that inject faults. */
   readonly nemeses: readonly string[];
-  /** Faults that were proven, by nemesis. */
+  /** The number of confirmed faults, by nemesis. */
   readonly proven: { readonly [nemesis: string]: number };
-  /** Faults that were proven, by variant: `partition:ring`. */
+  /** The number of confirmed faults, by variant such as `partition:ring`. */
   readonly provenVariants: { readonly [variant: string]: number };
   readonly coverage: readonly { readonly name: string; readonly met: boolean }[];
-  /** Claimed models that no checker can decide. The seed was judged by everything else. */
+  /** Claimed models that no checker can decide. All other checks were still applied. */
   readonly undecidable: readonly string[];
   /** How often each kind of input reached a node in each role, as in `append > follower`. */
   readonly inputs: { readonly [pair: string]: number };
-  /** The kinds of its findings: `crash`, `liveness`. */
+  /** The kinds of the findings, such as `crash` or `liveness`. */
   readonly findings: readonly string[];
   readonly trace: RunReport['trace'];
-  /** Whether it was run twice, in different threads, to compare the hashes of the traces. */
+  /** Whether the seed was run twice, in different threads, to compare trace hashes. */
   readonly compared: boolean;
 }
 
 export const isFailing = ({ kind }: Pick<SeedResult, 'kind'>): boolean => kind === 'violated' || kind === 'finding';
 
-/** Whether the seed decided everything that can be decided. */
+/** Whether the seed produced a verdict on everything that a checker can decide. */
 export const isConclusive = ({ kind, undecidable, coverage }: SeedResult): boolean =>
   kind === 'inconclusive' ? undecidable.length > 0 && coverage.every(({ met }) => met) : kind !== 'unknown';
 
-/** `nemeses`: those that inject faults. */
+/** Condenses a finished run. `nemeses` lists the run's nemeses that inject faults. */
 export function seedResult(
   { report, inputs }: Pick<FinishedRun, 'report' | 'inputs'>,
   nemeses: readonly string[],
@@ -51,13 +51,13 @@ export function seedResult(
     provenVariants[name] = (provenVariants[name] ?? 0) + 1;
   }
   const { ok, fail, info } = counts;
-  const open =
+  const undecided =
     outcome.kind === 'inconclusive' ? models.filter(({ judged, valid }) => judged && valid === 'unknown') : [];
   return {
     seed: plan.seed,
     kind: outcome.kind,
     headline: outcome.headline,
-    // The findings come first. What a failed run lacks besides did not cause the failure.
+    // Findings are listed first. The remaining reasons are coverage notes, which did not cause the failure.
     reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
     counts: { ok, fail, info },
     figures: figuresOf(report),
@@ -66,7 +66,7 @@ export function seedResult(
     proven,
     provenVariants,
     coverage: coverage.map(({ name, met }) => ({ name, met })),
-    undecidable: open.map(({ model }) => model),
+    undecidable: undecided.map(({ model }) => model),
     inputs: inputs ?? {},
     findings: findings.map(({ kind }) => kind),
     trace,

@@ -1,6 +1,6 @@
 /**
- * What many seeds did together. It has the same size for ten and for ten million seeds, is plain data, and can be joined
- * with that of the seeds after them, so that several machines can share the work.
+ * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
+ * merged, so several machines can share a campaign.
  */
 import { figuresOfAll } from '../report/figures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
@@ -11,8 +11,8 @@ export interface Counts {
   readonly [name: string]: number;
 }
 
-export interface Doubt {
-  /** Of the first seed; others may have other numbers in it. */
+/** A reason why seeds were inconclusive. */ export interface InconclusiveReason {
+  /** The text from the first affected seed. The numbers in it may differ for other seeds. */
   readonly reason: string;
   readonly seeds: number;
   readonly first: number;
@@ -20,7 +20,7 @@ export interface Doubt {
 
 export interface SeedTotals {
   readonly count: number;
-  /** 0 if there are none. */
+  /** The first seed, or 0 if there are none. */
   readonly first: number;
   readonly last: number;
   /** The number of seeds by kind of outcome. */
@@ -29,31 +29,31 @@ export interface SeedTotals {
   readonly counts: SeedResult['counts'];
   readonly figures: Figures;
   readonly leaderChanges: number;
-  /** Simulated steps of all machines. */
+  /** The number of simulated steps, summed over all seeds. */
   readonly events: number;
-  /** Seeds that were run twice. */
+  /** The number of seeds that were run twice. */
   readonly compared: number;
   readonly nemeses: readonly string[];
   readonly proven: Counts;
   readonly provenVariants: Counts;
   readonly inputs: Counts;
-  /** Whether any seed met it. */
+  /** For each coverage goal, whether any seed met it. */
   readonly coverage: { readonly [name: string]: boolean };
   readonly undecidable: readonly string[];
-  /** The first seeds that could not be decided. */
+  /** The first few seeds with an unknown outcome. */
   readonly undecided: readonly { readonly seed: number; readonly reason: string }[];
-  /** Why seeds were not conclusive, the earliest reason first. */
-  readonly doubts: readonly Doubt[];
-  /** The first that failed. */
+  /** The reasons why seeds were inconclusive, in order of first occurrence. */
+  readonly doubts: readonly InconclusiveReason[];
+  /** The first failures, up to `maxFailures`. */
   readonly failures: readonly SeedResult[];
 }
 
-/** `kinds` counts all failures. */
-const mostFailures = 10_000;
-const mostDoubts = 1_000;
-const mostUndecided = 3;
+/** Limits only the list of failures; `kinds` still counts all of them. */
+const maxFailures = 10_000;
+const maxInconclusiveReasons = 1_000;
+const maxUndecided = 3;
 
-export const noSeeds: SeedTotals = {
+export const emptyTotals: SeedTotals = {
   count: 0,
   first: 0,
   last: 0,
@@ -75,7 +75,7 @@ export const noSeeds: SeedTotals = {
   failures: [],
 };
 
-export function totalsOf(result: SeedResult): SeedTotals {
+export function toTotals(result: SeedResult): SeedTotals {
   const { seed, kind, reasons, trace, coverage, counts, figures, leaderChanges } = result;
   const { nemeses, proven, provenVariants, inputs, undecidable } = result;
   const [reason] = reasons;
@@ -84,10 +84,10 @@ export function totalsOf(result: SeedResult): SeedTotals {
     count: 1,
     first: seed,
     last: seed,
-    kinds: { ...noSeeds.kinds, [kind]: 1 },
+    kinds: { ...emptyTotals.kinds, [kind]: 1 },
     conclusive: Number(conclusive),
     counts,
-    figures: exact(figures),
+    figures: roundDuration(figures),
     leaderChanges,
     events: trace?.events ?? 0,
     compared: Number(result.compared),
@@ -103,66 +103,69 @@ export function totalsOf(result: SeedResult): SeedTotals {
   };
 }
 
-/** `later`: of higher seeds. */
-export function joined(one: SeedTotals, later: SeedTotals): SeedTotals {
-  if (one.count === 0) return later;
-  if (later.count === 0) return one;
+/** Merges two totals. `later` must cover higher seeds than `earlier`. */
+export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals {
+  if (earlier.count === 0) return later;
+  if (later.count === 0) return earlier;
   const sum = (name: 'count' | 'conclusive' | 'leaderChanges' | 'events' | 'compared'): number =>
-    one[name] + later[name];
+    earlier[name] + later[name];
   return {
     count: sum('count'),
-    first: one.first,
+    first: earlier.first,
     last: later.last,
-    kinds: sums(one.kinds, later.kinds),
+    kinds: addCounts(earlier.kinds, later.kinds),
     conclusive: sum('conclusive'),
-    counts: sums(one.counts, later.counts),
-    figures: exact(figuresOfAll([one.figures, later.figures])),
+    counts: addCounts(earlier.counts, later.counts),
+    figures: roundDuration(figuresOfAll([earlier.figures, later.figures])),
     leaderChanges: sum('leaderChanges'),
     events: sum('events'),
     compared: sum('compared'),
-    nemeses: union(one.nemeses, later.nemeses),
-    proven: sums(one.proven, later.proven),
-    provenVariants: sums(one.provenVariants, later.provenVariants),
-    inputs: sums(one.inputs, later.inputs),
-    coverage: metByAny(one.coverage, later.coverage),
-    undecidable: union(one.undecidable, later.undecidable),
-    undecided: first(one.undecided, later.undecided, mostUndecided),
-    doubts: doubtsOf(one.doubts, later.doubts),
-    failures: first(one.failures, later.failures, mostFailures),
+    nemeses: union(earlier.nemeses, later.nemeses),
+    proven: addCounts(earlier.proven, later.proven),
+    provenVariants: addCounts(earlier.provenVariants, later.provenVariants),
+    inputs: addCounts(earlier.inputs, later.inputs),
+    coverage: mergeCoverage(earlier.coverage, later.coverage),
+    undecidable: union(earlier.undecidable, later.undecidable),
+    undecided: concatUpTo(earlier.undecided, later.undecided, maxUndecided),
+    doubts: mergeReasons(earlier.doubts, later.doubts),
+    failures: concatUpTo(earlier.failures, later.failures, maxFailures),
   };
 }
 
-/** Keeps the order of the first, so that the same seeds give the same text. */
-function sums<T extends Counts>(one: T, later: T): T {
+/** Adds counts by name. Key order is preserved, so the same seeds always produce the same output. */
+function addCounts<T extends Counts>(one: T, later: T): T {
   const total: Record<string, number> = { ...one };
   for (const name in later) total[name] = (total[name] ?? 0) + (later[name] ?? 0);
   return total as T;
 }
 
-/** Sums of seconds to the microsecond do not depend on the order in which they were added. */
-const exact = (figures: Figures): Figures => ({ ...figures, worked: Math.round(figures.worked * 1e6) / 1e6 });
+/** Rounds the duration to microseconds, so that sums do not depend on the order of addition. */
+const roundDuration = (figures: Figures): Figures => ({ ...figures, worked: Math.round(figures.worked * 1e6) / 1e6 });
 
 const union = (one: readonly string[], later: readonly string[]): readonly string[] =>
   later.every((name) => one.includes(name)) ? one : [...new Set([...one, ...later])];
 
-const first = <T>(one: readonly T[], later: readonly T[], most: number): readonly T[] =>
-  later.length === 0 || one.length >= most ? one : [...one, ...later].slice(0, most);
+const concatUpTo = <T>(one: readonly T[], later: readonly T[], limit: number): readonly T[] =>
+  later.length === 0 || one.length >= limit ? one : [...one, ...later].slice(0, limit);
 
-function metByAny(one: SeedTotals['coverage'], later: SeedTotals['coverage']): SeedTotals['coverage'] {
+function mergeCoverage(one: SeedTotals['coverage'], later: SeedTotals['coverage']): SeedTotals['coverage'] {
   const all: Record<string, boolean> = { ...one };
   for (const [name, met] of Object.entries(later)) all[name] = met || all[name] === true;
   return all;
 }
 
-/** Reasons that differ only in their numbers count as one. */
-function doubtsOf(one: readonly Doubt[], later: readonly Doubt[]): readonly Doubt[] {
+/** Reasons that differ only in their numbers are counted together. */
+function mergeReasons(
+  one: readonly InconclusiveReason[],
+  later: readonly InconclusiveReason[],
+): readonly InconclusiveReason[] {
   if (later.length === 0) return one;
-  const shapeOf = ({ reason }: Doubt): string => reason.replaceAll(/\d+/g, '#');
-  const all = new Map(one.map((doubt) => [shapeOf(doubt), doubt]));
+  const pattern = ({ reason }: InconclusiveReason): string => reason.replaceAll(/\d+/g, '#');
+  const all = new Map(one.map((doubt) => [pattern(doubt), doubt]));
   for (const doubt of later) {
-    const known = all.get(shapeOf(doubt));
-    if (known !== undefined) all.set(shapeOf(doubt), { ...known, seeds: known.seeds + doubt.seeds });
-    else if (all.size < mostDoubts) all.set(shapeOf(doubt), doubt);
+    const known = all.get(pattern(doubt));
+    if (known !== undefined) all.set(pattern(doubt), { ...known, seeds: known.seeds + doubt.seeds });
+    else if (all.size < maxInconclusiveReasons) all.set(pattern(doubt), doubt);
   }
   return [...all.values()];
 }

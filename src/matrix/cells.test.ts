@@ -2,28 +2,28 @@ import { describe, expect, it } from 'vitest';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { expand } from '../harness/plan/expand.ts';
 import { fakeCatalogue, fakeEnvironmentChoice } from '../harness/testing/fake-test.ts';
-import { type Axes, type Cell, cellsOf } from './cells.ts';
+import { type Axes, type Cell, buildCells } from './cells.ts';
 
 const axes: Axes = { systems: ['ledger'], sets: ['defaults'], nemeses: ['cut'], workloads: [], bug: null };
 
 const cells = (more: Partial<Axes>, shared: Partial<PlanRequest> = {}): readonly Cell[] =>
-  cellsOf({
+  buildCells({
     axes: { ...axes, ...more },
     shared: { seed: 7, nodeCount: 3, ...shared },
     catalogue: fakeCatalogue,
     expand: (request) => expand(request, fakeEnvironmentChoice, fakeCatalogue),
   });
 
-/** `ledger blot ink=red cut`, or the reason why it is impossible. */
+/** Describes each cell, such as `ledger blot ink=red cut`, with the reason if it is impossible. */
 const lines = (all: readonly Cell[]): readonly string[] =>
   all.map((cell) => {
-    const { system, bug, set, nemesis } = cell.words;
+    const { system, bug, set, nemesis } = cell.labels;
     const name = [system, ...(bug === null ? [] : [bug]), ...(set === '' ? [] : [set]), nemesis].join(' ');
     return cell.kind === 'possible' ? name : `${name}: ${cell.reason}`;
   });
 
 describe('the cells of a matrix', () => {
-  it('are all combinations, system by system', () => {
+  it('cover all combinations, system by system', () => {
     const all = cells({ systems: ['ledger', 'pre-ledger'], sets: ['defaults', 'ink=red'], nemeses: ['cut', 'none'] });
     expect(lines(all)).toEqual([
       'ledger cut',
@@ -39,22 +39,22 @@ describe('the cells of a matrix', () => {
     expect(red).toMatchObject({ test: { plan: { systemOptions: { ink: 'red' }, nemeses: ['cut'], seed: 7 } } });
   });
 
-  it('have every option set that changes a promise, if all are asked for', () => {
+  it('include every option set that changes a claim with --set all', () => {
     expect(lines(cells({ sets: ['all'] }))).toEqual(['ledger cut', 'ledger ink=red cut']);
   });
 
-  it('have each plan once, however it was named', () => {
+  it('include each plan once, however it was specified', () => {
     const nemeses = ['cut:first+cut:seventh', 'cut:seventh+cut:first'];
     const all = cells({ sets: ['defaults', 'ink=red', 'all', 'ink=black'], nemeses }, { nodeCount: 7 });
     expect(lines(all)).toEqual(['ledger cut:first,cut:seventh', 'ledger ink=red cut:first,cut:seventh']);
   });
 
-  it('join faults with a plus sign', () => {
+  it('combine nemeses that are joined by a plus sign', () => {
     const [cell] = cells({ nemeses: ['cut:first+cut:seventh'] }, { nodeCount: 7 });
     expect(cell).toMatchObject({ test: { plan: { nemeses: ['cut:first', 'cut:seventh'] } } });
   });
 
-  it('keep the reason of a combination that does not work', () => {
+  it('record why a combination is impossible', () => {
     const all = cells({ systems: ['ledger', 'chronicle'] }, { nodeCount: 1 });
     expect(lines(all)).toMatchInlineSnapshot(`
       [
@@ -64,7 +64,7 @@ describe('the cells of a matrix', () => {
     `);
   });
 
-  it('plant a bug where its faults are, and refuse it where they are missing', () => {
+  it('plant a bug only where its nemeses run, and fail if there is no such cell', () => {
     const bug = { system: 'ledger', name: 'blot' };
     expect(lines(cells({ systems: ['ledger', 'pre-ledger'], nemeses: ['cut', 'none'], bug }))).toEqual([
       'ledger blot cut',
@@ -73,24 +73,24 @@ describe('the cells of a matrix', () => {
       'pre-ledger none',
     ]);
     expect(() => cells({ nemeses: ['none'], bug })).toThrow(
-      'The bug blot of ledger shows under cut. Add --nemeses cut, and ledger to --systems.',
+      'The bug blot of ledger needs the nemeses cut. Add --nemesis cut, and include ledger in --system.',
     );
     expect(() => cells({ bug: { system: 'ledger', name: 'blob' } })).toThrow('Unknown bug of ledger "blob".');
   });
 });
 
-describe('a value that fits no cell', () => {
+describe('a value that is invalid in every cell', () => {
   it.each<[Partial<Axes>, string]>([
     [{ systems: ['ledger', 'legder'] }, 'Unknown system "legder". Did you mean ledger?'],
     [{ nemeses: ['cut', 'cat'] }, 'Unknown nemesis "cat". Did you mean cut?'],
     [{ workloads: ['scrabble'] }, 'Unknown workload "scrabble". Did you mean scribble?'],
     [{ sets: ['defaults', 'inc=red'] }, 'Unknown option "inc". Did you mean ink?'],
     [{ sets: ['ink=blue'] }, '--set ink must be one of black, red; got "blue".'],
-  ])('is a mistake: %j', (more, message) => {
+  ])('is a usage error: %j', (more, message) => {
     expect(() => cells(more)).toThrow(message);
   });
 
-  it('is a mistake, too, if it is the same for all cells', () => {
+  it('is a usage error if it is a shared option', () => {
     expect(() => cells({}, { timeLimit: -1 })).toThrow('--time-limit must be a number from 0.1 to 86400; got -1.');
   });
 });

@@ -1,4 +1,4 @@
-/** The cells of a matrix: each combination of a system, an option set, a workload and a choice of faults is one plan. */
+/** Builds the cells of a matrix. Each combination of a system, an option set, a workload and nemeses is one plan. */
 import { UnsupportedError, isUsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
@@ -11,34 +11,37 @@ import { type Test, claimsOf, defaultsOf } from '../harness/plan/plan.ts';
 
 export interface Axes {
   readonly systems: readonly string[];
-  /** `reads=lease`, `read=1,write=1`, `defaults`, or `all` for those that `harness list --claims` shows. */
+  /**
+   * Each is a list of settings such as `read=1,write=1`, or `defaults`, or `all` for the sets that `harness list
+   * --claims` shows.
+   */
   readonly sets: readonly string[];
-  /** `partition`, or `partition+kill` for both in one run. */
+  /** Each is one nemesis such as `partition`, or several for one run such as `partition+kill`. */
   readonly nemeses: readonly string[];
-  /** Empty: the usual one for each system. */
+  /** If empty, each system uses its default workload. */
   readonly workloads: readonly string[];
-  /** A planted bug, for the cells whose faults reveal it. */
+  /** A bug to plant in the cells whose nemeses can expose it. */
   readonly bug: { readonly system: string; readonly name: string } | null;
 }
 
-/** What a cell is called before its plan is known. */
-export interface CellWords {
+/** The axis values that identify a cell before its plan is known. */
+export interface CellLabels {
   readonly system: string;
   readonly bug: string | null;
   readonly set: string;
-  /** Null: the usual one. */
+  /** Null for the default workload. */
   readonly workload: string | null;
   readonly nemesis: string;
 }
 
-export type Cell = { readonly words: CellWords } & (
+export type Cell = { readonly labels: CellLabels } & (
   | { readonly kind: 'possible'; readonly request: PlanRequest; readonly test: Test }
   | { readonly kind: 'impossible'; readonly reason: string }
 );
 
 export interface CellPlan {
   readonly axes: Axes;
-  /** What all cells have in common. */
+  /** The options that all cells share. */
   readonly shared: Omit<PlanRequest, 'system'>;
   readonly catalogue: Catalogue;
   /** Throws a UsageError if the request cannot be run. */
@@ -46,49 +49,53 @@ export interface CellPlan {
 }
 
 /**
- * In the order of the systems, then option sets, workloads and faults, each plan once. A combination that does not work is a cell with the
- * reason. Throws the UsageError of a value that works in no cell at all, because then it is a mistake.
+ * Returns one cell per distinct plan, ordered by system, option set, workload and nemeses. An impossible combination
+ * becomes a cell with a reason. Throws the UsageError of any value that is invalid in every cell, since that is a
+ * mistake in the arguments.
  */
-export function cellsOf(plan: CellPlan): readonly Cell[] {
+export function buildCells(plan: CellPlan): readonly Cell[] {
   const { axes, shared, catalogue } = plan;
-  const planted = plantedIn(axes, catalogue);
+  const planted = resolveBug(axes, catalogue);
   const tried = axes.systems.flatMap((system) =>
-    axes.sets.flatMap((asked) =>
-      setsOf(asked, system, plan).flatMap((set) =>
+    axes.sets.flatMap((requested) =>
+      expandOptionSets(requested, system, plan).flatMap((set) =>
         (axes.workloads.length === 0 ? [null] : axes.workloads).flatMap((workload) =>
           axes.nemeses.map((faults) => {
             const nemesis = faults.replaceAll('+', ',');
-            const bug = planted !== null && system === planted.system && reveals(nemesis, planted.needs);
-            const words = { system, bug: bug ? planted.name : null, set, workload, nemesis };
+            const bug = planted !== null && system === planted.system && exposesBug(nemesis, planted.needs);
+            const labels = { system, bug: bug ? planted.name : null, set, workload, nemesis };
             const request: PlanRequest = {
               ...shared,
               system,
-              bug: words.bug ?? undefined,
+              bug: labels.bug ?? undefined,
               workload: workload ?? undefined,
               nemesis,
               set: set === '' ? [] : [set],
             };
-            return { ...attempt(words, request, plan), values: [system, asked, workload ?? '', faults] };
+            return { ...planCell(labels, request, plan), values: [system, requested, workload ?? '', faults] };
           }),
         ),
       ),
     ),
   );
-  refuseMistakes(tried);
-  if (planted !== null && !tried.some(({ words }) => words.bug !== null))
+  rejectInvalidValues(tried);
+  if (planted !== null && !tried.some(({ labels }) => labels.bug !== null))
     throw new UnsupportedError(
-      `The bug ${planted.name} of ${planted.system} shows under ${planted.needs.join('+')}. ` +
-        `Add --nemeses ${planted.needs.join('+')}, and ${planted.system} to --systems.`,
+      `The bug ${planted.name} of ${planted.system} needs the nemeses ${planted.needs.join('+')}. ` +
+        `Add --nemesis ${planted.needs.join('+')}, and include ${planted.system} in --system.`,
     );
-  return withoutTwins(tried.map(({ values: _values, error: _error, ...cell }) => cell));
+  return deduplicate(tried.map(({ values: _values, error: _error, ...cell }) => cell));
 }
 
-/** Different words may mean the same, as `all` and one of its option sets. The first cell of a plan stays. */
-function withoutTwins(cells: readonly Cell[]): readonly Cell[] {
+/**
+ * Keeps the first cell of each plan. Different arguments can yield the same plan, such as `all` and one of its option
+ * sets.
+ */
+function deduplicate(cells: readonly Cell[]): readonly Cell[] {
   const first = new Map<string, Cell>();
   for (const cell of cells) {
     const key = JSON.stringify(
-      cell.kind === 'impossible' ? cell.words : { ...cell.test.plan, nemeses: cell.test.plan.nemeses.toSorted() },
+      cell.kind === 'impossible' ? cell.labels : { ...cell.test.plan, nemeses: cell.test.plan.nemeses.toSorted() },
     );
     if (!first.has(key)) first.set(key, cell);
   }
@@ -97,22 +104,25 @@ function withoutTwins(cells: readonly Cell[]): readonly Cell[] {
 
 type Tried = Cell & { readonly error: Error | null; readonly values: readonly string[] };
 
-function attempt(words: CellWords, request: PlanRequest, plan: CellPlan): Cell & { readonly error: Error | null } {
+function planCell(labels: CellLabels, request: PlanRequest, plan: CellPlan): Cell & { readonly error: Error | null } {
   try {
-    refuseForeign(words, plan);
+    rejectForeignOptions(labels, plan);
     const { test, request: chosen } = withWorkload(request, plan);
-    // Nothing could be judged, so the verdict would always be inconclusive.
-    const reason = claimsOf(test).length === 0 ? `${words.system} promises nothing with these options.` : null;
-    if (reason !== null) return { kind: 'impossible', words, reason, error: null };
-    return { kind: 'possible', words, request: chosen, test, error: null };
+    // Without a claim there is nothing to check, so the verdict would always be inconclusive.
+    const reason = claimsOf(test).length === 0 ? `${labels.system} claims nothing with these options.` : null;
+    if (reason !== null) return { kind: 'impossible', labels, reason, error: null };
+    return { kind: 'possible', labels, request: chosen, test, error: null };
   } catch (error) {
     if (!isUsageError(error) && !(error instanceof UnsupportedError)) throw error;
-    return { kind: 'impossible', words, reason: error.message, error };
+    return { kind: 'impossible', labels, reason: error.message, error };
   }
 }
 
-/** An option that only another system of this matrix has must not become one of the workload with the same name. */
-function refuseForeign({ system, set }: CellWords, { axes, catalogue: { systems } }: CellPlan): void {
+/**
+ * Rejects an option that only another system in this matrix has. It could otherwise be taken for a workload option with
+ * the same name.
+ */
+function rejectForeignOptions({ system, set }: CellLabels, { axes, catalogue: { systems } }: CellPlan): void {
   const has = (name: string, option: string): boolean => {
     const found = Object.hasOwn(systems, name) ? systems[name] : undefined;
     return found?.options.some((known) => known.name === currentOptionName('system', found, option)) === true;
@@ -124,7 +134,10 @@ function refuseForeign({ system, set }: CellWords, { axes, catalogue: { systems 
   if (foreign !== undefined) throw new UnsupportedError(`${system} has no option ${foreign}.`);
 }
 
-/** Chooses the first workload that can decide what the system claims, if nobody has chosen one and the usual one cannot. */
+/**
+ * If the user chose no workload and the default one cannot check the system's claims, selects the first workload that
+ * can.
+ */
 function withWorkload(request: PlanRequest, { expand, catalogue }: CellPlan) {
   const usual = { request, test: expand(request) };
   if (request.workload !== undefined || areClaimsDecidable(usual.test)) return usual;
@@ -140,8 +153,11 @@ function withWorkload(request: PlanRequest, { expand, catalogue }: CellPlan) {
   return usual;
 }
 
-/** A value whose cells are all impossible, and not only because something is not supported, is a wrong argument. */
-function refuseMistakes(tried: readonly Tried[]): void {
+/**
+ * Throws if some value causes a usage error in all its cells. An unsupported combination does not count as a usage
+ * error.
+ */
+function rejectInvalidValues(tried: readonly Tried[]): void {
   for (const [axis] of tried[0]?.values.entries() ?? [])
     for (const value of new Set(tried.map(({ values }) => values[axis]))) {
       const errors = tried.filter(({ values }) => values[axis] === value).map(({ error }) => error);
@@ -150,10 +166,10 @@ function refuseMistakes(tried: readonly Tried[]): void {
     }
 }
 
-function setsOf(asked: string, name: string, { catalogue, shared }: CellPlan): readonly string[] {
-  if (asked === 'defaults') return [''];
+function expandOptionSets(requested: string, name: string, { catalogue, shared }: CellPlan): readonly string[] {
+  if (requested === 'defaults') return [''];
   const system = Object.hasOwn(catalogue.systems, name) ? catalogue.systems[name] : undefined;
-  if (asked !== 'all') return [asked];
+  if (requested !== 'all') return [requested];
   if (system === undefined) return [''];
   return optionSetsOf(system, nodeNames(shared.nodeCount ?? defaultsOf('sim').nodeCount)).map(({ values }) =>
     Object.entries(values)
@@ -165,11 +181,11 @@ function setsOf(asked: string, name: string, { catalogue, shared }: CellPlan): r
 interface Planted {
   readonly system: string;
   readonly name: string;
-  /** The faults that reveal it, all together. */
+  /** The nemeses that together expose the bug. */
   readonly needs: readonly string[];
 }
 
-function plantedIn({ bug }: Axes, { systems }: Catalogue): Planted | null {
+function resolveBug({ bug }: Axes, { systems }: Catalogue): Planted | null {
   if (bug === null) return null;
   const system = Object.hasOwn(systems, bug.system) ? systems[bug.system] : undefined;
   if (system === undefined) throw unknownName('system', bug.system, Object.keys(systems));
@@ -179,9 +195,9 @@ function plantedIn({ bug }: Axes, { systems }: Catalogue): Planted | null {
   throw unknownName(`bug of ${bug.system}`, bug.name, known);
 }
 
-const nemesisOf = (choice: string): string => choice.split(':')[0] ?? choice;
+const nemesisName = (choice: string): string => choice.split(':')[0] ?? choice;
 
-function reveals(nemesis: string, needs: readonly string[]): boolean {
-  const given = nemesis.split(',').map((choice) => nemesisOf(choice.trim()));
-  return needs.every((choice) => given.includes(nemesisOf(choice)));
+function exposesBug(nemesis: string, needs: readonly string[]): boolean {
+  const given = nemesis.split(',').map((choice) => nemesisName(choice.trim()));
+  return needs.every((choice) => given.includes(nemesisName(choice)));
 }

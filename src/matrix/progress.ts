@@ -1,4 +1,7 @@
-/** How far a matrix is: which cells have a row, which were skipped, and which are left. Its record keeps that. */
+/**
+ * Tracks which cells of a matrix have run, were skipped or remain. The command record stores this, so that an
+ * interrupted matrix can be resumed.
+ */
 import { pluralize } from '../core/format.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../report/run-summary.ts';
 
@@ -6,10 +9,10 @@ export interface MatrixPlan {
   readonly asked: MatrixProgress['asked'];
   /** The titles of all cells. */
   readonly cells: readonly string[];
-  /** The places of the cells that this machine runs or skips. */
+  /** The indexes of the cells that this machine runs or skips. */
   readonly own: readonly number[];
   readonly shard: Shard | null;
-  /** Why a cell has not run, and the command that runs it. */
+  /** Explains why a cell has not run, and gives the command that runs it. */
   readonly whyLeft: (cell: number) => Pick<Gap, 'sentence' | 'repeat'>;
 }
 
@@ -19,7 +22,7 @@ export class Progress {
   readonly #rows = new Map<number, RunSummary>();
   readonly #skipped = new Map<number, CommandRecord['skipped'][number]>();
 
-  /** `earlier`: the record of the same matrix, which was interrupted. */
+  /** `earlier` is the record of the interrupted matrix when resuming, and null otherwise. */
   constructor(plan: MatrixPlan, earlier: CommandRecord | null) {
     this.#plan = plan;
     this.#earlier = earlier;
@@ -29,7 +32,7 @@ export class Progress {
     }
   }
 
-  /** The places of the cells that are still to be run. */
+  /** The indexes of the cells that have yet to run. */
   get left(): readonly number[] {
     return this.#plan.own.filter((cell) => !this.#rows.has(cell) && !this.#skipped.has(cell));
   }
@@ -49,18 +52,18 @@ export class Progress {
     return codes.length === 0 || codes.includes(2) || this.#gaps().length > 0 ? 2 : 0;
   }
 
-  /** The cells that are left and, with `--fail-on-skip`, one gap for all skipped cells. */
+  /** Returns a gap for each remaining cell and, with `--fail-on-skip`, one for all skipped cells. */
   #gaps(): readonly Gap[] {
     const { asked, cells, whyLeft } = this.#plan;
     const left = this.left.map((cell): Gap => ({ title: cells[cell] ?? '', brief: 'not run', ...whyLeft(cell) }));
     if (asked['fail-on-skip'] !== true || this.#skipped.size === 0) return left;
     const sentence =
       `--fail-on-skip was given, and the matrix skipped ${pluralize(this.#skipped.size, 'cell')}. ` +
-      'Fix the reason given for each, or select only supported cells, for example with --nemeses.';
+      'Fix the reason given for each, or select only supported cells, for example with --nemesis.';
     return [...left, { title: 'skipped cells', brief: 'not allowed', sentence, repeat: null }];
   }
 
-  /** Adds all of this to the record of the command, in the order of the cells. */
+  /** Adds the progress to a command record, in cell order. */
   readonly complete = (record: CommandRecord): CommandRecord => {
     const { asked, cells, shard } = this.#plan;
     const rows = inOrder(this.#rows);

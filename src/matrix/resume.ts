@@ -1,4 +1,4 @@
-/** Continues a matrix that was interrupted, from the record that it saved after every cell. */
+/** Finds an interrupted matrix, and checks that it can be resumed with the current flags. */
 import { UsageError } from '../core/errors.ts';
 import { currentFlagName, upgradeTitle } from '../harness/plan/aliases.ts';
 import type { CommandRecord, MatrixProgress } from '../report/run-summary.ts';
@@ -9,29 +9,29 @@ const isUnfinished = (record: CommandRecord): record is MatrixRecord =>
   record.matrix !== undefined && record.matrix.left.length > 0;
 
 /**
- * The newest matrix with cells left. `typed`: the flags of this command that choose cells; they may be left out. Throws a
- * UsageError if there is no such matrix, or if a flag has another value.
+ * Returns the newest matrix with remaining cells. `flags` holds the cell-selecting flags that the user typed, which are
+ * optional when resuming. Throws a UsageError if there is no such matrix, or if a flag differs from its stored value.
  */
-export function unfinishedIn(
+export function findInterrupted(
   records: readonly CommandRecord[],
-  typed: MatrixProgress['asked'],
+  flags: MatrixProgress['asked'],
   store: string,
 ): MatrixRecord {
   const found = records.findLast(isUnfinished);
   if (found === undefined)
-    throw new UsageError(`No matrix in ${store} was interrupted. Leave --resume out, or choose another --store.`);
-  for (const [flag, value] of Object.entries(typed)) {
+    throw new UsageError(`There is no interrupted matrix in ${store}. Remove --resume, or choose another --store.`);
+  for (const [flag, value] of Object.entries(flags)) {
     const before = found.matrix.asked[flag];
     if (JSON.stringify(before) !== JSON.stringify(value))
       throw new UsageError(
-        `The matrix that was interrupted on ${found.startedAt} has ${wordOf(flag, before)}, not ${wordOf(flag, value)}. ` +
-          'Leave the flag out to continue it, or leave --resume out to begin another one.',
+        `The interrupted matrix from ${found.startedAt} has ${formatFlag(flag, before)}, not ${formatFlag(flag, value)}. ` +
+          'Remove the flag to resume it, or remove --resume to start a new matrix.',
       );
   }
   return found;
 }
 
-const wordOf = (flag: string, value: unknown): string =>
+const formatFlag = (flag: string, value: unknown): string =>
   value === undefined
     ? `no --${currentFlagName(flag)}`
     : [value]
@@ -39,20 +39,20 @@ const wordOf = (flag: string, value: unknown): string =>
         .map((one) => `--${currentFlagName(flag)} ${typeof one === 'string' ? one : JSON.stringify(one)}`)
         .join(' ');
 
-/** Throws a UsageError if the same flags mean other cells by now, because harness or the configuration has changed. */
-export function refuseOtherCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
+/** Throws a UsageError if the same flags select different cells, because harness or the configuration has changed. */
+export function requireSameCells({ matrix, startedAt }: MatrixRecord, cells: readonly string[]): void {
   const [stored, current] = [matrix.cells.map(upgradeTitle), cells.map(upgradeTitle)];
-  const gone = stored.find((cell) => !current.includes(cell));
+  const removed = stored.find((cell) => !current.includes(cell));
   const added = current.find((cell) => !stored.includes(cell));
-  // Cells are found by their places.
-  if (gone === undefined && added === undefined && cells.length === matrix.cells.length) return;
+  // Cells are identified by index, so the counts must match too.
+  if (removed === undefined && added === undefined && cells.length === matrix.cells.length) return;
   const difference =
-    gone !== undefined
-      ? `${gone} is gone`
+    removed !== undefined
+      ? `${removed} was removed`
       : added !== undefined
         ? `${added} was added`
-        : 'some of them were there twice';
+        : 'some were duplicates';
   throw new UsageError(
-    `The matrix that was interrupted on ${startedAt} had other cells: ${difference}. Begin a new one without --resume.`,
+    `The interrupted matrix from ${startedAt} had different cells: ${difference}. Remove --resume to start a new matrix.`,
   );
 }

@@ -1,49 +1,52 @@
-/** Finds the shards of a command in several stores, and whether they are complete. */
+/** Groups the shards in several results folders by command, and describes the ones that are missing or unfinished. */
 import { UsageError } from '../core/errors.ts';
 import { shardName } from '../harness/plan/shard.ts';
 import { cellsLeft } from '../harness/results/records.ts';
 import type { CommandRecord, Shard } from '../report/run-summary.ts';
 
 export interface StoredShard {
-  /** The store that has it. */
+  /** The results folder that contains the shard. */
   readonly store: string;
   readonly record: CommandRecord & { readonly shard: Shard };
-  /** The same text for all shards of a command. */
-  readonly campaign: string;
-  /** What it still has to run, as in `12 cells`; null if it has ended. */
+  /** A key that is equal for all shards of one command. */
+  readonly groupKey: string;
+  /** The remaining work, such as `12 cells`; null if the shard has finished. */
   readonly left: string | null;
 }
 
-export interface Campaign {
-  /** In the order of their numbers. */
+/** The shards of one command. */ export interface ShardGroup {
+  /** Sorted by shard number. */
   readonly shards: readonly StoredShard[];
-  /** The numbers of the shards that no store has. */
+  /** The numbers of the shards that no results folder contains. */
   readonly missing: readonly number[];
 }
 
-/** In the order in which they were found. Throws a UsageError if two stores have the same shard. */
-export const campaignsOf = (all: readonly StoredShard[]): readonly Campaign[] =>
-  [...new Set(all.map(({ campaign }) => campaign))].map((campaign) => {
-    const shards = distinct(all.filter((one) => one.campaign === campaign));
+/**
+ * Returns the groups in order of first appearance. Throws a UsageError if two results folders contain the same shard.
+ */
+export const groupShards = (all: readonly StoredShard[]): readonly ShardGroup[] =>
+  [...new Set(all.map(({ groupKey }) => groupKey))].map((key) => {
+    const shards = distinct(all.filter((one) => one.groupKey === key));
     const count = shards[0]?.record.shard.count ?? 0;
     const found = new Set(shards.map(({ record }) => record.shard.index));
-    const missing = Array.from({ length: count }, (_, place) => place + 1).filter((index) => !found.has(index));
+    const missing = Array.from({ length: count }, (_, offset) => offset + 1).filter((index) => !found.has(index));
     return { shards, missing };
   });
 
 function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
   const shards = new Map<number, StoredShard>();
-  // Copies of one store have the same records, one of which may be older than a --resume. The last of them counts.
+  // Copies of a results folder share record ids, but one copy may predate a --resume. The copy with the fewest
+  // remaining cells sorts last and wins.
   const copies = all.toReversed().toSorted((one, other) => cellsLeft(other.record) - cellsLeft(one.record));
   for (const one of new Map(copies.map((found) => [found.record.id, found])).values()) {
     const { shard, startedAt } = one.record;
     const other = shards.get(shard.index);
     if (other !== undefined && other.store !== one.store)
       throw new UsageError(
-        `Both ${one.store} and ${other.store} have shard ${shardName(shard)}. Leave one of them out, or run one again ` +
-          'with the number that is missing.',
+        `Both ${one.store} and ${other.store} contain shard ${shardName(shard)}. Omit one of them, or rerun one with the ` +
+          'missing shard number.',
       );
-    // A store may still have an earlier attempt, with the same seeds.
+    // A results folder may also hold an earlier attempt with the same seeds.
     if (other === undefined || other.record.startedAt < startedAt) shards.set(shard.index, one);
   }
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import { matrixText } from './table.ts';
-import { rowOf } from './testing/rows.ts';
+import { formatMatrix } from './table.ts';
+import { fakeRow } from './testing/rows.ts';
 
 const sentence =
   'While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1, 108 ms after ' +
   'process 9 had been told that 7 was written.';
 
 const rows = [
-  rowOf('raft × kill'),
-  rowOf('raft (bug stale-read) × partition', {
+  fakeRow('raft × kill'),
+  fakeRow('raft (bug stale-read) × partition', {
     kind: 'violated',
     exitCode: 1,
     seeds: { first: 1, count: 7, failed: 1, wanted: 20 },
@@ -17,8 +17,8 @@ const rows = [
     failures: 13,
     holds: ['read-your-writes', 'pram'],
   }),
-  rowOf('quorum (writeBack=off, antiEntropy=off) × partition, converge', { holds: ['eventual'] }),
-  rowOf('craq × pause', {
+  fakeRow('quorum (writeBack=off, antiEntropy=off) × partition, converge', { holds: ['eventual'] }),
+  fakeRow('craq × pause', {
     kind: 'unknown',
     exitCode: 2,
     seeds: { first: 1, count: 0, failed: 0 },
@@ -30,14 +30,14 @@ const rows = [
 ];
 const skipped = ['raft', 'craq'].map((system) => ({ title: `${system} × disk`, reason: 'No disks here.' }));
 
-it('shows every cell, what went wrong with the command that repeats it, and what was left out', () => {
+it('shows every cell, each failure with its command, and the cells that did not run', () => {
   const why = {
     brief: 'not run',
     sentence: 'The matrix was interrupted.',
     repeat: 'harness matrix --resume',
   } as const;
   const gaps = ['craq × kill', 'craq × clock'].map((title) => ({ title, ...why }));
-  const text = matrixText({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] });
+  const text = formatMatrix({ rows, skipped, gaps: [...gaps, { ...gaps[0]!, brief: 'not kept' }] });
   expect(text).toMatchInlineSnapshot(`
     "
       cell                                       held                during faults  recovery  operations
@@ -71,8 +71,8 @@ it('shows every cell, what went wrong with the command that repeats it, and what
   expect(Math.max(...shown.map((line) => line.length))).toBeLessThanOrEqual(100);
 });
 
-it('has no table if nothing was run', () => {
-  expect(matrixText({ rows: [], skipped })).toMatchInlineSnapshot(`
+it('has no table if no cell ran', () => {
+  expect(formatMatrix({ rows: [], skipped })).toMatchInlineSnapshot(`
     "
     Skipped
       raft × disk; craq × disk:

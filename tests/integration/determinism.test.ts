@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { type Step, type Twin, runTwice } from '../../src/explore/determinism.ts';
+import { type Step, type SeedThread, runTwice } from '../../src/explore/determinism.ts';
 import { type SeedResult, seedResult } from '../../src/harness/seed-result.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
 import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
@@ -59,7 +59,7 @@ const system = (protocol: Protocol<Dialect>): AnyProtocolSystem => ({
 });
 
 /** Uses a new simulation for each run, as the threads do. */
-function twinOf(protocol: Protocol<Dialect>): Twin {
+function twinOf(protocol: Protocol<Dialect>): SeedThread {
   const catalogue = {
     systems: { whispering: system(protocol) },
     workloads,
@@ -100,9 +100,9 @@ describe('the check of determinism', () => {
     const careless = twinOf(whispering(() => ++count));
     const result = await runTwice(careless, careless)(7);
     expect(result.kind).toBe('finding');
-    expect(result.headline).toMatch(/^It took different steps when it was run again: trace \w{16}, then \w{16}\.$/);
+    expect(result.headline).toMatch(/^The run is not deterministic: it produced the traces \w{16} and \w{16}\.$/);
     expect(result.reasons[0]).toMatch(
-      /^The first step that differs is number \d+:\n {2}first run: {2}5\d\.\d{6} ms, n\d, peer: .*whisper \d+.*\n {2}second run: 5\d\.\d{6} ms, n\d, peer: .*whisper \d+.*\n {2}both before: /,
+      /^The runs first differ at step \d+:\n {2}first run: {2}5\d\.\d{6} ms, n\d, peer: .*whisper \d+.*\n {2}second run: 5\d\.\d{6} ms, n\d, peer: .*whisper \d+.*\n {2}previous: {3}/,
     );
   });
 });

@@ -1,4 +1,4 @@
-/** `harness explore` and `harness bugs`, from their arguments to their exit codes. */
+/** End-to-end tests of `harness explore` and `harness bugs`. */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from './harness-program.ts';
@@ -19,24 +19,26 @@ interface Failure {
   readonly trace: { readonly hash: string };
 }
 
-describe('exploring', () => {
-  it('correct Raft exits 0, and says what was covered', async () => {
-    const { code, out } = await explore('--nemesis partition,kill,pause --seeds 16 --seed 1 --check-determinism 4');
-    expect(out.split('\n')[0]).toMatchInlineSnapshot(`"Exploring raft in simulation: 16 seeds, starting with 1."`);
-    expect(out).toContain('All 16 seeds kept the promise.');
+describe('harness explore', () => {
+  it('exits 0 for correct Raft, and prints coverage statistics with --verbose', async () => {
+    const { code, out } = await explore(
+      '--nemesis partition,kill,pause --seeds 16 --seed 1 --check-determinism 4 --verbose',
+    );
+    expect(out.split('\n')[0]).toMatchInlineSnapshot(`"Exploring raft in simulation: 16 seeds, starting at 1."`);
+    expect(out).toContain('All 16 seeds passed.');
     expect(out).toMatch(/ {2}seeds {7}16 \(1 to 16\): \d+ valid/);
-    expect(out).toContain('  run twice   4 of the seeds, to compare their steps');
+    expect(out).toContain('  run twice   4 seeds, to check determinism');
     for (const fault of ['kill:one', 'liveness:kill', 'partition:sideline', 'pause:one'])
       expect(out).toMatch(new RegExp(`${fault} \\d`));
-    expect(out).toMatch(/ {2}inputs {6}\d\d pairs of an input and the role of its node; the rarest: /);
-    expect(out).toMatch(/ {2}never met {3}\d+ other pairs of these inputs and roles: .* > /);
+    expect(out).toMatch(/ {2}inputs {6}\d\d \(input > role\) pairs seen; rarest: /);
+    expect(out).toMatch(/ {2}not seen {4}\d+ pairs: .* > /);
     expect(out).toMatch(/ {2}speed {7}[\d.]+ seeds\/s, [\d,]+ events\/s, /);
     expect(code).toBe(0);
-    // Nothing failed, so no run is worth keeping.
+    // No seed failed, so no run is saved.
     expect(readdirSync(place.path('store')).toSorted()).toEqual(['index.html', 'records']);
   });
 
-  it('stops at the first seed that fails, keeps its run, and names one command that repeats it exactly', async () => {
+  it('stops at the first failing seed, saves its run, and reports a command that repeats it exactly', async () => {
     const { code, out } = await explore('--bug stale-read --nemesis partition --seeds 60 --seed 1 --store one --json');
     const report = JSON.parse(out) as {
       readonly failures: readonly Failure[];
@@ -61,14 +63,14 @@ describe('exploring', () => {
     );
   });
 
-  it('judges a weaker claim as it does a stronger one: what reads locally is sequential', async () => {
-    const { code, out } = await explore('--set reads=local --nemesis kill --seeds 6 --seed 1');
-    expect(out).toContain('All 6 seeds kept the promise.');
-    expect(out).toContain('conclusive  100.0% of the seeds on their own\n');
+  it('checks weaker claims too: local reads are sequentially consistent', async () => {
+    const { code, out } = await explore('--set reads=local --nemesis kill --seeds 6 --seed 1 --verbose');
+    expect(out).toContain('All 6 seeds passed.');
+    expect(out).toContain('conclusive  100.0% of the seeds\n');
     expect(code).toBe(0);
   });
 
-  it('says at once, before any work, when what fails could not be kept', async () => {
+  it('refuses an unwritable results folder before running any seed', async () => {
     for (const store of ['/dev/null', '/dev/full/x', '/dev/full']) {
       const { code, out, err } = await explore(`--bug no-fsync --seeds 6 --seed 77 --store ${store}`);
       expect(err).toMatch(/^Cannot write to \/dev\/.* is not a folder\. Choose another folder with --store\.$/);
@@ -77,7 +79,7 @@ describe('exploring', () => {
     }
   });
 
-  it('draws no other values of options that a bug needs', async () => {
+  it('does not vary the options that a bug needs', async () => {
     const words = '--bug snapshot-loses-session --nemesis kill --seeds 8 --seed 1 --keep-going --json --store needs';
     const { out } = await explore(words);
     const { failures } = JSON.parse(out) as { readonly failures: readonly Failure[] };
@@ -86,14 +88,12 @@ describe('exploring', () => {
     for (const { command } of failures) expect(command).not.toContain('snapshotEvery');
   });
 
-  it('collects all that fail with --keep-going, each with its command', async () => {
+  it('lists every failure with --keep-going, each with a command', async () => {
     const words = '--bug stale-read --nemesis partition --seeds 12 --seed 1 --keep-going --store all';
     const { code, out } = await explore(words);
-    const commands = out.match(/^ {2}\S*harness test --system raft --bug stale-read .* --env sim --seed \d+$/gm) ?? [];
+    const commands = out.match(/^ {2}(?:replay|repeat) {6}\S*harness (?:replay|explore) .*$/gm) ?? [];
     expect(commands.length).toBeGreaterThan(1);
-    expect(out).toMatch(new RegExp(`12 \\(1 to 12\\): .*${commands.length} violated`));
-    // The verdict is printed before anything is written to the store.
-    expect(out.indexOf('Repeat the failures with:')).toBeLessThan(out.indexOf('  kept        seed '));
+    expect(out).toMatch(new RegExp(`Ran 12 seeds in .* ${commands.length} violated`));
     expect(code).toBe(1);
   });
 });
@@ -109,18 +109,18 @@ interface Json {
   }[];
 }
 
-describe('the scoreboard of planted bugs', () => {
-  it('finds a bug in every campaign, does not accuse its twin, writes the table, and goes on where it was', async () => {
+describe('harness bugs', () => {
+  it('finds a bug in every campaign without false positives, writes the table, and resumes', async () => {
     const { code, out, err } = await bugs(`${short} --store score --output record.md`);
     expect(err).toMatch(
       /raft stale-read, campaign 1 of 2: found by seed \d+ after .*\n {2}\S*harness test --system raft --bug stale-read .*--seed \d+\n/,
     );
-    expect(err).toMatch(/campaign 2 of 2: the correct twin was not accused in \d+ runs/);
-    expect(out).toContain('Every bug was found in every campaign, and no correct twin was accused.');
+    expect(err).toMatch(/campaign 2 of 2: no false positives in \d+ control runs/);
+    expect(out).toContain('Every bug was found in every campaign, with no false positives.');
     expect(code).toBe(0);
     const record = readFileSync(place.path('record.md'), 'utf8');
     expect(record).toMatch(
-      /\| raft {3}\| `stale-read` \| 2 of 2 \| violation \| [\d.]+ +\| [\d.]+ +\| 2 of 2, [\d.]+ s +\| 0 in \d+ runs +\|/,
+      /\| raft {3}\| `stale-read` \| 2 of 2 \| violation +\| [\d.]+ +\| [\d.]+ +\| 2 of 2, [\d.]+ s +\| 0 in \d+ runs +\|/,
     );
     expect(record).toMatch(/first seed 1; code [0-9a-f]{12}; Node /);
     expect(record).toContain(
@@ -132,61 +132,61 @@ describe('the scoreboard of planted bugs', () => {
     expect(again.out).toBe(out);
     expect(again.code).toBe(0);
     const other = await bugs('--bug stale-read --seed 2 --twin-runs 10 --store score');
-    expect(other.err).toContain('score/bugs/scoreboard.json has other settings: its seed is 1, not 2.');
+    expect(other.err).toContain('score/bugs/scoreboard.json has different settings: its seed is 1, not 2.');
     expect(other.code).toBe(254);
     const fewer = await bugs('--bug stale-read --seed 1 --twin-runs 5 --store score');
     expect(fewer.err).toContain('its twinRuns is 10, not 5.');
   });
 
-  it('that is interrupted proves nothing, also when every campaign so far found its bug', async () => {
+  it('is inconclusive if interrupted, even if every campaign so far found its bug', async () => {
     const words = 'bugs --bug stale-read --campaigns 1 --twin-runs 100000 --seed 1 --store half';
     const { code, out } = await place.interrupted('found by seed', ...words.split(' '));
-    expect(out).toContain('raft stale-read: its correct twin was run in only 0 of 1 campaigns.');
-    expect(out).not.toContain('no correct twin was accused');
+    expect(out).toContain('raft stale-read: control runs finished in only 0 of 1 campaigns.');
+    expect(out).not.toContain('with no false positives');
     expect(code).toBe(2);
   });
 
-  it('gives a bug and its twin the options that the bug needs, or it is not found', async () => {
+  it('applies the options that a bug needs to both its campaigns and its control runs', async () => {
     const words = '--bug lease-ignores-drift --campaigns 1 --twin-runs 4 --campaign-seconds 60 --seed 1';
     const { code, out } = await bugs(`${words} --store lease --json`);
     const [standing] = (JSON.parse(out) as Json).standings;
     expect(standing).toMatchObject({ bug: 'lease-ignores-drift', found: 1, accused: [], complaint: null });
     expect(code).toBe(0);
-    // The printed command repeats the find.
+    // The printed command reproduces the failure.
     const again = await place.harness(...(standing?.finds[0]?.command ?? '').split(' ').slice(1), '--store', 'again');
     expect(again.code).toBe(1);
   });
 
-  it('turns red when the fault that shows a bug is switched off', async () => {
+  it('fails if the nemesis that exposes a bug is disabled', async () => {
     const { code, out, err } = await bugs(`${short} --nemesis none --campaign-seconds 2 --store off`);
-    expect(err).toMatch(/campaign 1 of 2: NOT FOUND in \d+ runs/);
+    expect(err).toMatch(/campaign 1 of 2: NOT FOUND in [\d,]+ runs?/);
     expect(out).toContain('raft stale-read: not found in 2 of 2 campaigns.');
     expect(code).toBe(1);
     expect(existsSync(place.path('docs'))).toBe(false);
   });
 
-  it('leaves the record of the project alone unless it has all of it, and starts over what other code has found', async () => {
-    mkdirSync(place.path('docs'));
-    writeFileSync(place.path('docs/track-record.md'), 'precious');
+  it('does not update the track record with partial results, and discards results from different code', async () => {
+    mkdirSync(place.path('docs/generated'), { recursive: true });
+    writeFileSync(place.path('docs/generated/track-record.md'), 'precious');
     const words = '--bug no-fsync --campaigns 1 --twin-runs 2 --seed 1 --store part';
     const { err } = await bugs(words);
     expect(err).toContain(
-      'docs/track-record.md was not updated for raft: that takes all bugs of the system, 5 campaigns of 120 s each',
+      'docs/generated/track-record.md was not updated for raft. An update needs all bugs of the system, 5 campaigns of 120 s each',
     );
-    expect(readFileSync(place.path('docs/track-record.md'), 'utf8')).toBe('precious');
+    expect(readFileSync(place.path('docs/generated/track-record.md'), 'utf8')).toBe('precious');
 
     const path = place.path('part/bugs/scoreboard.json');
     const board = readFileSync(path, 'utf8').replace(/"code": "\w+"/, '"code": "0123456789abcdef"');
     writeFileSync(path, board);
     const again = await bugs(words);
     expect(again.err).toMatch(
-      /^part\/bugs\/scoreboard\.json was made by other code \(0123456789ab; this is \w{12}\)\. Starting over\.$/m,
+      /^part\/bugs\/scoreboard\.json was made by different code \(0123456789ab; this is \w{12}\)\. Starting over\.$/m,
     );
     expect(again.err).toContain('campaign 1 of 1: found by seed');
     expect(again.code).toBe(0);
   });
 
-  it('refuses at once what could only fail at the end', async () => {
+  it('rejects bad output paths and seeds before running any campaign', async () => {
     const refused = async (words: string): Promise<string> => {
       const { code, out, err } = await bugs(`--bug no-fsync --campaigns 1 ${words}`);
       expect([code, out]).toEqual([254, '']);

@@ -74,7 +74,7 @@ describe('a store that is full', () => {
     const { code, out, err } = await simulated(disk.path, '--test-count', '2');
     expect(err).toContain(`The run of seed 1 could not be kept: ${noSpace(disk.path)}`);
     expect(err).toContain(`The record of this command could not be kept: ${noSpace(disk.path)}`);
-    expect(out).toContain('All 2 seeds kept the promise.');
+    expect(out).toContain('All 2 seeds passed.');
     expect(code).toBe(2);
     const words = 'matrix --env sim --systems raft --nemeses kill --seeds 2 --seed 1 --time-limit 4 --reporter junit';
     const matrix = await place.harness(...words.split(' '), '--store', disk.path);

@@ -61,11 +61,11 @@ describe('a matrix', () => {
     ],
     ['--systems raft --nemeses kil', 'Unknown nemesis "kil". Did you mean kill?'],
     ['--systems raft --set reads=never', '--set reads must be one of index, lease, local; got "never".'],
-    ['--systems raft,,craq', '--systems must be names with commas between them; got "raft,,craq".'],
-    ['--systems raft --set reads=local --set reads=local', '--set names reads=local twice. Keep one.'],
-    ['--bug stale-read', '--bug must name its system, for example raft:stale-read; got "stale-read".'],
+    ['--systems raft,,craq', '--system must be a comma-separated list of names; got "raft,,craq".'],
+    ['--systems raft --set reads=local --set reads=local', '--set lists reads=local twice. Remove the duplicate.'],
+    ['--bug stale-read', '--bug must include the system, for example raft:stale-read; got "stale-read".'],
     ['--shard 0/5', '--shard counts from 1, so the first of 5 is 1/5; got "0/5".'],
-    ['--resume', 'No matrix in store was interrupted.'],
+    ['--resume', 'There is no interrupted matrix in store.'],
   ])('refuses %s at once', async (text, message) => {
     const { code, out, err } = await matrix(text);
     expect(err).toContain(message);

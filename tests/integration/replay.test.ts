@@ -107,5 +107,5 @@ it('the latest run is compared with its own steps, and not with those of its rep
   const results = place.path('store/latest/results.json');
   const report = JSON.parse(readFileSync(results, 'utf8')) as RunReport;
   writeFileSync(results, JSON.stringify({ ...report, trace: { events: 1, hash: 'other' } }));
-  expect((await place.harness('replay')).out).toContain('NOT the same as before (1 events, hash other)');
+  expect((await place.harness('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
 });

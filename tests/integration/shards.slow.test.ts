@@ -59,9 +59,12 @@ it('a matrix with a planted bug in one cell', async () => {
 });
 
 it.each([
-  [['merge'], 'Name the stores to join: harness merge one two --store all.'],
-  [['merge', 'nowhere'], 'There is no store nowhere.'],
-  [['merge', '.', '--store', '.'], '. is in the store ., which must not change. Choose another --store.'],
+  [['merge'], 'Name the results folders to merge, for example: harness merge one two --store all.'],
+  [['merge', 'nowhere'], 'The results folder nowhere does not exist.'],
+  [
+    ['merge', '.', '--store', '.'],
+    '. is inside the input folder ., which must not be modified. Choose another --store.',
+  ],
   [['explore', '--system', 'raft', '--shard', '1/2'], '--shard needs a --seed that is the same for all shards'],
   [
     ['explore', '--system', 'raft', '--seeds', '3', '--shard', '1/4', '--seed', '1'],

@@ -100,14 +100,14 @@ describe('a simulated run', () => {
       '--store',
       'many',
     );
-    expect(out).toMatch(/All 6 seeds kept the promise\./);
+    expect(out).toMatch(/All 6 seeds passed\./);
     expect(out).toMatch(/ {2}seeds {7}6 \(3 to 8\): /);
-    expect(out).toMatch(/ {2}conclusive {2}\d+\.\d% of the seeds on their own/);
+    expect(out).toMatch(/ {2}conclusive {2}\d+\.\d% of the seeds/);
     expect(out).toMatch(/ {2}operations {2}[\d,]+ ok, \d+ fail, \d+ info/);
-    expect(out).toMatch(/ {2}faults {6}proven: kill \d+/);
+    expect(out).toMatch(/ {2}faults {6}confirmed: kill \d+/);
     expect(out).toMatch(/ {2}leaders {5}\d+ changes/);
     expect(out).toMatch(/ {2}speed {7}[\d.]+ seeds\/s, [\d,]+ events\/s, /);
-    expect(out).toContain('kept        seed 3: many/raft-register-kill/');
+    expect(out).toContain('saved       seed 3: many/raft-register-kill/');
     expect(code).toBe(0);
     expect(readdirSync(place.path('many/raft-register-kill'))).toHaveLength(2);
   });

@@ -9,7 +9,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { dockerFaultKinds, dockerLimitations } from '../../src/environments/docker/docker.ts';
 import { localFaultSupport } from '../../src/environments/local/local.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { table } from '../../src/explore/table.ts';
+import { markdownTable } from '../../src/explore/markdown-table.ts';
 import { type EnvironmentChoice, expand, type PlanRequest } from '../../src/harness/plan/expand.ts';
 import { defaultsOf } from '../../src/harness/plan/plan.ts';
 import type { OptionDefinition, System } from '../../src/protocol/system.ts';
@@ -182,4 +182,4 @@ function isPossible(request: Omit<PlanRequest, 'seed'>, environment: Environment
 const code = (text: string): string => `\`${text}\``;
 
 const rows = <T>(header: readonly string[], all: readonly T[], row: (one: T) => readonly string[]): string =>
-  table([header, ...all.map((one) => row(one).map((cell) => cell.replaceAll('|', '\\|')))]).join('\n');
+  markdownTable([header, ...all.map((one) => row(one).map((cell) => cell.replaceAll('|', '\\|')))]).join('\n');

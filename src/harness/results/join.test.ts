@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, readdirSync, readlinkSync, rmSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { rowOf } from '../../matrix/testing/rows.ts';
+import { fakeRow } from '../../matrix/testing/rows.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
 import { copyStore } from './join.ts';
 import { readRecords, writeRecord } from './records.ts';
@@ -31,7 +31,7 @@ function storeWith(name: string, history: string, more: Partial<CommandRecord> =
     startedAt: at.toISOString(),
     seconds: 1,
     exitCode: 0,
-    rows: [rowOf(name, { folder: run.name })],
+    rows: [fakeRow(name, { folder: run.name })],
     skipped: [],
     ...more,
   });

@@ -1,4 +1,5 @@
 import type { SeedResult } from '../seed-result.ts';
-import { type SeedTotals, joined, noSeeds, totalsOf } from '../seed-totals.ts';
+import { type SeedTotals, mergeTotals, emptyTotals, toTotals } from '../seed-totals.ts';
 
-export const addUp = (results: readonly SeedResult[]): SeedTotals => results.map(totalsOf).reduce(joined, noSeeds);
+export const addUp = (results: readonly SeedResult[]): SeedTotals =>
+  results.map(toTotals).reduce(mergeTotals, emptyTotals);

@@ -1,7 +1,7 @@
 import type { SeedResult } from '../seed-result.ts';
 
 /** Returns the result of a passing seed, with the given overrides. */
-export const seedResultOf = (seed: number, more: Partial<SeedResult> = {}): SeedResult => ({
+export const fakeSeedResult = (seed: number, overrides: Partial<SeedResult> = {}): SeedResult => ({
   seed,
   kind: 'valid',
   headline: 'Kept.',
@@ -18,5 +18,5 @@ export const seedResultOf = (seed: number, more: Partial<SeedResult> = {}): Seed
   findings: [],
   trace: { events: 100, hash: `hash of ${seed}` },
   compared: false,
-  ...more,
+  ...overrides,
 });

@@ -1,7 +1,7 @@
 import type { RunSummary } from '../../report/run-summary.ts';
 
-/** The row of a cell that passed, but for what is said. */
-export const rowOf = (title: string, more: Partial<RunSummary> = {}): RunSummary => ({
+/** Returns the row of a passing cell, with the given overrides. */
+export const fakeRow = (title: string, overrides: Partial<RunSummary> = {}): RunSummary => ({
   title,
   system: 'raft',
   bug: null,
@@ -23,5 +23,5 @@ export const rowOf = (title: string, more: Partial<RunSummary> = {}): RunSummary
   folder: null,
   holds: ['linearizable'],
   figures: { operations: 42_104, ok: 41_000, worked: 400, served: { ok: 991, all: 1000 }, recovery: 1.2e9 },
-  ...more,
+  ...overrides,
 });

@@ -1,9 +1,9 @@
 import type { StoredShard } from '../shards.ts';
 
-/** One of three shards of an exploration. */
+/** Returns one of the three shards of an exploration. */
 export const shard = (store: string, index: number, more: Partial<StoredShard['record']> = {}): StoredShard => ({
   store,
-  campaign: 'raft',
+  groupKey: 'raft',
   left: null,
   record: {
     schema: 1,

@@ -1,12 +1,12 @@
-/** The planted bugs of the catalogue, and the runs that search for each. */
+/** Lists the planted bugs in the catalogue and builds the runs that search for them. */
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import type { Contender } from '../explore/scoreboard.ts';
+import type { BugTarget } from '../explore/scoreboard.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { catalogue } from './catalogue.ts';
 import type { ChosenEnvironment } from './environments.ts';
-import { swarmOf } from './seed-draws.ts';
+import { createSwarm } from './seed-draws.ts';
 import { programName } from './program.ts';
 import type { SeedPool } from './seed-pool.ts';
 import { testOf } from './test-command.ts';
@@ -14,19 +14,19 @@ import { testOf } from './test-command.ts';
 export interface Planted {
   readonly system: string;
   readonly bug: string;
-  /** The request of the correct twin, with the options, workload and nodes that the bug needs. */
+  /** The request without the bug, but with the options, workload and nodes that the bug needs. */
   readonly request: PlanRequest;
 }
 
-export interface Wanted {
+export interface BugFilter {
   readonly system?: string | undefined;
   readonly bug?: string | undefined;
-  /** Replaces the nemeses that the bug names. */
+  /** Overrides the nemeses that the bug lists. */
   readonly nemesis?: string | undefined;
 }
 
-/** Throws a UsageError on an unknown name. */
-export function plantedBugs({ system: systemName, bug: bugName, nemesis }: Wanted = {}): readonly Planted[] {
+/** Lists the planted bugs that match the filter. Throws a UsageError if none do. */
+export function plantedBugs({ system: systemName, bug: bugName, nemesis }: BugFilter = {}): readonly Planted[] {
   const { systems } = catalogue;
   if (systemName !== undefined && !Object.hasOwn(systems, systemName))
     throw unknownName('system', systemName, Object.keys(systems));
@@ -59,29 +59,31 @@ export function plantedBugs({ system: systemName, bug: bugName, nemesis }: Wante
   throw new UsageError(`The system ${systemName} has no planted bugs.`);
 }
 
-/** The request of each seed with the bug and without it. They differ in nothing else: the bug does not affect the draws. */
-export function requestsOf(
+/**
+ * Returns functions that draw each seed's request with and without the bug. The two requests are otherwise identical.
+ */
+export function drawRequests(
   { bug, request }: Planted,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
-  const correct = swarmOf(request, chosen);
+  const correct = createSwarm(request, chosen);
   return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
 }
 
-export function contenderOf(
+export function createTarget(
   planted: Planted,
   chosen: ChosenEnvironment,
-  pools: { readonly ordinary: Pick<SeedPool, 'lanes'>; readonly blind: Pick<SeedPool, 'lanes'> },
-): Contender {
-  const { buggy, correct } = requestsOf(planted, chosen);
-  const repeat = (requestOf: (seed: number) => PlanRequest) => (seed: number) =>
-    repeatCommand(testOf({ request: requestOf(seed), chosen, catalogue }, seed), programName());
+  pools: { readonly ordinary: Pick<SeedPool, 'runners'>; readonly blind: Pick<SeedPool, 'runners'> },
+): BugTarget {
+  const { buggy, correct } = drawRequests(planted, chosen);
+  const repeat = (requestFor: (seed: number) => PlanRequest) => (seed: number) =>
+    repeatCommand(testOf({ request: requestFor(seed), chosen, catalogue }, seed), programName());
   return {
     system: planted.system,
     bug: planted.bug,
-    buggy: pools.ordinary.lanes(buggy),
-    blind: pools.blind.lanes(buggy),
-    correct: pools.ordinary.lanes(correct),
+    buggy: pools.ordinary.runners(buggy),
+    blind: pools.blind.runners(buggy),
+    correct: pools.ordinary.runners(correct),
     repeat: { buggy: repeat(buggy), correct: repeat(correct) },
   };
 }

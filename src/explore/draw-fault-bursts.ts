@@ -1,27 +1,35 @@
 /**
- * Draws runs with strikes: short, dense runs, in which many clients use few keys while short faults follow each other, and
- * in which old frames and late requests arrive. Each part is drawn on its own, because none is good for every bug.
+ * Draws runs with fault bursts. These runs are short and dense: many clients share few keys, short faults follow each
+ * other, and old frames and late requests arrive. Each feature is drawn independently, because none suits every bug.
  *
- * All times are multiples of the longest timeout of the system. In many runs, all its timeouts are shorter than normal, so
- * that the same states come about in less time.
+ * All times are multiples of the system's longest timeout. Many runs scale all timeouts down, to reach the same states
+ * in less time.
  */
 import { type Random, seeded } from '../core/random.ts';
 import { longestTimeout } from '../harness/plan/pace.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
 import { longestDelay } from '../harness/plan/weather.ts';
-import { between, drawSystem, drawTimes, drawWorkload, nodeCountsFor, rounded, settingsOf } from './draw-options.ts';
+import {
+  logUniform,
+  drawSystem,
+  drawTimes,
+  drawWorkload,
+  nodeCountsFor,
+  rounded,
+  userSettings,
+} from './draw-options.ts';
 
-/** Of those without shifts. The others have long faults. */
-const shareOfSeeds = 2 / 3;
+/** The probability of fault bursts for a seed without quorum churn. The remaining seeds get long faults. */
+const burstProbability = 2 / 3;
 
 const nodeCounts = [2, 3, 3, 3, 3, 4, 5, 5, 5];
 
-/** Null if the seed gets a run without strikes. */
-export function drawStrikes(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
+/** Returns null if this seed does not draw fault bursts. */
+export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): PlanRequest | null {
   const random = seeded(seed).fork('dense');
-  if (base.strikes === undefined && !random.fork('share').chance(shareOfSeeds)) return null;
-  const given = settingsOf(base, widest);
+  if (base.strikes === undefined && !random.fork('share').chance(burstProbability)) return null;
+  const given = userSettings(base, widest);
   const nodeCount = base.nodeCount ?? random.fork('nodes').pick(nodeCountsFor(widest, nodeCounts));
   const scale =
     base.strikes === undefined && random.fork('scale').chance(0.4)
@@ -29,9 +37,9 @@ export function drawStrikes(base: PlanRequest, widest: Test, seed: number): Plan
       : 1;
   const scaling = { nodeCount, scaled: (time: number) => time * scale, spread: 2 };
   const times = scale === 1 ? {} : drawTimes(widest, given.system, scaling, random.fork('times'));
-  /** Seconds. */
+  /** In seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
-  // Some systems need several timeouts one after the other until they have replaced a node.
+  // Some systems need several consecutive timeouts to replace a node.
   const strikes = base.strikes ?? pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
   const own = random.fork('requests');
   const nemeses = drawNemeses(widest, nodeCount, random.fork('nemeses'));
@@ -47,10 +55,10 @@ export function drawStrikes(base: PlanRequest, widest: Test, seed: number): Plan
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace),
     concurrency: base.concurrency ?? `${3 + own.below(6)}n`,
     attemptTimeout,
-    // The liveness phase takes as long as all the others.
+    // The liveness phase takes as long as all other phases together.
     liveness: base.liveness === true && random.fork('liveness').chance(0.5),
     operationTimeout: base.operationTimeout ?? rounded(Math.max(attemptTimeout, 5 * scale)),
-    weather: base.weather ?? drawWeather(nemeses, { pace, scale }, random.fork('weather')),
+    weather: base.weather ?? drawNetworkProfile(nemeses, { pace, scale }, random.fork('weather')),
     set: [
       ...(base.set ?? []),
       ...drawKeys(given.workload, widest, own),
@@ -60,23 +68,23 @@ export function drawStrikes(base: PlanRequest, widest: Test, seed: number): Plan
   };
 }
 
-/** At least one that strikes. The others, whose faults are long, only now and then. */
+/** Draws at least one nemesis that supports bursts. Nemeses with only long faults are added occasionally. */
 function drawNemeses(widest: Test, nodeCount: number, random: Random): readonly string[] {
   const able = widest.selections.filter(({ variants }) =>
     variants.some(({ minimumNodes }) => minimumNodes <= nodeCount),
   );
-  const striking = able.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
-  const on = striking.filter((name) => random.fork(name).chance(0.6));
+  const burstCapable = able.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
+  const on = burstCapable.filter((name) => random.fork(name).chance(0.6));
   const others = able
     .filter(({ nemesis, variants }) => nemesis.strike === undefined && variants.length > 0)
     .map(({ nemesis }) => nemesis.name)
     .filter((name) => random.fork(name).chance(0.15));
-  return [...(on.length > 0 ? on : [random.pick(striking)]), ...others];
+  return [...(on.length > 0 ? on : [random.pick(burstCapable)]), ...others];
 }
 
 /**
- * From one to ten keys at once. Many of them are given up early: what went wrong shows longer where nobody writes any more.
- * Other options of the workload are drawn as ever.
+ * Draws one to ten concurrent keys. Keys are often retired early, because corruption stays visible once writes stop.
+ * The other workload options are drawn as usual.
  */
 function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Random): readonly string[] {
   const drawn = new Map([
@@ -86,15 +94,16 @@ function drawKeys(set: Test['plan']['workloadOptions'], widest: Test, random: Ra
   return drawWorkload(set, widest, drawn, random.fork('knobs'));
 }
 
-/** Late frames and requests are faults of packets, and drawn only with them. */
-function drawWeather(
+/** Late frames and late requests are packet faults, so they require the `packets` nemesis. */
+function drawNetworkProfile(
   nemeses: readonly string[],
   { pace, scale }: { readonly pace: number; readonly scale: number },
   random: Random,
 ): string | undefined {
   const times = (from: number, to: number): number =>
-    Math.min(longestDelay, rounded(1000 * pace * between(from, to, random)));
-  // On a slow network, states between two messages last long enough to be hit. Still, all timeouts leave time for answers.
+    Math.min(longestDelay, rounded(1000 * pace * logUniform(from, to, random)));
+  // A slow network makes the states between two messages last long enough for a fault to hit them. Replies still arrive
+  // within all timeouts.
   const delay = rounded(2 * scale * 20 ** random.unit());
   const words = scale < 1 || random.chance(0.75) ? [`delay=${rounded(delay / 20)}-${delay}`] : [];
   if (scale < 1) words.push(`slow-max=${rounded(40 * scale)}`);

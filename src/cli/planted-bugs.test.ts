@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
-import { type Planted, plantedBugs, requestsOf } from './planted.ts';
+import { type Planted, plantedBugs, drawRequests } from './planted-bugs.ts';
 import { testOf } from './test-command.ts';
 
 const chosen = simulated();
 const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
-const bugOf = ({ system, bug }: Planted) =>
+const findBug = ({ system, bug }: Planted) =>
   Object.values(catalogue.systems)
     .find(({ name }) => name === system)
     ?.bugs.find(({ name }) => name === bug);
 
 describe('the search for a planted bug', () => {
   it.each(plantedBugs().map((planted) => [planted.bug, planted] as const))(
-    '%s meets its options, nodes and nemeses in every run, often a liveness phase, and so does its twin',
+    '%s and its control runs always get the options, nodes and nemeses of the bug, and sometimes a liveness phase',
     (_name, planted) => {
-      const { buggy, correct } = requestsOf(planted, chosen);
-      const bug = bugOf(planted);
+      const { buggy, correct } = drawRequests(planted, chosen);
+      const bug = findBug(planted);
       const nemeses = bug?.nemeses.map((nemesis) => nemesis.split(':')[0]) ?? [];
-      const isAlive: unknown[] = [];
+      const livenessFlags: unknown[] = [];
       for (const seed of seeds) {
         const [one, other] = [buggy(seed), correct(seed)].map(
           (request) => testOf({ request, chosen, catalogue }, seed).plan,
@@ -27,16 +27,16 @@ describe('the search for a planted bug', () => {
         expect(other).toEqual({ ...one, bug: null });
         expect(other?.workload).toBe(bug?.workload ?? 'register');
         expect(other?.systemOptions).toMatchObject(bug?.options ?? {});
-        isAlive.push(other?.liveness);
+        livenessFlags.push(other?.liveness);
         expect([other?.nodes.length, undefined]).toContain(bug?.nodeCount);
         expect([(other?.nemesisInterval ?? 0) / 1e9, undefined]).toContain(bug?.nemesisInterval);
         for (const nemesis of other?.nemeses ?? []) expect([...nemeses, 'none']).toContain(nemesis.split(':')[0]);
       }
-      expect(isAlive).toContain(true);
+      expect(livenessFlags).toContain(true);
     },
   );
 
-  it('breaks something else where that is asked for', () => {
+  it('uses the nemeses of --nemesis if it is given', () => {
     for (const { request } of plantedBugs({ nemesis: 'none' })) expect(request.nemesis).toBe('none');
   });
 });

@@ -1,4 +1,4 @@
-/** The row of many seeds of one plan. */
+/** Summarizes a campaign in one row. */
 import { formatCount, pluralize } from '../core/format.ts';
 import { type Identity, missedText, outcomeWords, rowCodeOf, summaryOf } from '../../reports/rows/summary.ts';
 import type { BatchReport } from '../harness/batch.ts';
@@ -7,39 +7,47 @@ import type { FinishedRun } from '../harness/run.ts';
 import { figuresOfAll } from '../report/figures.ts';
 import type { RunSummary } from '../report/run-summary.ts';
 
-export interface SeedsOfPlan {
+export interface CampaignRowInput {
   readonly identity: Identity;
   readonly startedAt: string;
   readonly report: BatchReport;
   readonly totals: SeedTotals;
-  /** The run that was kept in the store. */
+  /** The row of the saved run, if any. */
   readonly kept: RunSummary | null;
-  /** Of all runs that are in the store. */
+  /** The names of all saved run folders. */
   readonly folders: readonly string[];
-  /** The seeds that are still to be run; null if there are none. */
-  readonly left: SeedsLeft | null;
+  /** The seeds that were not run; null if all were. */
+  readonly left: RemainingSeeds | null;
 }
 
-export interface SeedsLeft {
+export interface RemainingSeeds {
   readonly count: number;
-  /** Why, in whole sentences; empty if there is nothing to say. */
+  /** Why they were not run, in full sentences. May be empty. */
   readonly why: string;
   /** The command that runs them. */
   readonly repeat: string;
 }
 
-export const keptRow = (stored: Pick<FinishedRun, 'report' | 'folder'> | null): RunSummary | null =>
+export const savedRunRow = (stored: Pick<FinishedRun, 'report' | 'folder'> | null): RunSummary | null =>
   stored === null ? null : summaryOf(stored.report, stored.folder?.name ?? null);
 
-export function rowOfSeeds({ identity, startedAt, report, totals, kept, folders, left }: SeedsOfPlan): RunSummary {
+export function campaignRow({
+  identity,
+  startedAt,
+  report,
+  totals,
+  kept,
+  folders,
+  left,
+}: CampaignRowInput): RunSummary {
   const { outcome } = report;
   const exitCode = rowCodeOf(outcome, identity.bug);
   const failed = totals.kinds.violated + totals.kinds.finding;
   const others = folders.filter((folder) => folder !== kept?.folder);
-  // Other seeds would have changed nothing after a failure.
+  // After a failure, the remaining seeds cannot change the verdict.
   const rest = exitCode === 1 ? null : left;
   const unrun = left === null ? {} : rest === null ? { wanted: totals.count + left.count } : { left: left.count };
-  const { brief, sentence, failures, during } = explanation({ identity, report, kept, exitCode, rest, totals });
+  const { brief, sentence, failures, during } = describeVerdict({ identity, report, kept, exitCode, rest, totals });
   return {
     ...identity,
     ...(kept?.version === undefined ? {} : { version: kept.version }),
@@ -60,12 +68,12 @@ export function rowOfSeeds({ identity, startedAt, report, totals, kept, folders,
   };
 }
 
-type Explained = Pick<SeedsOfPlan, 'identity' | 'report' | 'kept' | 'totals'> & {
+type VerdictInput = Pick<CampaignRowInput, 'identity' | 'report' | 'kept' | 'totals'> & {
   readonly exitCode: RunSummary['exitCode'];
-  readonly rest: SeedsLeft | null;
+  readonly rest: RemainingSeeds | null;
 };
 
-function explanation({ identity: { bug }, report: { outcome }, kept, exitCode, rest, totals }: Explained) {
+function describeVerdict({ identity: { bug }, report: { outcome }, kept, exitCode, rest, totals }: VerdictInput) {
   const brief = outcomeWords[outcome.kind];
   const none = { failures: undefined, during: null };
   if (rest !== null) {
@@ -74,14 +82,14 @@ function explanation({ identity: { bug }, report: { outcome }, kept, exitCode, r
     return { ...none, brief, sentence };
   }
   if (outcome.exitCode === 0 && bug !== null) return { ...none, brief: 'bug not found', sentence: missedText(bug) };
-  // The kept run explains the verdict if it has the same.
+  // Reuse the explanation of the saved run if it has the same verdict.
   if (kept?.exitCode === exitCode && (kept.kind === 'valid') === (outcome.kind === 'valid')) return kept;
   return { ...none, brief, sentence: exitCode === 0 ? null : (outcome.reasons[0] ?? outcome.headline) };
 }
 
-/** The row of a plan that could not be run, which says nothing about the system. */
-export const rowOfError = (
-  { identity, startedAt }: Pick<SeedsOfPlan, 'identity' | 'startedAt'>,
+/** Returns the row for a plan that could not be run. Its verdict is unknown, because the system was not tested. */
+export const errorRow = (
+  { identity, startedAt }: Pick<CampaignRowInput, 'identity' | 'startedAt'>,
   seed: number,
   message: string,
 ): RunSummary => ({
