@@ -10,7 +10,7 @@ import { parseArgs, promisify } from 'node:util';
 import { createJiti } from 'jiti';
 import pLimit from 'p-limit';
 import { parseSearch } from '../../src/cli/seed-draws.ts';
-import { maxYoungGenerationSizeMb } from '../../src/cli/seed-worker.ts';
+import { maxYoungGenerationSizeMb } from '../../src/cli/seed-pool.ts';
 import { seeded } from '../../src/core/random.ts';
 import type { CampaignPlan, CampaignResult } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';

@@ -8,33 +8,42 @@ import { join } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import { inStore, machineError } from '../core/machine-error.ts';
-import { recordPage, recordSection } from '../explore/record-page.ts';
-import { resume } from '../explore/resume.ts';
-import { type Entry, findEntry, runScoreboard, seedsPerCampaign } from '../explore/scoreboard.ts';
 import {
+  resume,
   type FoundScoreboard,
   type ScoreboardSettings,
   readScoreboard,
   writeScoreboard,
 } from '../explore/scoreboard-file.ts';
 import {
+  type Entry,
+  findEntry,
+  runScoreboard,
+  seedsPerCampaign,
+  type BugTarget,
+  formatCommands,
+} from '../explore/scoreboard.ts';
+import {
+  recordPage,
+  recordSection,
   type Score,
   scoreboardExitCode,
   isRepresentative,
   defaultEffort,
   shortCode,
   computeScore,
+  type Effort,
+  describeProblem,
+  scoreTable,
 } from '../explore/track-record.ts';
 import { writeWhole } from '../harness/results/whole-file.ts';
-import { formatScoreboardJson, formatScoreboard } from './bugs-text.ts';
 import { builtCode } from './code-hash.ts';
 import { simulated } from './environments.ts';
 import { type Texts, countOf, defaultStore, numberOf, secondsOf, textOf } from './flags.ts';
 import { refuseOwnStore } from './own-store.ts';
 import { type Planted, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from './program.ts';
-import { SeedPool } from './seed-pool.ts';
-import { SeedWorker } from './seed-worker.ts';
+import { SeedPool, SeedWorker } from './seed-pool.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import { requireFile, requireFolder } from './writable.ts';
 
@@ -196,4 +205,41 @@ function reproduceCommand({ system, bug }: BugFilter, campaigns: number, setting
   ];
   const numbers = `--seed ${seed} --campaigns ${campaigns} --campaign-seconds ${campaignSeconds} --control-runs ${twinRuns}`;
   return [programName(), 'bugs', ...filters, numbers, '--fresh'].join(' ');
+}
+
+export interface Board {
+  readonly targets: readonly Pick<BugTarget, 'system' | 'bug' | 'repeat'>[];
+  readonly entries: readonly Entry[];
+  readonly wanted: Pick<Effort, 'campaigns' | 'twinRuns'>;
+}
+
+/** Formats the table, followed by any problems and the commands that repeat each false positive. */
+function formatScoreboard({ targets, entries, wanted }: Board): string {
+  const standings = targets.map((target) => ({
+    contender: target,
+    standing: computeScore(findEntry(entries, target)),
+  }));
+  const problems = standings.flatMap(({ contender: target, standing }) => {
+    const problem = describeProblem(standing, wanted);
+    return problem === null ? [] : [problem + formatCommands(standing.accused, target.repeat.correct)];
+  });
+  const verdict = 'Every bug was found in every campaign, with no false positives.';
+  const table = scoreTable(standings.map(({ standing }) => standing));
+  return ['', ...table, '', problems.length === 0 ? verdict : problems.join('\n')].join('\n');
+}
+
+/** Formats the scoreboard as JSON, with a command for every detection and every false positive. */
+function formatScoreboardJson({ targets, entries, wanted }: Board): string {
+  const standings = targets.map((target) => {
+    const entry = findEntry(entries, target);
+    const { repeat } = target;
+    const finds = entry.campaigns.flatMap(({ found }) =>
+      found === null ? [] : [{ ...found, command: repeat.buggy(found.seed) }],
+    );
+    const standing = computeScore(entry);
+    const accusations = standing.accused.map((seed) => ({ seed, command: repeat.correct(seed) }));
+    return { ...standing, finds, accusations, complaint: describeProblem(standing, wanted) };
+  });
+  const complaints = standings.flatMap(({ complaint }) => complaint ?? []);
+  return JSON.stringify({ schema: 2, standings, complaints }, null, 2);
 }

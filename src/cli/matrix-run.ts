@@ -1,24 +1,28 @@
 import { availableParallelism } from 'node:os';
-import pLimit from 'p-limit';
 import { identityOf, titleOf } from '../../reports/rows/summary.ts';
-import { UsageError } from '../core/errors.ts';
+import { UsageError, UnsupportedError, messageOf } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
 import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
+import { representativeSeed } from '../harness/batch.ts';
 import { quote, repeatCommand } from '../harness/plan/command.ts';
+import type { Test } from '../harness/plan/plan.ts';
 import { takes } from '../harness/plan/shard.ts';
+import { removeRun } from '../harness/results/old-runs.ts';
 import type { Cell } from '../matrix/cells.ts';
 import { limitJobs } from '../matrix/jobs.ts';
 import type { Progress } from '../matrix/progress.ts';
 import { formatMatrix } from '../matrix/table.ts';
-import type { CommandRecord, Shard } from '../report/run-summary.ts';
+import type { CommandRecord, Shard, RunSummary } from '../report/run-summary.ts';
+import { runBatch } from './batch.ts';
+import { savedRunRow, errorRow, campaignRow } from './campaign-row.ts';
 import type { CommandRows } from './command-rows.ts';
 import type { ChosenEnvironment, EnvironmentChoice } from './environments.ts';
-import { runCell } from './matrix-cell.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
 import type { Terminal } from './terminal.ts';
+import { type RunCommand, namedStoreOf, testOf } from './test-command.ts';
 import { unlessAborted } from './test.ts';
-import { type RunCommand, namedStoreOf } from './test-command.ts';
+import pLimit from 'p-limit';
 
 export interface Matrix {
   readonly cells: readonly Cell[];
@@ -123,4 +127,71 @@ async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void
     rows.save(progress.exitCode, progress.complete);
   };
   await Promise.all(all.map((index, position) => limit(runOne, index, position)));
+}
+
+/** Runs one cell of a matrix, which is a batch of seeds. An error affects only the row of that cell. */
+
+export type CellResult =
+  | {
+      readonly kind: 'row';
+      readonly row: RunSummary;
+      /** The console summary of the failed run, if any. */
+      readonly details: string;
+      /** Why the run folder is missing or incomplete; null if it is complete. */
+      readonly saveError: string | null;
+      /** Whether the cell was interrupted before it had a verdict. */
+      readonly isInterrupted: boolean;
+    }
+  | { readonly kind: 'skipped'; readonly reason: string };
+
+export interface CellRun {
+  readonly command: RunCommand;
+  /** The test as it was planned before the environment was opened. */
+  readonly planned: Test;
+  readonly seeds: number;
+  /** Null for real nodes. */
+  readonly pool: SeedPool | null;
+  readonly signal: AbortSignal;
+}
+
+async function runCell({ command, planned, seeds, pool, signal }: CellRun): Promise<CellResult> {
+  const startedAt = new Date().toISOString();
+  const details: string[] = [];
+  const print = (text: string): void => void details.push(text);
+  const identify = (seed: number) => {
+    const test = tryExpand(command, seed) ?? { ...planned, plan: { ...planned.plan, seed } };
+    const { plan } = test;
+    const identity = identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, programName()));
+    return { identity, startedAt };
+  };
+  const { seed } = command.request;
+  try {
+    // Expand the plan again, because some capabilities are known only once the environment is open.
+    testOf(command, seed);
+    const batch = await runBatch(command, { count: seeds, pool, onResult: () => {}, printSummary: print }, signal);
+    const { report, totals, run } = batch;
+    const about = identify(totals.count === 0 ? seed : representativeSeed(report, totals));
+    const row = campaignRow({ ...batch, ...about, kept: savedRunRow(run) });
+    const isInterrupted = signal.aborted && row.exitCode !== 1;
+    // An interrupted cell is rerun on --resume, so remove its run to avoid a duplicate. Runs on real nodes stay,
+    // because they may show what was hanging.
+    if (isInterrupted && pool !== null) for (const name of batch.folders) removeRun(command.store, { name });
+    return { kind: 'row', row, details: details.join('\n'), saveError: batch.saveError, isInterrupted };
+  } catch (error) {
+    if (error instanceof UnsupportedError) return { kind: 'skipped', reason: error.message };
+    const row = errorRow(identify(seed), seed, messageOf(error));
+    return { kind: 'row', row, details: details.join('\n'), saveError: null, isInterrupted: signal.aborted };
+  }
+}
+
+/**
+ * Expands the plan as `harness test` would. The operations of a third-party store are known only after it has run, and
+ * its workload is then limited to them. Returns null if expanding fails.
+ */
+function tryExpand(command: RunCommand, seed: number): Test | null {
+  try {
+    return testOf(command, seed);
+  } catch {
+    return null;
+  }
 }

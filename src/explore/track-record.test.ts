@@ -2,10 +2,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { recordPage, recordSection } from './record-page.ts';
 import { type ScoreboardSettings, readScoreboard, writeScoreboard } from './scoreboard-file.ts';
 import type { Campaign, Entry, Detection, ControlRuns } from './scoreboard.ts';
-import { describeProblem, scoreboardExitCode, isRepresentative, computeScore } from './track-record.ts';
+import {
+  recordPage,
+  recordSection,
+  describeProblem,
+  scoreboardExitCode,
+  isRepresentative,
+  computeScore,
+} from './track-record.ts';
 
 const campaign = (runs: number, found = true): Campaign => ({
   first: 1,

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CommandRecord } from '../report/run-summary.ts';
-import { type MatrixPlan, Progress } from './progress.ts';
-import { requireSameCells, findInterrupted } from './resume.ts';
+import { type MatrixPlan, Progress, requireSameCells, findInterrupted } from './progress.ts';
 import { fakeRow } from './testing/rows.ts';
 
 const plan: MatrixPlan = {

@@ -1,11 +1,23 @@
-/** Explores a few seeds, from the arguments to the exit code. explore.slow.test.ts covers the rest. */
+/** A quick end-to-end test of `harness explore`. explore.slow.test.ts covers the rest. */
 import { expect, it } from 'vitest';
 import { Workplace } from './harness-program.ts';
 
-it('exploring Raft with a planted bug exits 1 and names the command that repeats what failed', async () => {
+/** Masks the text that depends on the clock, the program's path, or the details of the run. */
+const mask = (output: string): string =>
+  output
+    .replaceAll(/\d{8}T\d{6}\.\d{3}Z/g, 'TIME')
+    .replace(/\S*harness replay/, 'harness replay')
+    .replace(/Seed \d+/, 'Seed N')
+    .replace(/(?<=cause +)\S.*/, 'CAUSE')
+    .replace(/Ran \d+ of 60 seeds in .*1 violated/, 'Ran N of 60 seeds in DURATION: 1 violated');
+
+it('prints the verdict once, then the cause and a replay command that reproduces the failure', async () => {
   using place = new Workplace();
-  const words = 'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1';
+  const words = 'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --reporter console';
   const { code, out } = await place.harness(...words.split(' '));
-  expect(out).toMatch(/^ {2}\S*harness test --system raft --bug stale-read .* --env sim --seed \d+$/m);
+  expect(mask(out)).toMatchInlineSnapshot();
   expect(code).toBe(1);
+  const replayed = await place.harness('replay', /harness replay (\S+)/.exec(out)?.[1] ?? '');
+  expect(replayed.out).toMatch(/the same [\d,]+ events/);
+  expect(replayed.code).toBe(1);
 });

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../core/time.ts';
 import type { Shares } from '../harness/judge/availability.ts';
-import { formatCapSection } from './cap.ts';
-import { formatRecovery, formatAvailability } from './consistency-page.ts';
+import { formatCapSection, formatRecovery, formatAvailability } from './consistency-page.ts';
 import type { Measurement } from './measure.ts';
 
 const shares = (read: number, write: number): Shares => ({

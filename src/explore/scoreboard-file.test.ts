@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type ResumeRequest, resume } from './resume.ts';
-import type { FoundScoreboard, ScoreboardSettings } from './scoreboard-file.ts';
+import { type ResumeRequest, resume, type FoundScoreboard, type ScoreboardSettings } from './scoreboard-file.ts';
 import type { Entry } from './scoreboard.ts';
 
 const settings: ScoreboardSettings = { code: 'c0de', seed: 9, campaignSeconds: 120, twinRuns: 300, nemesis: null };
