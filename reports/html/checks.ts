@@ -1,5 +1,6 @@
 /** The sections on unmet coverage and on operation errors. Each is omitted if it is empty. */
 import { formatCount } from '../../src/core/format.ts';
+import { coverageLabel } from '../../src/report/labels.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type Content, html } from './markup.ts';
 import { mark } from './marks.ts';
@@ -23,7 +24,7 @@ export function coverageSection(run: RunReport): Content {
         ({ name, met, text }) =>
           html`<li>
             ${mark(met ? 'ok' : 'open')}<span
-              ><b>${name}${!met && ': not met'}</b><span class="why">${text}</span></span
+              ><b>${coverageLabel(name)}${!met && ': not met'}</b><span class="why">${text}</span></span
             >
           </li>`,
       )}

@@ -36,20 +36,20 @@ export function modelsSection(run: RunReport): Content {
 function introduction({ consistency }: RunReport): string {
   if (consistency === undefined) return 'Only the claimed models were checked.';
   const { holds, breaks } = consistency;
-  const strongest = `Strongest satisfied: ${holds.join(', ') || 'none'}.`;
-  return breaks.length === 0 ? strongest : `${strongest} Weakest violated: ${breaks.join(', ')}.`;
+  const strongest = `Strongest models that hold: ${holds.join(', ') || 'none'}.`;
+  return breaks.length === 0 ? strongest : `${strongest} Weakest models violated: ${breaks.join(', ')}.`;
 }
 
 function entry(report: ModelReport, run: RunReport): Markup {
   const { model, claimed, judged, valid, summary, refutation, impliedBy } = report;
   const [tone, word]: readonly [Tone, string] =
     valid === true
-      ? ['ok', 'satisfied']
+      ? ['ok', 'holds']
       : valid === 'unknown'
         ? ['open', 'unknown']
         : [
             claimed && judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet',
-            claimed ? 'violated' : 'not satisfied',
+            claimed ? 'violated' : 'does not hold',
           ];
   // Skip the example if an incident or a weaker model already explains the violation.
   const isExplained = impliedBy !== undefined || incidentsOf(run).some(({ models }) => models.includes(model));

@@ -27,7 +27,7 @@ test('the section embeds every operation and links to the history', async () => 
 test('a run without operations shows a message instead of a list', () => {
   const root = section({ run: faultFree().run, history: [] });
   expect(textOf(root)).toMatchInlineSnapshot(
-    `"Operations There is nothing to list. The clients invoked no operation."`,
+    `"Operations There is nothing to list. The clients invoked no operations."`,
   );
   expect(having(root, 'data-run')).toEqual([]);
 });
@@ -44,9 +44,9 @@ test('if not all operations fit, the page reports how many are shown and whether
   const introduction = (operations: number): string =>
     textOf(having(section({ run, history }, { characters: 1e6, operations }), 'data-introduction')[0]!);
   expect(introduction(10)).toMatchInlineSnapshot(
-    `"Shown: 10 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. Every failed, open and stale operation and everything around incidents is kept."`,
+    `"Showing 10 of 25 operations, in invocation order. The vertical lines show which operations were concurrent. All failed, indeterminate and stale operations are included, as are all operations around incidents."`,
   );
   expect(introduction(2)).toMatchInlineSnapshot(
-    `"Shown: 2 of 25 operations, in the order of their invocation. The lines show which clients were waiting at the same time. There is not even room for all that failed, are open or stale."`,
+    `"Showing 2 of 25 operations, in invocation order. The vertical lines show which operations were concurrent. Some failed, indeterminate or stale operations did not fit."`,
   );
 });

@@ -82,21 +82,21 @@ test('models are listed with their verdicts, and implied verdicts share one line
   };
   expect(models(weakerClaim()).slice(0, 3)).toMatchInlineSnapshot(`
     [
-      "Linearizable: not kept 21 of 51 keys violated",
-      "Sequential: held, claimed no anomalies found",
+      "Linearizable: not satisfied 21 of 51 keys violated",
+      "Sequential: satisfied, claimed no anomalies found",
       "1 weaker model also holds (pram)",
     ]
   `);
-  const [, sequential, least, staleness, convergence] = models(weakerClaimViolated());
+  const [, sequential, weakest, staleness, convergence] = models(weakerClaimViolated());
   expect(sequential).toBe('Sequential: violated, claimed read-your-writes is broken');
-  expect(least).toMatchInlineSnapshot(
-    `"Read-your-writes: not kept broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
+  expect(weakest).toMatchInlineSnapshot(
+    `"Read-your-writes: not satisfied broken by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
   );
   expect(staleness).toMatchInlineSnapshot(
-    `"Staleness: 380 of 4,410 reads behind Writes missed: p50 0, p99 3, max 9. For how long: p50 0 ns, p99 44.2 ms, max 165 ms. The history is linearizable if reads may be 188 ms stale (Delta-atomicity). Stale reads by the writes that they missed 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by how long the first of those had been complete up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
+    `"Staleness: 380 of 4,410 reads were stale Writes missed: p50 0, p99 3, max 9. Age: p50 0 ns, p99 44.2 ms, max 165 ms. The history is linearizable if reads may be 188 ms stale (Delta-atomicity). Stale reads by number of missed writes 1 write: 250 2 writes: 80 3 to 4 writes: 40 5 to 8 writes: 7 9 to 16 writes: 3 Stale reads by age of the oldest missed write up to 33.6 ms: 330 33.6 ms to 67.1 ms: 40 134 ms to 268 ms: 10"`,
   );
   expect(convergence).toMatchInlineSnapshot(
-    `"Convergence: 10 of 10 keys the same at all 5 nodes 0 acknowledged writes lost without a successor. 202 ms after healing, at the latest."`,
+    `"Convergence: 10 of 10 keys identical on all 5 nodes 0 acknowledged writes lost. Replicas converged within 202 ms of healing."`,
   );
 });
 
@@ -108,10 +108,10 @@ describe('the summary', () => {
     expect(order(violated())).toMatchInlineSnapshot(`
       [
         "Invalid",
-        "Raft promised linearizable and did not keep it.",
+        "Raft violated linearizability.",
         "Process 7 read 41 from key 17 at node n1, which a partition ",
-        "Seen at n1 at 18.9362 s after write 42 at n3 n3: leader, ter",
-        "Repeat this run harness test --system raft --nemesis partiti",
+        "Observed on n1 at 18.9362 s after write 42 on n3 n3: leader,",
+        "Reproduce this run harness test --system raft --nemesis part",
         "Linearizable claimed, violated 21 of 51 keys violated Strong",
         "21 of 51 keys have reads that no order can explain.",
       ]
@@ -123,8 +123,8 @@ describe('the summary', () => {
       [
         "Raft passed: the history is linearizable.",
         "All 51 keys have an order that explains them. 3,615 operatio",
-        "Nodes n1 n2 n3 n4 n5 environment local Faults none nothing w",
-        "Repeat this run harness test --system raft --nemesis partiti",
+        "Nodes n1 n2 n3 n4 n5 environment local Faults none no faults",
+        "Reproduce this run harness test --system raft --nemesis part",
       ]
     `);
   });
@@ -134,12 +134,12 @@ describe('the list of claims', () => {
   test('shows the violated claim and the strongest satisfied model', () => {
     expect(claims(read(violated()))).toEqual([
       'Linearizable claimed, violated 21 of 51 keys violated',
-      'Strongest satisfied: sequential',
+      'Strongest model that holds: sequential',
     ]);
   });
 
   test('shows no other model if every claim is satisfied', () => {
-    expect(claims(read(valid()))).toEqual(['Linearizable claimed, satisfied 51 of 51 keys proven']);
+    expect(claims(read(valid()))).toEqual(['Linearizable claimed, holds 51 of 51 keys proven']);
   });
 
   test('is red only for a violated claim, not for a planted bug or an unjudged model', () => {
@@ -161,9 +161,9 @@ describe('the faults', () => {
         .map((row) => textOf(row)),
     ).toMatchInlineSnapshot(`
       [
-        "partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in all. First write 12.4 ms after healing.",
-        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in all. No write took effect after healing.",
-        "pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in all. First write 1.20 s after healing.",
+        "partition halves n1 (primary) n2 | n3 n4 n5 18.06 – 28.10 s 10.0 s 12 of 12 cut links dropped the probe, 8 of 8 kept links passed it all 20 links pass 1,223 of 1,225 reads 310 of 364 writes Clients waited 48.2 s in total. First write 12.4 ms after healing.",
+        "kill minority n2 n5 33.12 – 38.13 s 5.01 s n2 and n5 left the process table; their sockets refuse both answer since 38.46 s 604 of 606 reads 98 of 224 writes Clients waited 31.9 s in total. No write succeeded after healing.",
+        "pause primary n3 (primary) 43.14 – 53.17 s 10.0 s n3 is stopped and answers no probe n3 answers since 53.19 s 1,380 of 1,384 reads 0 of 51 writes Clients waited 12.5 s in total. First write 1.20 s after healing.",
       ]
     `);
   });
@@ -172,7 +172,7 @@ describe('the faults', () => {
     const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
     expect(first).toMatch(/ 97\.0 % 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
     expect(second).toMatchInlineSnapshot(
-      `"kill minority n2 n5 from 33.12 s to the end no probe answered within 2 s not proved: the run ended before it was healed not proved: 85.0 % 702 of 826 ok 98 of 220 writes done, never again"`,
+      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0 % 702 of 826 ok 98 of 220 writes succeeded, none after healing"`,
     );
   });
 

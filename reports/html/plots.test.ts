@@ -17,9 +17,9 @@ test('each plot has a title and a caption, and the menu lists every incident and
   const root = section(violated());
   expect(texts(root, 'figcaption')).toMatchInlineSnapshot(`
     [
-      "Latency Half of the reads took 5.13 ms or less, half of the writes 7.10 ms, half of the cas operations 50.0 ms; 2 operations got no answer.",
-      "Latency quantiles of successful operations 99 % of the successful operations took 7.78 ms or less without faults, and 297 ms or less during them.",
-      "Operations per second, and the share that was served 0 % of the writes succeeded while nodes were paused. Clients waited up to 14.5 s without any success, from 38.62 s on.",
+      "Latency Median latency: 5.13 ms for reads, 7.10 ms for writes, 50.0 ms for cas operations. 2 operations were indeterminate.",
+      "Latency quantiles of successful operations p99 latency: 7.78 ms without faults, 297 ms during faults.",
+      "Throughput and availability 0 % of writes succeeded while nodes were paused. The longest stall lasted 14.5 s, starting at 38.62 s.",
     ]
   `);
   expect(texts(root, 'option')).toEqual([
@@ -35,7 +35,7 @@ test('each plot has a title and a caption, and the menu lists every incident and
 test('the outline has the incidents, the end time and the counts of all completed operations', () => {
   const [data] = elements(section(violated())).filter(({ attributes }) => attributes.has('data-outline'));
   const outline = JSON.parse(data!.text) as Outline;
-  expect(outline).toMatchObject({ end: 53.171, promisesFreshReads: true, total: 25 });
+  expect(outline).toMatchObject({ end: 53.171, claimsLinearizability: true, total: 25 });
   expect(outline.incidents[1]).toEqual({ from: 33.1043, to: 38.6244, name: 'key 23' });
   expect(outline.summary?.completed.flat(2).reduce((sum, count) => sum + count)).toBe(24);
 });

@@ -67,7 +67,7 @@ function claimList(run: RunReport): Content {
     ${
       others.length > 0 &&
       html`<li class="claim ok">
-        ${mark('ok')}<span>Strongest satisfied: <b>${others.join(', ')}</b></span>
+        ${mark('ok')}<span>Strongest model that holds: <b>${others.join(', ')}</b></span>
       </li>`
     }
   </ul>`;
@@ -85,7 +85,7 @@ function claimItem(model: ModelReport, run: RunReport): Markup {
 function claimStatus(model: ModelReport, run: RunReport): readonly [Tone, string] {
   const { judged, valid } = model;
   const claim = `${standingOf(model, run)}, `;
-  if (valid === true) return ['ok', `${claim}satisfied`];
+  if (valid === true) return ['ok', `${claim}holds`];
   if (valid === 'unknown') return ['open', `${claim}unknown`];
   return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `${claim}violated`];
 }

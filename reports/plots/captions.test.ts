@@ -18,21 +18,19 @@ const nothing = plotted([read(1, 1, 2, 'fail')]);
 
 test('latency: the median per operation type, and the number of indeterminate operations', () => {
   expect(latencyCaption(plotted(operations))).toMatchInlineSnapshot(
-    `"Half of the reads took 4.00 ms or less, half of the writes 10.0 ms; 1 operation got no answer."`,
+    `"Median latency: 4.00 ms for reads, 10.0 ms for writes. 1 operation was indeterminate."`,
   );
   expect(latencyCaption(nothing)).toBe('No operation succeeded.');
 });
 
 test('quantiles: compares periods with and without faults', () => {
   expect(quantilesCaption(plotted(operations, { faults }))).toMatchInlineSnapshot(
-    `"99 % of the successful operations took 10.0 ms or less without faults, and 900 ms or less during them."`,
+    `"p99 latency: 10.0 ms without faults, 900 ms during faults."`,
   );
-  expect(quantilesCaption(plotted(operations))).toMatchInlineSnapshot(
-    `"99 % of the successful operations took 900 ms or less."`,
-  );
+  expect(quantilesCaption(plotted(operations))).toMatchInlineSnapshot(`"p99 latency: 900 ms."`);
   expect(
     quantilesCaption(plotted(operations, { faults: [{ ...faults[0]!, from: 0, to: null }] })),
-  ).toMatchInlineSnapshot(`"99 % of the successful operations took 900 ms or less, all of them during faults."`);
+  ).toMatchInlineSnapshot(`"p99 latency: 900 ms. All successful operations ran during faults."`);
   expect(quantilesCaption(nothing)).toBe('No operation succeeded.');
 });
 
@@ -42,19 +40,19 @@ test('rate: the worst kind of fault for writes, and the longest stall', () => {
   expect(
     rateCaption(run, [withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
   ).toMatchInlineSnapshot(
-    `"31.0 % of the writes succeeded during partitions. Clients waited up to 3.10 s without any success, from 5.90 s on."`,
+    `"31.0 % of writes succeeded during partitions. The longest stall lasted 3.10 s, starting at 5.90 s."`,
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
   expect(rateCaption(run, [{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);
   expect(rateCaption(run, [withWrites(0, 3)])).toMatchInlineSnapshot(
-    `"Clients waited up to 3.10 s without any success, from 5.90 s on."`,
+    `"The longest stall lasted 3.10 s, starting at 5.90 s."`,
   );
   const quiet = [read(1, 1, 1.1), read(1, 5, 5.6), read(1, 8, 8.1)];
   expect(rateCaption(plotted(quiet), [])).toMatchInlineSnapshot(
-    `"Clients waited up to 600 ms without any success, from 5.00 s on."`,
+    `"The longest stall lasted 600 ms, starting at 5.00 s."`,
   );
   expect(rateCaption(plotted([read(1, 1, 1.1)]), [])).toMatchInlineSnapshot(
-    `"Successes were never more than 100 ms apart."`,
+    `"Clients never waited more than 100 ms for the next success."`,
   );
   expect(rateCaption(nothing, [])).toBe('No operation succeeded.');
 });
@@ -71,6 +69,6 @@ test('reads each operation only a few times, even if clients are idle between op
     [],
   );
 
-  expect(sentence).toMatchInlineSnapshot(`"Successes were never more than 1.00 ms apart."`);
+  expect(sentence).toMatchInlineSnapshot(`"Clients never waited more than 1.00 ms for the next success."`);
   expect(reads).toBeLessThan(5 * length);
 });

@@ -42,10 +42,10 @@ export function latencyPlot(run: PlottedRun, view: View): Plot {
 
 const [impossible, stale] = ['impossible', 'stale'] as const;
 
-function seriesName({ operations, claimsLinearizability: promisesFreshReads }: PlottedRun, index: number): string {
+function seriesName({ operations, claimsLinearizability }: PlottedRun, index: number): string {
   const marked = operations.marked[index] as number;
   if ((marked & flags.impossible) !== 0) return impossible;
-  if ((marked & flags.stale) !== 0) return promisesFreshReads ? impossible : stale;
+  if ((marked & flags.stale) !== 0) return claimsLinearizability ? impossible : stale;
   return `${operations.f.index[index]} ${operations.type[index]}`;
 }
 
@@ -84,10 +84,7 @@ function seriesStyles({ operations }: PlottedRun, look: Appearance): ReadonlyMap
   return styles;
 }
 
-function buildLegend(
-  { operations, claimsLinearizability: promisesFreshReads }: PlottedRun,
-  look: Appearance,
-): readonly LegendEntry[] {
+function buildLegend({ operations, claimsLinearizability }: PlottedRun, look: Appearance): readonly LegendEntry[] {
   const { f, type, marked } = operations;
   const has = (flag: number): boolean => marked.some((flagged) => (flagged & flag) !== 0);
   const [grey, bad] = [colour(look, 'ink-2'), colour(look, 'bad')];
@@ -99,10 +96,10 @@ function buildLegend(
     ...outcomes
       .filter((outcome, index) => outcome !== 'ok' && type.includes(index))
       .map((outcome) => ({ text: outcomeNames[outcome], pointStyle: outcomeShapes[outcome], stroke: grey })),
-    ...(has(flags.impossible) || (promisesFreshReads && has(flags.stale))
+    ...(has(flags.impossible) || (claimsLinearizability && has(flags.stale))
       ? [{ text: 'impossible', ...triangleDown, stroke: bad, fill: bad }]
       : []),
-    ...(!promisesFreshReads && has(flags.stale)
+    ...(!claimsLinearizability && has(flags.stale)
       ? [{ text: 'stale', ...triangleDown, stroke: colour(look, 'ink') }]
       : []),
   ];

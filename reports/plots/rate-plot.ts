@@ -71,10 +71,10 @@ const availabilityAxis = ({ name }: PlottedFunction, look: Appearance): ScaleOpt
   ticks: { ...tickStyle(look), callback: () => clip(name, 10) },
 });
 
-function rates({ edges, completed: ended }: Rates, one: PlottedFunction, look: Appearance): Contents['datasets'] {
+function rates({ edges, completed }: Rates, one: PlottedFunction, look: Appearance): Contents['datasets'] {
   const lengths = edges.slice(1).map((to, bucket) => to - (edges[bucket] as number));
   return outcomes.flatMap((outcome, type) => {
-    const counts = ended[one.index]?.[type] ?? [];
+    const counts = completed[one.index]?.[type] ?? [];
     if (counts.every((count) => count === 0)) return [];
     // Failures are rare, so leave a gap instead of drawing a line at 0.
     const isGap = (count: number): boolean => outcome !== 'ok' && count === 0;
@@ -93,13 +93,13 @@ function rates({ edges, completed: ended }: Rates, one: PlottedFunction, look: A
 
 /** Returns two areas: the availability, and behind it a lighter area wherever there were operations. */
 function availabilityAreas(
-  { edges, availability: served }: Rates,
+  { edges, availability }: Rates,
   one: PlottedFunction,
   look: Appearance,
 ): Contents['datasets'] {
-  const own = served[one.index] ?? [];
+  const own = availability[one.index] ?? [];
   const area = (values: readonly (number | null)[], alpha: number): Contents['datasets'][number] => ({
-    label: `${one.name} served`,
+    label: `${one.name} availability`,
     yAxisID: availabilityAxisId(one),
     data: steps(edges, values),
     pointRadius: 0,
@@ -111,12 +111,10 @@ function availabilityAreas(
   return [area(own, 0.7), area(active, 0.15)];
 }
 
-function buildLegend(
-  { completed: ended }: Rates,
-  all: readonly PlottedFunction[],
-  look: Appearance,
-): readonly LegendEntry[] {
-  const shown = outcomes.filter((_, type) => ended.some((ofFunction) => ofFunction[type]?.some((count) => count > 0)));
+function buildLegend({ completed }: Rates, all: readonly PlottedFunction[], look: Appearance): readonly LegendEntry[] {
+  const shown = outcomes.filter((_, type) =>
+    completed.some((ofFunction) => ofFunction[type]?.some((count) => count > 0)),
+  );
   const ofOutcomes = shown.length < 2 ? [] : shown;
   return [
     ...all.map(({ name, colour: own }): LegendEntry => ({ text: name, pointStyle: 'line', stroke: colour(look, own) })),

@@ -60,7 +60,7 @@ test('a machine that cannot draw prints a message and writes nothing', async () 
   expect(written.size).toBe(0);
   expect(printed).toMatchInlineSnapshot(`
     [
-      "No plots were drawn as PNG files, because this machine cannot do it: Cannot find native binding.",
+      "Skipped the PNG plots, because the drawing library failed to load: Cannot find native binding.",
     ]
   `);
 });

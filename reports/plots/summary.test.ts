@@ -13,11 +13,11 @@ const reads = (): ReturnType<typeof read>[] =>
     .map((at) => read(1, at, at === 3 ? 4.999 : at + 0.01));
 
 test('operations are counted at completion, and availability is 0 while clients only wait', () => {
-  const { edges, completed: ended, availability: served } = ratesIn(plotted(reads()), whole);
+  const { edges, completed, availability } = ratesIn(plotted(reads()), whole);
   expect(edges).toEqual(seconds);
-  expect(ended).toEqual([[[25, 25, 25, 0, 1, 25, 25, 25, 25, 25], Array(10).fill(0), Array(10).fill(0)]]);
+  expect(completed).toEqual([[[25, 25, 25, 0, 1, 25, 25, 25, 25, 25], Array(10).fill(0), Array(10).fill(0)]]);
   // The slow read completed in the last tenth of the fifth second.
-  expect(served).toEqual([[1, 1, 1, 0, 0.1, 1, 1, 1, 1, 1]]);
+  expect(availability).toEqual([[1, 1, 1, 0, 0.1, 1, 1, 1, 1, 1]]);
 });
 
 test('latencies are bucketed by invocation time and cover only successful operations', () => {
@@ -39,10 +39,10 @@ test('an incomplete operation waits until the end of the run, and failures count
     write(2, 0.95, null, 'info'),
     ...Array.from({ length: 9 }, (_, at) => write(3, at + 1.02, at + 1.04, 'fail')),
   ];
-  const { completed: ended, availability: served } = ratesIn(plotted([...reads(), ...writes]), whole);
+  const { completed, availability } = ratesIn(plotted([...reads(), ...writes]), whole);
   const none = Array(10).fill(0);
-  expect(ended[1]).toEqual([none, [0, 1, 1, 1, 1, 1, 1, 1, 1, 1], none]);
-  expect(served[1]).toEqual([null, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+  expect(completed[1]).toEqual([none, [0, 1, 1, 1, 1, 1, 1, 1, 1, 1], none]);
+  expect(availability[1]).toEqual([null, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 });
 
 test('a run with only some of its operations uses the precomputed summary', () => {

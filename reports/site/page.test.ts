@@ -46,7 +46,7 @@ test('after three matrices, the second with a planted bug, the page shows what f
   expect(headline(root)).toBe('Everything passes: raft × partition has recovered.');
   expect(texts(root, 'ul', 'notable')).toMatchInlineSnapshot(`
     [
-      "raft × partition linearizability holds recovered Before, on 2 Jan 2027, 02:00 UTC: linearizability violated. Process 0 read 6 from key k2. (first of 4 failures)",
+      "raft × partition linearizability holds recovered Last failure on 2 Jan 2027, 02:00 UTC: linearizability violated. Process 0 read 6 from key k2. (first of 4 failures)",
     ]
   `);
   const [third, second, first] = byClass(root, 'table', 'grid');
@@ -63,7 +63,7 @@ test('rerunning one seed of a cell adds no plan, and one passing seed does not c
   const many = { seeds: { first: 1, count: 20, failed: 3 } };
   const fails = { ...cells[1], exitCode: 1 } as const;
   const before = recordOf(1, [{ ...fails, ...many }, ...cells.slice(2)], 'matrix');
-  expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot();
+  expect(headline(read([before, recordOf(2, [fails])]))).toMatchInlineSnapshot(`"raft × kill still fails."`);
   expect(headline(read([before, recordOf(2, [cells[1] ?? {}])]))).toBe('raft × kill fails.');
   const fixed = recordOf(3, [{ ...cells[1], ...many }, ...cells.slice(2)], 'matrix');
   expect(headline(read([before, recordOf(2, [fails]), fixed]))).toBe('Everything passes: raft × kill has recovered.');
@@ -98,7 +98,7 @@ test('new failures come first, then ongoing failures, recoveries and drifts', ()
   ]);
   expect(texts(root, 'small', 'worse')).toEqual(['▼ usually 95.0/s']);
   expect(headline(read([...steady, recordOf(10, [slow])]))).toMatchInlineSnapshot(
-    `"Everything passes, but 1 plan did worse than usual."`,
+    `"Everything passes, but 1 plan performed worse than usual."`,
   );
 });
 
@@ -168,7 +168,7 @@ test('a matrix in progress does not look interrupted', () => {
   expect(textOf(root)).toContain('3 of 4 cells passed so far, in');
   expect(texts(root, 'details', 'skipped')).toMatchInlineSnapshot(`
     [
-      "1 cell still to run The matrix had not ended when this page was written. If it was killed, continue it: craq × kill",
+      "1 cell still to run The matrix was still running when this page was written. If it was killed, resume it: craq × kill",
     ]
   `);
 });
@@ -185,12 +185,12 @@ test('a matrix that was interrupted during its first cell is listed', () => {
 });
 
 test('an empty results folder has a page', () => {
-  expect(headline(read([]))).toMatchInlineSnapshot(`"No run has ended yet."`);
+  expect(headline(read([]))).toMatchInlineSnapshot(`"No runs have finished yet."`);
 });
 
 test('notes when older results are omitted', () => {
   const records = [1, 2, 3].map((day) => recordOf(day, [{ startedAt: night(day) }]));
-  const isCut = (root: StrictElement): boolean => textOf(root).includes('Older results are not shown');
-  expect([isCut(read(records)), isCut(read(records, true, 2))]).toEqual([false, true]);
+  const isTruncated = (root: StrictElement): boolean => textOf(root).includes('Older results are not shown');
+  expect([isTruncated(read(records)), isTruncated(read(records, true, 2))]).toEqual([false, true]);
   expect(byClass(read(records, true, 2), 'section', 'day')).toHaveLength(2);
 });

@@ -14,7 +14,7 @@ import { filterBar, filterAttributes } from './filter.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
 
 export function results(listing: Listing): Markup {
-  const { commands, isTruncated: isCut } = listing;
+  const { commands, isTruncated } = listing;
   const days = groupBy(commands, ({ record }) => datePart(record.startedAt));
   return html`<section id="results" aria-labelledby="results-title">
     <div class="section-head">
@@ -28,7 +28,7 @@ export function results(listing: Listing): Markup {
           ${groupByKind(of).map((group) => (isMatrix(group[0]?.record) ? group.map(matrix) : runsTable(group)))}
         </section>`,
     )}
-    ${isCut && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
+    ${isTruncated && html`<p class="sub">Older results are not shown. Use <code>harness runs</code> to list them all.</p>`}
   </section>`;
 }
 

@@ -14,16 +14,16 @@ const harness = fileURLToPath(new URL('../../bin/harness', import.meta.url));
 
 /** The arguments of each run, and its exit code. */
 const runs = {
-  valid: { words: '--system raft --nemesis partition,kill,pause --seed 1', code: 0 },
-  violated: { words: '--system raft --bug stale-read --nemesis partition --seed 3', code: 1 },
-  lost: { words: '--system raft --bug no-fsync --nemesis kill --seed 1', code: 1 },
+  valid: { args: '--system raft --nemesis partition,kill,pause --seed 1', code: 0 },
+  violated: { args: '--system raft --bug stale-read --nemesis partition --seed 3', code: 1 },
+  lost: { args: '--system raft --bug no-fsync --nemesis kill --seed 1', code: 1 },
   transactions: {
-    words: '--system two-phase-commit --bug read-ignores-lock --workload txn-bank --nemesis partition,packets --seed 1',
+    args: '--system two-phase-commit --bug read-ignores-lock --workload txn-bank --nemesis partition,packets --seed 1',
     code: 1,
   },
-  crashed: { words: '--system raft --bug truncate-committed --nemesis packets,kill --seed 1', code: 1 },
-  inconclusive: { words: '--system raft --nemesis partition --time-limit 5 --rate 0.2 --seed 1', code: 2 },
-  long: { words: '--system craq --nemesis partition,kill --time-limit 600 --seed 1', code: 0 },
+  crashed: { args: '--system raft --bug truncate-committed --nemesis packets,kill --seed 1', code: 1 },
+  inconclusive: { args: '--system raft --nemesis partition --time-limit 5 --rate 0.2 --seed 1', code: 2 },
+  long: { args: '--system craq --nemesis partition,kill --time-limit 600 --seed 1', code: 0 },
 };
 
 const [folder, ...names] = process.argv.slice(2);
@@ -38,9 +38,9 @@ const browser = await chromium.launchPersistentContext(join(work, 'profile'), {
 try {
   for (const [name, run] of Object.entries(runs)) {
     if (names.length === 0) {
-      const report = reportOf(name, run);
+      const report = runHarness(name, run);
       for (const theme of ['light', 'dark']) await takePage(report, join(folder, `${name}-${theme}.png`), theme);
-    } else if (names.includes(name)) await takeParts(reportOf(name, run), join(folder, name));
+    } else if (names.includes(name)) await takeParts(runHarness(name, run), join(folder, name));
   }
 } finally {
   await browser.close();
@@ -57,18 +57,18 @@ function findBrowser() {
 /**
  * Runs harness, and returns the folder of the run.
  * @param {string} name
- * @param {{ words: string, code: number }} run
+ * @param {{ args: string, code: number }} run
  */
-function reportOf(name, { words, code }) {
+function runHarness(name, { args, code }) {
   const store = join(work, name);
-  let ended = 0;
+  let exitCode = 0;
   try {
-    const line = [harness, 'test', '--env', 'sim', ...words.split(' '), '--store', store];
+    const line = [harness, 'test', '--env', 'sim', ...args.split(' '), '--store', store];
     execFileSync(process.execPath, line, { stdio: 'ignore' });
   } catch (error) {
-    ended = error instanceof Error && 'status' in error ? Number(error.status) : -1;
+    exitCode = error instanceof Error && 'status' in error ? Number(error.status) : -1;
   }
-  if (ended !== code) throw new Error(`The run "${name}" exited with ${ended} instead of ${code}: ${words}`);
+  if (exitCode !== code) throw new Error(`The run "${name}" exited with ${exitCode} instead of ${code}: ${args}`);
   return realpathSync(join(store, 'latest'));
 }
 

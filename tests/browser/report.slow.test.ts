@@ -25,29 +25,29 @@ describe.skipIf(executable === null)('the page of a run, opened from disk', () =
   });
 
   test.each(names)('%s: makes no requests and logs no errors', async (name) => {
-    const { page, errors: complaints, requests } = await open(name);
+    const { page, errors, requests } = await open(name);
     await page.locator('body').click({ position: { x: 5, y: 5 } });
-    expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
+    expect({ errors, requests }).toEqual({ errors: [], requests: [] });
     await page.close();
   });
 
   test('hostile values do not execute on load, focus or click', async () => {
-    const { page, errors: complaints } = await open('hostile');
+    const { page, errors } = await open('hostile');
     for (const element of await page.locator('[tabindex="0"], button, a').all()) await element.focus();
     for (const summary of await page.locator('summary:visible').all()) await summary.click();
     expect(await page.evaluate('globalThis.hostile')).toBeUndefined();
     expect(await page.locator('img, iframe, object, [onerror], [onload], [onfocus]').count()).toBe(0);
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
     await page.close();
   });
 
   test('the security policy blocks scripts and requests even if a value is injected as HTML', async () => {
-    const { page, errors: complaints } = await open('valid');
+    const { page, errors } = await open('valid');
     await page.evaluate(
       `document.body.insertAdjacentHTML('beforeend', '<img src="http://127.0.0.1:9/x" onerror="globalThis.hostile=1"><b id="last"></b>')`,
     );
-    await expect.poll(() => complaints.length).toBeGreaterThan(0);
-    expect(complaints.join('\n')).toContain('Content Security Policy');
+    await expect.poll(() => errors.length).toBeGreaterThan(0);
+    expect(errors.join('\n')).toContain('Content Security Policy');
     expect(await page.evaluate('globalThis.hostile')).toBeUndefined();
     await page.close();
   });

@@ -69,10 +69,10 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
   });
 
   test('links from a recovered plan to its last failure, without a server', async () => {
-    const { page, errors: complaints, requests } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
+    const { page, errors, requests } = await browser.visit(pathToFileURL(join(store, 'index.html')).href);
     await page.getByRole('list', { name: 'Needs attention' }).getByRole('link', { name: 'Last failure' }).click();
     await expect.poll(() => page.title()).toMatch(/^Invalid · raft/);
-    expect({ complaints, requests }).toEqual({ complaints: [], requests: [] });
+    expect({ errors, requests }).toEqual({ errors: [], requests: [] });
     await page.close();
   });
 
@@ -110,9 +110,7 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
     let running: Running = { tests: [raft], resultsAt: 1 };
     const server = storeServer({ store, page: () => content(true), running: () => running }).listen(0, '127.0.0.1');
     await once(server, 'listening');
-    const { page, errors: complaints } = await browser.visit(
-      `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    );
+    const { page, errors } = await browser.visit(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
     const tests = page.getByRole('region', { name: 'Running now' }).getByRole('article');
     await expect
       .poll(() => tests.allInnerTexts())
@@ -129,7 +127,7 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
     expect(await tests.count()).toBe(0);
     await page.getByRole('link', { name: 'Last failure' }).click();
     await expect.poll(() => page.title()).toMatch(/^Invalid · raft/);
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
     await page.close();
     server.closeAllConnections();
     server.close();

@@ -75,7 +75,7 @@ test('the null of an empty read and the current value of a failed cas count as v
     { process: 5, f: 'cas', key: '1', input: [3, 4], output: { swapped: false, current: 7 }, from: 3, to: 4 },
   ]);
   const of = { ...counterexample, operations, impossible: operations[0]!.id };
-  expect(tokens('Process 4 read null from key 1, after process 5 was refused a cas from 3 and told 7.', of)).toEqual([
+  expect(tokens('Process 4 read null from key 1, after process 5 tried a cas from 3 and found 7.', of)).toEqual([
     'null@4',
     '3@5',
     '7@5',

@@ -13,21 +13,29 @@ const texts = (root: StrictElement, name: string): readonly string[] => named(ro
 describe('an incident', () => {
   test('has a title with its kind, nodes, time and number of keys', () => {
     const titles = [violated, transactions, diverged, crashed, stuck].map((make) => texts(section(make()), 'h3')[0]);
-    expect(titles).toMatchInlineSnapshot();
+    expect(titles).toMatchInlineSnapshot(`
+      [
+        "Linearizable violation on n1 at 18.94 s (20 keys)",
+        "Strict-serializable violation on n2 at 38.50 s (3 keys)",
+        "Eventual violation on n1, n2 at 61.20 s (key k5)",
+        "Crash on n5 at 38.50 s",
+        "No progress on 5 nodes at 69.50 s",
+      ]
+    `);
   });
 
   test('lists the ordering constraints and explains why no order is legal', () => {
     const [first] = named(section(violated()), 'article');
     expect(texts(first!, 'li')).toMatchInlineSnapshot(`
       [
-        "Process 1 finished write 41 before process 3 began write 42.",
-        "Process 3 finished write 42 before process 7 began read 41.",
+        "Process 1 finished write 41 before process 3 started write 42.",
+        "Process 3 finished write 42 before process 7 started read 41.",
         "Only process 1 ever wrote 41.",
         "1 · process 1 write 41 state 41",
         "2 · process 3 write 42 state 42",
-        "✗ process 7 read 41 the state is 42",
-        "The read of 41 came before write 42 Write 42 had finished 431 ms before the read began.",
-        "Write 41 came after write 42 Write 41 had finished 254 ms before write 42 began.",
+        "✗ process 7 read 41 state 42",
+        "The read of 41 came before write 42 Write 42 had finished 431 ms before the read started.",
+        "Write 41 came after write 42 Write 41 had finished 254 ms before write 42 started.",
         "Write 42 never took effect It was acknowledged, and eight reads had returned 42.",
         "Another write put 41 back Values are unique: only process 1 ever wrote 41.",
       ]
@@ -60,7 +68,7 @@ describe('an incident', () => {
       [
         "key 17 · 3 operations",
         "key 23 · 4 operations",
-        "and 19 more keys like them",
+        "and 19 more keys",
       ]
     `);
     const cases = elements(root).filter(({ attributes }) => attributes.has('data-case'));
@@ -83,7 +91,7 @@ describe('the log', () => {
   });
 
   test('counts the omitted lines', () => {
-    expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 earlier lines in the files of the nodes"`);
+    expect(texts(section(stuck()), 'tr')[1]).toMatchInlineSnapshot(`"1,204 earlier lines in the log files"`);
   });
 });
 
@@ -99,7 +107,7 @@ test('anomalies that the claim allows are not called violations, and an older re
   const root = section(weakerClaim());
   expect(texts(root, 'h2')).toMatchInlineSnapshot(`
     [
-      "What was not promised",
+      "Allowed anomalies",
     ]
   `);
   expect(textOf(root)).toContain('Run harness analyze on the folder of this run to add the node logs and roles.');

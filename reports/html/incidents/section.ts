@@ -2,11 +2,12 @@
  * The incidents section. Each incident has a drawing, the node logs and a counterexample. Only the first is expanded.
  */
 import type { HistoryEvent, Value } from 'knossos-ts';
-import { pluralize } from '../../../src/core/format.ts';
+import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
+import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
 import { incidentsOf } from '../../incidents.ts';
-import { clip, modelTitle, moment, shown, shownKey } from '../../wording.ts';
+import { clip, moment, shown, shownKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
@@ -55,7 +56,7 @@ function formatTitle({ window, nodes, keys, keyCount, models, evidence }: Incide
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
   const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
   const kinds = { crash: 'Crash', progress: 'No progress', replicas: 'Divergence', key: 'Violation', cycle: 'Cycle' };
-  const kind = models[0] === undefined ? kinds[evidence.kind] : `${modelTitle(models[0])} violation`;
+  const kind = models[0] === undefined ? kinds[evidence.kind] : `${capitalize(modelNoun(models[0]))} violation`;
   return `${kind}${where && ` on ${where}`} at ${moment(window.to, 2)}${what && ` (${what})`}`;
 }
 

@@ -103,7 +103,7 @@ export function testPagesOf(system: keyof typeof systems): void {
       const sides = impossible === null ? [false, true] : await violatedAround(events, impossible, broken);
       expect(sides).toEqual([false, true]);
 
-      const { page, errors: complaints } = await browser.visit(url);
+      const { page, errors } = await browser.visit(url);
       for (const [width, height] of screens) {
         await page.setViewportSize({ width, height });
         const shown = await page.locator('[data-marked]').first().getAttribute('data-operation');
@@ -125,7 +125,7 @@ export function testPagesOf(system: keyof typeof systems): void {
           });
         }
       }
-      expect(complaints).toEqual([]);
+      expect(errors).toEqual([]);
       await page.close();
     });
   });

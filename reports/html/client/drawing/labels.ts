@@ -106,7 +106,7 @@ export class Labels {
     return true;
   }
 
-  /** Truncates a text to `room` with an ellipsis. Returns '' if too little would remain. */
+  /** Truncates a text to `maxWidth` with an ellipsis. Returns '' if too little would remain. */
   #truncate(text: string, style: TextStyle, maxWidth: number): string {
     const whole = this.#measure(text, style) || 1;
     const start = (length: number): string =>

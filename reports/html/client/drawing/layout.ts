@@ -58,9 +58,9 @@ const faultRow = 17;
 export function layOut(scene: Scene, width: number, measure: Measure): Picture {
   const narrow = width < narrowBelow;
   const occupied = new Occupied();
-  const texts = new Labels(occupied, measure);
+  const labels = new Labels(occupied, measure);
   const edge = narrow ? 10 : 28;
-  const names = scene.lanes.map(({ name, subtitle: more }) => Math.max(measure(name, 'name'), measure(more, 'more')));
+  const names = scene.lanes.map(({ name, subtitle }) => Math.max(measure(name, 'name'), measure(subtitle, 'more')));
   const left = Math.min(width * 0.34, edge + Math.max(0, ...names) + (narrow ? 8 : 24));
   const right = width - (narrow ? 6 : 16);
   const items = scene.lanes.flatMap((lane) => lane.items);
@@ -78,7 +78,7 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
     const length = Math.min(maxWidth, measure(caption, 'fault'));
     const x = Math.max(edge / 2, Math.min(band.left + 6, width - 4 - length));
     let row = 0;
-    while (row < faults.length && !texts.place(caption, 'fault', colour, [{ x, y: 15 + row * faultRow, maxWidth }]))
+    while (row < faults.length && !labels.place(caption, 'fault', colour, [{ x, y: 15 + row * faultRow, maxWidth }]))
       row++;
     rows = Math.max(rows, row + 1);
   }
@@ -91,19 +91,19 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
   for (const { lane, barTop, barHeight } of lanes) {
     const middle = barTop + barHeight / 2;
     const maxWidth = left - edge;
-    texts.place(lane.name, 'name', lane.offending ? 'offending' : '', [
+    labels.place(lane.name, 'name', lane.offending ? 'offending' : '', [
       { x: edge, y: middle + (lane.subtitle === '' ? 4.5 : -2), maxWidth },
     ]);
-    texts.place(lane.subtitle, 'more', '', [{ x: edge, y: middle + 14, maxWidth }]);
+    labels.place(lane.subtitle, 'more', '', [{ x: edge, y: middle + 14, maxWidth }]);
   }
   const plot = { left, right: width - 4 };
   for (const bar of bars.toSorted((one, other) => importance(one.item) - importance(other.item))) {
-    placeLabel(bar, texts, plot);
+    placeLabel(bar, labels, plot);
   }
   const last = lanes.at(-1);
   const bottom = last === undefined ? 20 : last.top + last.height + 2;
-  const arrows = routeArrows(scene.arrows, bars, lanes, occupied, texts);
-  const ticks = placeTicks(scene, items, axis, texts, bottom, width);
+  const arrows = routeArrows(scene.arrows, bars, lanes, occupied, labels);
+  const ticks = placeTicks(scene, items, axis, labels, bottom, width);
   return {
     width,
     height: bottom + 24,
@@ -114,7 +114,7 @@ export function layOut(scene: Scene, width: number, measure: Measure): Picture {
     bars,
     arrows,
     ticks,
-    texts: texts.placed,
+    texts: labels.placed,
     faults: faults.map((band) => ({ ...band, lanes: lanes.filter(({ lane }) => isHit(lane, band.fault)) })),
     breaks: axis.breaks,
   };
@@ -166,7 +166,7 @@ function placeLanes(lanes: readonly Lane[], from: number): readonly PlacedLane[]
  * or the edge.
  */
 function placeBars({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end: number): readonly PlacedBar[] {
-  const place = { top: barTop, height: barHeight };
+  const row = { top: barTop, height: barHeight };
   const roles = lane.items.filter((item) => !isSolid(item));
   const solid = lane.items.filter(isSolid).toSorted((one, other) => one.from - other.from);
   let limit = end;
@@ -174,29 +174,29 @@ function placeBars({ lane, barTop, barHeight }: PlacedLane, axis: TimeAxis, end:
     const left = Math.min(axis.x(item.from), limit - minBarWidth);
     const right = Math.min(limit, Math.max(axis.x(item.to), left + minBarWidth));
     limit = left - 2;
-    return { item, left, right, ...place };
+    return { item, left, right, ...row };
   });
   return [
-    ...roles.map((item) => ({ item, left: axis.x(item.from), right: axis.x(item.to), ...place })),
+    ...roles.map((item) => ({ item, left: axis.x(item.from), right: axis.x(item.to), ...row })),
     ...bars.toReversed(),
   ];
 }
 
 function placeLabel(
   { item, left, right, top, height }: PlacedBar,
-  texts: Labels,
+  labels: Labels,
   plot: { readonly left: number; readonly right: number },
 ): void {
   const y = top + height / 2 + 4;
   if (!isSolid(item)) {
     const from = Math.max(left, plot.left);
-    texts.place(item.label, 'role', item.look, [{ x: from + 6, y, maxWidth: right - from - 10 }]);
+    labels.place(item.label, 'role', item.look, [{ x: from + 6, y, maxWidth: right - from - 10 }]);
     return;
   }
   const offending = item.look === 'impossible';
   const colour = offending ? 'offending' : '';
   const above = (text: string) => ({
-    x: Math.max(plot.left, Math.min(left, plot.right - texts.width(text, 'value'))),
+    x: Math.max(plot.left, Math.min(left, plot.right - labels.width(text, 'value'))),
     y: top - 5,
     maxWidth: plot.right - plot.left,
   });
@@ -207,15 +207,15 @@ function placeLabel(
   ];
   const crossed = offending || item.look === 'also';
   const inside = right - left - (crossed ? 34 : 16);
-  if (texts.width(item.label, 'value') <= inside) {
+  if (labels.width(item.label, 'value') <= inside) {
     const isLight = item.open || item.look === 'also';
-    texts.put(item.label, 'value', isLight ? 'inside light' : 'inside', left + (crossed ? 26 : 8), y);
+    labels.put(item.label, 'value', isLight ? 'inside light' : 'inside', left + (crossed ? 26 : 8), y);
     return;
   }
   const full = `${item.label} ${item.verdict}`.trimEnd();
-  if (texts.width(full, 'value') > (plot.right - plot.left) / 2)
-    texts.place(item.label, 'value', colour, spots(item.label));
-  else texts.place(full, 'value', colour, spots(full));
+  if (labels.width(full, 'value') > (plot.right - plot.left) / 2)
+    labels.place(item.label, 'value', colour, spots(item.label));
+  else labels.place(full, 'value', colour, spots(full));
 }
 
 /** Labels the most important instants below the axis, as far as space allows. */
@@ -223,7 +223,7 @@ function placeTicks(
   { faults }: Scene,
   items: readonly Item[],
   axis: TimeAxis,
-  texts: Labels,
+  labels: Labels,
   bottom: number,
   width: number,
 ): readonly number[] {
@@ -234,10 +234,10 @@ function placeTicks(
   const candidates = [...new Set([...offending, ...ofFaults, ...itemStarts])].filter((at) => at !== first);
   return candidates.flatMap((seconds) => {
     const text = `${seconds.toFixed(3)} s`;
-    const length = texts.width(text, 'tick');
+    const length = labels.width(text, 'tick');
     const at = axis.x(seconds);
     const x = Math.max(2, Math.min(at - length / 2, width - length - 2));
-    return texts.placeWhole(text, 'tick', '', [{ x, y: bottom + 17, maxWidth: length }]) ? [at] : [];
+    return labels.placeWhole(text, 'tick', '', [{ x, y: bottom + 17, maxWidth: length }]) ? [at] : [];
   });
 }
 
@@ -251,7 +251,7 @@ function routeArrows(
   bars: readonly PlacedBar[],
   lanes: readonly PlacedLane[],
   occupied: Occupied,
-  texts: Labels,
+  labels: Labels,
 ): readonly PlacedArrow[] {
   const ends = new Map<number, number>();
   return arrows.flatMap((arrow) => {
@@ -268,7 +268,7 @@ function routeArrows(
     if (badge !== null) {
       occupied.take(badgeBox(badge, y));
       const left = badge + radius + 4;
-      texts.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, maxWidth: high - left - 2 }]);
+      labels.placeWhole(arrow.gap, 'more', '', [{ x: left, y: y - 5.5, maxWidth: high - left - 2 }]);
     }
     const startY = from.top >= to.top ? from.top : from.top + from.height;
     return [

@@ -44,7 +44,7 @@ export class RowView {
     const name = f.names[f.index[index] as number] as string;
     const nodeName = node.names[node.index[index] as number] as string;
     const role = leadersAt(this.#run.leaders, time).find((leader) => leader.node === nodeName)?.role ?? '';
-    const { mark, label: word } = displayOutcome(operations, index);
+    const { mark, label } = displayOutcome(operations, index);
     const row = this.#row(time, this.#waiting('operation', index, time, next), [
       this.#cell('process', `process ${process[index]}`),
       this.#cell('node', nodeName, this.#part('more', role)),
@@ -55,7 +55,7 @@ export class RowView {
         this.#bar(latency),
         latency === Infinity ? '–' : duration(latency * 1e9),
       ),
-      this.#cell('outcome', this.#icon(mark), this.#part('word', word), this.#part('more', error(index))),
+      this.#cell('outcome', this.#icon(mark), this.#part('word', label), this.#part('more', error(index))),
     ]);
     row.setAttribute('data-outcome', mark);
     row.setAttribute('data-go', String(operations.id[index]));

@@ -29,7 +29,7 @@ describe('the rows', () => {
   test('list all operations and events in time order', () => {
     expect(shown(listed(0, 1, 2, 3, 4, 5))).toMatchInlineSnapshot(`
       [
-        "n1 becomes leader of term 1",
+        "n1 becomes leader in term 1",
         0,
         1,
         "kill n1 starts",
@@ -47,7 +47,7 @@ describe('the rows', () => {
   test('omit events that are relevant to no listed operation', () => {
     expect(shown(listed(1, 4))).toMatchInlineSnapshot(`
       [
-        "n1 becomes leader of term 1",
+        "n1 becomes leader in term 1",
         1,
         "n2 becomes head",
         4,

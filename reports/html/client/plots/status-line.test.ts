@@ -8,10 +8,10 @@ const whole = { from: 0, to: 10 };
 test('the status line reports how many operations the points represent, and whether the page has all operations', () => {
   expect(describeView(plotted(reads), { from: 1, to: 2 }, 200)).toBe('200 operations in view.');
   expect(describeView(plotted(reads), whole, 1234)).toMatchInlineSnapshot(
-    `"2,000 operations in view as 1,234 marks: away from incidents, one stands for all of the same kind on the same spot. Zoom in to see each."`,
+    `"2,000 operations in view, drawn as 1,234 points. Overlapping points are merged, except near incidents. Zoom in to see them all."`,
   );
   expect(describeView(plotted(reads, { total: 812_000 }), whole, 2000)).toMatchInlineSnapshot(
-    `"2,000 operations in view. The page holds 2,000 of 812,000; quantiles and rates are those of all."`,
+    `"2,000 operations in view. This page includes 2,000 of 812,000 operations; quantiles and rates cover all of them."`,
   );
 });
 
