@@ -1,6 +1,6 @@
 /**
- * The one question to ask of a history, in its two forms: is it linearizable for this kind of object (`model`), or which
- * consistency models does it keep (`models`)?
+ * The entry points for checking a history in memory: for linearizability against a data type (`model`), or for
+ * consistency models (`models`).
  */
 import { checkByKey, separableHistory } from './check/check-by-key.ts';
 import { check as checkObject, checkSync as checkObjectSync } from './check/check.ts';
@@ -12,10 +12,11 @@ import type { ModelsOptions } from './consistency/options.ts';
 import type { ModelsAnalysis } from './consistency/verdict.ts';
 
 /**
- * With `model` a verdict for each key; with `models` one for each consistency model, over the whole history, and the
- * strongest that hold.
- * @throws HistoryError when the history is malformed, and Error that names the models when one is not known. Whatever
- * goes wrong later is a verdict `unknown`.
+ * Checks a history. With `model`, it returns a verdict for each key. With `models`, it returns a verdict for each
+ * consistency model over the whole history, and the strongest models that hold. Failures during the check yield the
+ * verdict `unknown`.
+ * @throws HistoryError if the history is malformed.
+ * @throws Error if a model is unknown. The message lists the known models.
  */
 export function check(history: Iterable<HistoryEvent>, options: CheckOptions): Promise<Analysis>;
 export function check(history: Iterable<HistoryEvent>, options: ModelsOptions): Promise<ModelsAnalysis>;
@@ -28,7 +29,7 @@ export function check(
   return long === undefined ? checkObject(history, options) : checkByKey(long, options);
 }
 
-/** The same without promises and threads, for callers that check thousands of small histories. */
+/** Like `check`, but synchronous and without worker threads. Use it to check thousands of small histories. */
 export function checkSync(history: Iterable<HistoryEvent>, options: SyncCheckOptions): Analysis;
 export function checkSync(history: Iterable<HistoryEvent>, options: SyncModelsOptions): ModelsAnalysis;
 export function checkSync(

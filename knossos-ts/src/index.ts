@@ -4,7 +4,7 @@ export { impossibleOperations, type ImpossibleOptions } from './check/impossible
 export { checkCommand, type CheckContext, type CheckFlags, type CheckResult } from './cli/check-command.ts';
 export { UsageError } from './cli/usage-error.ts';
 export { checkFile } from './file/check-file.ts';
-export { checkStream } from './file/check-stream.ts';
+export { checkStream } from './file/check-file.ts';
 export {
   checkModelsFile,
   checkModelsStream,
@@ -32,31 +32,31 @@ export { pairOperations } from './history/pair-operations.ts';
 export { RecordedHistory } from './history/recorded-history.ts';
 export {
   checkDataType,
-  /** @deprecated Called `checkDataType` now. */
+  /** @deprecated Use `checkDataType`. */
   checkDataType as checkModel,
 } from './check/check-data-type.ts';
 export {
   dataTypeNames,
   dataTypes,
   type DataTypeName,
-  /** @deprecated Called `dataTypeNames` now. */
+  /** @deprecated Use `dataTypeNames`. */
   dataTypeNames as modelNames,
-  /** @deprecated Called `dataTypes` now. */
+  /** @deprecated Use `dataTypes`. */
   dataTypes as models,
-  /** @deprecated Called `DataTypeName` now. */
+  /** @deprecated Use `DataTypeName`. */
   type DataTypeName as ModelName,
 } from './data-types/catalogue.ts';
 export {
   Rejection,
   type DataType,
-  /** @deprecated Called `DataType` now. */
+  /** @deprecated Use `DataType`. */
   type DataType as Model,
   type Words,
 } from './data-types/data-type.ts';
-export { analysisJson } from './text/analysis-json.ts';
+export { analysisJson } from './text/analysis-text.ts';
 export { analysisText, type TextOptions } from './text/analysis-text.ts';
 export { readingNotes } from './text/reading-notes.ts';
-export { tieWarning } from './text/tie-warning.ts';
+export { tieWarning } from './text/reading-notes.ts';
 export { modelsText } from './text/models-text.ts';
 export type {
   Anomaly,

@@ -1,10 +1,12 @@
-/** What a check answers. Merged, false wins over unknown, unknown over true. */
+/**
+ * The result types of a check. When verdicts are merged, false takes precedence over unknown, and unknown over true.
+ */
 import type { Operation, Value } from './history/operation.ts';
 import type { Anomaly } from './transactions/anomalies.ts';
 import type { IsolationLevel } from './transactions/isolation/levels.ts';
 
 export type Verdict =
-  /** `witness`: the ids of operations in a legal order, where it was asked for; what is not in it did not happen. */
+  /** `witness`, if requested, lists operation ids in a legal order. Operations that it omits did not take effect. */
   | { readonly valid: true; readonly witness?: readonly number[] }
   | { readonly valid: false; readonly counterexample: Counterexample }
   | { readonly valid: 'unknown'; readonly reason: UnknownReason; readonly detail: string };
@@ -15,66 +17,67 @@ export interface KeyVerdict {
   readonly key: Value;
   readonly operations: number;
   readonly verdict: Verdict;
-  /** What decided it, or was at it when it was given up. Absent: nothing had begun. */
+  /** The engine that decided the key, or was running when the check gave up. Absent if no engine had started. */
   readonly engine?: EngineName;
 }
 
-/** `search` takes every model; the others are for histories with a structure, and fast. */
+/** `search` handles every model. The other engines are faster, but need histories with a particular structure. */
 export type EngineName = 'chain-zone' | 'list-append' | 'search';
 
 export interface Analysis {
   readonly verdict: Verdict;
   /** One per key, in the order of their first invocation. */
   readonly keys: readonly KeyVerdict[];
-  /** For people: `1,204 of 1,210 keys proven; key 17 undecided`. */
+  /** A one-line summary for display, which counts the keys by verdict. */
   readonly summary: string;
-  /** How many events share their time with another. Of these nobody knows the order, unless `ties` says that it counts. */
+  /** The number of events that share a timestamp with another. They count as concurrent unless `ties` is `ordered`. */
   readonly tied: number;
   readonly milliseconds: number;
 }
 
-/** Operations that no legal order explains, few enough to read, verified again before they are handed out. */
+/** A small set of operations that has no legal order, with an explanation. */
 export interface Counterexample {
   readonly key: Value;
-  /** One English sentence: who saw what, and why that cannot be. */
+  /** One English sentence that says which process observed what, and why that is impossible. */
   readonly sentence: string;
-  /** The operations of the story, by invocation. The whole set has no legal order. */
+  /** The operations involved, sorted by invocation. Together they have no legal order. */
   readonly operations: readonly Operation[];
   /**
-   * The first impossible operation; one of `operations`. The history up to its return has no legal order, and has one
-   * without its result. If the time was up before it was found, a later one.
+   * The id of the first impossible operation, which is one of `operations`. The history up to its return has a legal
+   * order only if its result is ignored. If time ran out, this may be a later operation.
    */
   readonly impossible: number;
   /**
-   * The longest legal order found, with the state after each, and then the step that cannot be taken: the impossible
-   * operation. If these operations depend on others that are not shown, the order is part of a longer one.
+   * The longest legal order found, with the state after each step. The impossible operation cannot follow it. If the
+   * operations depend on others that are not shown, this is an excerpt of a longer order.
    */
   readonly order: readonly OrderStep[];
+  /** The operation that cannot follow `order`, and the reason. */
   readonly rejected: { readonly operation: number; readonly why: string };
-  /** Pairs that have only one order, each with its reason. */
+  /** Pairs of operations that have only one possible order, each with its reason. */
   readonly forced: readonly ForcedOrder[];
-  /** What else could have happened, and why it did not. */
+  /** Other orders that a reader might try, and why each is illegal. */
   readonly alternatives: readonly { readonly title: string; readonly why: string }[];
-  /** True when the set was found to have no legal order by a second, independent method. */
+  /** Whether an independent check confirmed that the operations have no legal order. */
   readonly verified: boolean;
   /**
-   * Operations of which only the value that they left is used: they may have met any value, and have no legal order even
-   * so. What made the value that they met is left out. Absent: there are none.
+   * The ids of operations that the proof treats as plain writes. There is no legal order whatever value they observed,
+   * so the sources of those values are omitted. Absent if there are none.
    */
   readonly cut?: readonly number[];
   /**
-   * The accused operation saw this before anything that was written can explain it. Nothing is wrong where the object
-   * began with it: then the check wants it as `initial`.
+   * A value that the offending operation saw before any write could explain it. If the object started with this value,
+   * the operation is legal; pass the value to the check as `initial`.
    */
   readonly initial?: Value;
   /**
-   * The accused operation saw what this one wrote, which is recorded as failed. One that only got no answer may have
-   * happened, and is `info`.
+   * The id of an operation that is recorded as failed, although the offending operation saw its value. If it merely got
+   * no response, it may have taken effect and should be recorded as `info`.
    */
   readonly failed?: number;
   /**
-   * For transactions: the name of what is wrong, and the weakest isolation level that it rules out. Absent if values
-   * were not unique.
+   * For transactions, the anomaly and the weakest isolation level that it rules out. Absent if the written values were
+   * not unique.
    */
   readonly anomaly?: { readonly name: Anomaly; readonly level: IsolationLevel };
 }
@@ -82,7 +85,7 @@ export interface Counterexample {
 export interface OrderStep {
   /** The id of the operation. */
   readonly operation: number;
-  /** The state after it, for people. */
+  /** The state after the operation, formatted for display. */
   readonly state: string;
 }
 

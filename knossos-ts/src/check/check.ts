@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { withRecordingHint } from '../explain/recording-mistakes.ts';
-import { count } from '../explain/words.ts';
+import { count } from '../text/format.ts';
 import { needsRealTime } from '../history/no-real-time.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';

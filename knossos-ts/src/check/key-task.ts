@@ -2,17 +2,16 @@
  * Checks one key in slices: first the search, then, if no legal order exists, the explanation, which accuses the first
  * impossible operation. The caller decides how long each slice runs and may give up between slices.
  */
-import { searchFor } from '../engines/search.ts';
-import { type Search } from '../engines/resumable-search.ts';
-import { accuse } from '../explain/accuse.ts';
-import { bareCounterexample, explainFlaw } from '../explain/explain.ts';
-import type { Bounds } from '../explain/first-impossible.ts';
-import { findFlaw } from '../explain/flaws/find-flaw.ts';
-import type { Flaw } from '../explain/flaws/flaw.ts';
-import { count, counted, duration } from '../explain/words.ts';
-import type { Operation, Value } from '../history/operation.ts';
 import { TooLarge, type DataType } from '../data-types/data-type.ts';
 import { inSteps, type Steps } from '../data-types/in-steps.ts';
+import type { Search } from '../engines/resumable-search.ts';
+import { searchFor } from '../engines/search.ts';
+import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
+import type { Bounds } from '../explain/first-impossible.ts';
+import { findDirectViolation } from '../explain/direct/find-violation.ts';
+import type { DirectViolation } from '../explain/direct/violation.ts';
+import { count, counted, duration } from '../text/format.ts';
+import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample, UnknownReason, Verdict } from '../verdict.ts';
 import { before, interpretOperations, type Doubt } from './interpret-operations.ts';
 
@@ -38,7 +37,7 @@ export class KeyTask {
   /** The history is known to be violated when this operation has returned. */
   #at: Operation | undefined;
   /** A violation that was found without a search. */
-  #flaw: Flaw | undefined;
+  #flaw: DirectViolation | undefined;
   /** The operations that remain while the counterexample is being reduced. */
   #fewer: readonly Operation[] | undefined;
   #explanation: Generator<void, Counterexample> | undefined;
@@ -116,11 +115,11 @@ export class KeyTask {
       return step.done === true ? { valid: false, counterexample: step.value } : undefined;
     }
     if (this.#search === undefined) {
-      const flaw = findFlaw(this.#dataType, this.#steps.operations);
+      const flaw = findDirectViolation(this.#dataType, this.#steps.operations);
       if (flaw !== undefined) {
         if (this.#retreats()) return undefined;
         this.#flaw = flaw;
-        this.#explanation = this.#accuse({ flaw });
+        this.#explanation = this.#accuse({ violation: flaw });
         return undefined;
       }
       this.#search = searchFor(this.#steps.dataType, this.#steps.operations);
@@ -135,7 +134,7 @@ export class KeyTask {
   }
 
   #accuse(bounds: Bounds): Generator<void, Counterexample> {
-    return accuse(this.#dataType, this.#key, this.#operations, bounds, {
+    return explainViolation(this.#dataType, this.#key, this.#operations, bounds, {
       onCloser: (last) => (this.#at = last),
       onSmaller: (fewer) => (this.#fewer = fewer),
     });
@@ -159,7 +158,8 @@ export class KeyTask {
     const { dataType, operations } = this.#steps as Steps;
     const last = this.#at;
     const at = last && operations.findLast(({ id }) => id === last.id || Math.floor(id) === last.id);
-    if (at === undefined) return explainFlaw(this.#dataType, this.#key, this.#flaw as Flaw, operations);
+    if (at === undefined)
+      return explainDirectViolation(this.#dataType, this.#key, this.#flaw as DirectViolation, operations);
     if (this.#fewer !== undefined) {
       const needed = new Set(this.#fewer.map(({ id }) => id));
       const some = operations.filter(({ id }) => needed.has(id));

@@ -4,7 +4,7 @@ import { readTxn } from '../data-types/cells.ts';
 import { refuteByKey } from '../engines/projection/judge.ts';
 import { narrowedTo } from '../engines/projection/projections.ts';
 import type { Violation } from '../engines/judgement.ts';
-import { explainFirst } from '../explain/accuse.ts';
+import { explainFirst } from '../explain/explain.ts';
 import { firstImpossible } from '../explain/first-impossible.ts';
 import type { Value } from '../history/operation.ts';
 import type { JudgedLists } from '../transactions/isolation/check-lists.ts';

@@ -2,7 +2,7 @@
 import type { DataType } from '../data-types/data-type.ts';
 import type { Part } from '../data-types/parts.ts';
 import type { Violation } from '../engines/judgement.ts';
-import { explainFirst } from '../explain/accuse.ts';
+import { explainFirst } from '../explain/explain.ts';
 import { firstImpossible } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample } from '../verdict.ts';

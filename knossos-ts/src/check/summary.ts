@@ -1,5 +1,5 @@
 /** Merges the verdicts of the keys: false wins over unknown, and unknown over true. */
-import { count, listed } from '../explain/words.ts';
+import { count, listed } from '../text/format.ts';
 import { showKey } from '../history/value.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Analysis, Counterexample, KeyVerdict, Verdict } from '../verdict.ts';

@@ -3,7 +3,7 @@ import { formatNames } from '../formats/catalogue.ts';
 import { fileModels } from '../invariants/catalogue.ts';
 import { Script } from '../testing/script.ts';
 import { modelsAndLevels } from '../consistency/options.ts';
-import { fileOf, run, textOf } from './testing/run-command.ts';
+import { writeFile, run, serialize } from './testing/run-command.ts';
 
 const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).events;
 
@@ -76,7 +76,7 @@ describe('bad input prints what to do and exits with 254', () => {
   });
 
   test('a malformed line is reported with its file and line number', async () => {
-    const path = fileOf('bad.jsonl', `${textOf(good, 'jsonl')}{"index": 9}\n`);
+    const path = writeFile('bad.jsonl', `${serialize(good, 'jsonl')}{"index": 9}\n`);
     expect(await run(['check', path, '-m', 'register'])).toMatchInlineSnapshot(`
       {
         "code": 254,
@@ -87,7 +87,9 @@ describe('bad input prints what to do and exits with 254', () => {
     expect((await run(['check', '-', '-m', 'register'], 'x')).err).toMatch(
       /^standard input: Line 1: expected a history \(/,
     );
-    expect((await run(['convert', '-', '--to', 'porcupine-jepsen'], textOf(good, 'jsonl'))).err).toMatchInlineSnapshot(
+    expect(
+      (await run(['convert', '-', '--to', 'porcupine-jepsen'], serialize(good, 'jsonl'))).err,
+    ).toMatchInlineSnapshot(
       `"standard input: This format (porcupine-jepsen) supports only a single object, and the history has keys; choose another format."`,
     );
   });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { checkFile } from '../file/check-file.ts';
 import { ModelChoice, type Judged } from '../file/model-choice.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { fileOf, run } from './testing/run-command.ts';
+import { writeFile, run } from './testing/run-command.ts';
 import { sequentialEdn } from './testing/sequential-edn.ts';
 
 const check = (line: string, ...flags: string[]) => run(['check', '-', ...flags], sequentialEdn(line));
@@ -37,7 +37,7 @@ test.each<[string, string, number]>([
   ['inc; inc; get -> 1', 'eventual-counter', 1],
   ['read -> [5 5]; transfer {}; read -> [-1 11]; read -> [5 5]', 'bank', 0],
   ['add 1; remove 1; read -> []', 'set', 0],
-  // The following stores may be correct, so a violation of the detected model is not reported as one.
+  // These stores may be correct, so a violation of the detected model is undecided.
   ['txn [[:append 1 1]]; txn [[:r 1 nil]]', 'list-append', 2],
   ['txn [[:w 1 1]]; txn [[:r 1 nil]]', 'key-value', 2],
   ['txn [[:r 1 nil]] -> [[:r 1 5]]; txn [[:w 1 5]]', 'key-value', 2],
@@ -58,20 +58,20 @@ test.each<[string, string, number]>([
   expect([(JSON.parse(answer.out) as { model: string }).model, answer.code]).toEqual([model, code]);
 });
 
-test('the output says what was detected, and how to ask for more', async () => {
+test('the output names the detected model and a stricter alternative', async () => {
   expect((await check('offer 1; poll -> 1')).err).toMatchInlineSnapshot(
     `"Detected --model unordered-queue from the operations (offer and poll). To check the order as well, use --model fifo-queue."`,
   );
 });
 
-test('a lock that its holder acquires again may be reentrant, unless the model is named', async () => {
+test('a lock that its holder acquires again may be reentrant, unless the model is specified', async () => {
   const history = sequentialEdn('lock; lock; unlock; unlock').replaceAll(/:process \d/g, ':process 0');
 
   expect((await run(['check', '-'], history)).code).toBe(2);
   expect((await run(['check', '-', '--model', 'mutex'], history)).code).toBe(1);
 });
 
-test('a read with an argument may be of another key', async () => {
+test('a read with an argument may refer to another key', async () => {
   const { code, out } = await check('put {:key "a", :value 1}; get "a" -> 1');
 
   expect([code, out]).toEqual([2, expect.stringContaining('record it in the field "key"')]);
@@ -81,7 +81,7 @@ test('an initial value need not fit a guess that a later operation rules out', a
   expect((await check('append "b"; read -> ["a" "b"]', '--init', '["a"]')).code).toBe(0);
 });
 
-test('an initial value that does not fit the detected model is refused', async () => {
+test('an initial value that is invalid for the detected model is rejected', async () => {
   expect(await check('add 1; read -> [1]', '--init', '5')).toMatchInlineSnapshot(`
     {
       "code": 254,
@@ -95,7 +95,7 @@ test.each([{}, { bytesAtOnce: 50_000 }])(
   'a late operation decides the model of a compressed file (%j)',
   async (options) => {
     const puts = Array.from({ length: 2_500 }, (_, value) => `put [${value % 50} ${value}]`);
-    const path = fileOf('late.edn.gz', '');
+    const path = writeFile('late.edn.gz', '');
     writeFileSync(path, gzipSync(sequentialEdn([...puts, 'take [7 nil] -> [7 57]'].join('; '))));
 
     const { model, verdict, operations } = await checkFile(path, { ...options, workers: 0 });
@@ -149,18 +149,18 @@ test.each(['read -> #{}; add 1; read -> #{1}', 'read -> [10 10]; transfer {}', '
   },
 );
 
-test('consistency models are checked under the usual names as well', async () => {
+test('consistency models accept aliases of function names', async () => {
   expect((await check('put 1; put 2; get -> 1', '--models', 'linearizable')).code).toBe(1);
 });
 
-test('a completion that repeats its input is no result under any name', async () => {
+test('a completion that repeats its input is not a result, even under an alias', async () => {
   expect((await check('Inc 1; Inc 1; Get -> 2', '--model', 'counter')).code).toBe(0);
 });
 
 test.each([
   ['{"process":0,"type":"invoke","f":"Offer"}', 'the input of the Offer'],
   ['{"process":0,"type":"invoke","f":"poll"}\n{"process":0,"type":"ok","f":"poll"}', 'what was read'],
-])('an omitted zero is refused under any name: %s', async (text, expected) => {
+])('an omitted zero is rejected, even under an alias: %s', async (text, expected) => {
   const { code, err } = await run(['check', '-'], `${text}\n`);
 
   expect([code, err]).toEqual([254, expect.stringContaining(expected)]);

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { Script } from '../testing/script.ts';
-import { run, textOf } from './testing/run-command.ts';
+import { run, serialize } from './testing/run-command.ts';
 
 const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).events;
 
 describe('exit codes', () => {
   test('0: linearizable', async () => {
-    const { code, out } = await run(['check', '-', '-m', 'cas-register'], textOf(good, 'jsonl'));
+    const { code, out } = await run(['check', '-', '-m', 'cas-register'], serialize(good, 'jsonl'));
     expect(out).toMatch(/^linearizable as cas-register: true \(1 of 1 key proven\)\n/);
     expect(code).toBe(0);
   });
@@ -18,7 +18,7 @@ describe('exit codes', () => {
       ['--models', 'all'],
     ])
       for (const output of ['text', 'json']) {
-        const { code, out } = await run(['check', '-', ...flags, '--output', output], textOf(idle, 'jsonl'));
+        const { code, out } = await run(['check', '-', ...flags, '--output', output], serialize(idle, 'jsonl'));
         expect(out).toContain('nothing was checked: no operation succeeded');
         expect(out).not.toMatch(/"valid": true| holds/);
         expect(code).toBe(2);
@@ -27,7 +27,7 @@ describe('exit codes', () => {
 
   test('a history in which no process saw the write of another is valid, with a note', async () => {
     const alone = new Script().does(1, 'write', 1, null).does(1, 'read', null, 1).does(2, 'write', 2, null);
-    const { code, err } = await run(['check', '-', '-m', 'register'], textOf(alone.events, 'jsonl'));
+    const { code, err } = await run(['check', '-', '-m', 'register'], serialize(alone.events, 'jsonl'));
     expect(err).toMatchInlineSnapshot(
       `"Note: 3 operations; no read observed another process's write, so little was tested."`,
     );
@@ -40,14 +40,14 @@ describe('exit codes', () => {
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 5_000; value++) long.does(1, 'write', value, null);
-    const late = await run(['check', '-', '-m', 'register', '--time-limit', '0'], textOf(long.events, 'jsonl'));
+    const late = await run(['check', '-', '-m', 'register', '--time-limit', '0'], serialize(long.events, 'jsonl'));
     expect(late.out).toContain(
       'linearizable as register: unknown (undecided: stopped while reading the file, after 2,000 events)',
     );
     expect(late.code).toBe(2);
   });
 
-  test('2: violated only in the order of the times, which the lines contradict', async () => {
+  test('2: violated in timestamp order but not in line order', async () => {
     const lines = [
       '{:process 0, :type :invoke, :f :write, :value 1, :time 10}',
       '{:process 0, :type :ok, :f :write, :value 1, :time 20}',
@@ -70,8 +70,8 @@ describe('exit codes', () => {
     expect(code).toBe(0);
   });
 
-  test('a torn end is reported, and the rest is judged', async () => {
-    const { code, err } = await run(['check', '-', '-m', 'register'], `${textOf(good, 'jsonl')}{"ind`);
+  test('a truncated last event is reported, and the rest is checked', async () => {
+    const { code, err } = await run(['check', '-', '-m', 'register'], `${serialize(good, 'jsonl')}{"ind`);
     expect(err).toMatchInlineSnapshot(
       `"Warning: the last event is truncated and was ignored. Line 5: expected a JSON object, found "{\\"ind"."`,
     );

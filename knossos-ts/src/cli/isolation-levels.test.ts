@@ -7,14 +7,14 @@ import { run } from './testing/run-command.ts';
 
 type Parts = readonly (readonly [string, string, Value])[];
 
-const asked = (parts: Parts): Value => parts.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
+const asInvocation = (parts: Parts): Value => parts.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
 
-/** Transaction i runs in process i. Those of a group overlap, and the groups follow each other. */
+/** Transaction i runs in process i. Transactions within a group overlap, and the groups run one after the other. */
 function history(...groups: readonly (readonly Parts[])[]): readonly HistoryEvent[] {
   const script = new Script(null);
   let first = 0;
   for (const group of groups) {
-    for (const [index, parts] of group.entries()) script.invoke(first + index, 'txn', asked(parts));
+    for (const [index, parts] of group.entries()) script.invoke(first + index, 'txn', asInvocation(parts));
     for (const [index, parts] of group.entries()) script.ok(first + index, 'txn', parts);
     first += group.length;
   }
@@ -34,7 +34,7 @@ describe.each([
   const stale = history([[[write, 'x', 1]]], [[['r', 'x', empty]]]);
   const strong = ['linearizable', 'strict-serializable', 'strong-snapshot-isolation'];
 
-  test('the exit code follows the named levels', async () => {
+  test('the exit code reflects the requested levels', async () => {
     const skew = history([
       [
         ['r', 'x', empty],
@@ -79,7 +79,7 @@ describe.each([
     expect(await codes(events, ['read-committed'])).toEqual([2]);
   });
 
-  test('no level is ruled out by the times alone if the lines are in another order', async () => {
+  test('no level is ruled out by timestamps alone if the lines are in a different order', async () => {
     const lines = [0, 2, 3, 1].map((index) => {
       const { time, process, type, f, value } = stale[index]!;
       return `${JSON.stringify({ time, process, type, f, value })}\n`;
@@ -195,7 +195,7 @@ test('transactions with versions treat a tie in the same way', async () => {
   expect(await codes(tied, ['linearizable', 'strict-serializable'], '--ties', 'ordered')).toEqual([1, 1]);
 });
 
-test('a strong level is undecided for lack of real time, also if serializability is ruled out', async () => {
+test('a strong level is undecided without real time, even if serializability is ruled out', async () => {
   const skew = [
     {
       process: 0,

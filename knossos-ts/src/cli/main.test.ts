@@ -5,14 +5,14 @@ import { formatNames } from '../formats/catalogue.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { fileModels } from '../invariants/catalogue.ts';
 import { Script } from '../testing/script.ts';
-import { fileOf, run, textOf } from './testing/run-command.ts';
+import { writeFile, run, serialize } from './testing/run-command.ts';
 
 const stale = new Script().does(1, 'write', 41, null).does(3, 'write', 42, null).does(7, 'read', null, 41).events;
 const good = new Script().does(1, 'write', 41, null).does(3, 'read', null, 41).events;
 
-describe('events with the same time', () => {
+describe('events with equal timestamps', () => {
   const frozen = stale.map((event) => ({ ...event, time: 0 }));
-  const file = (events: readonly HistoryEvent[]): string => fileOf('ties.jsonl', textOf(events, 'jsonl'));
+  const file = (events: readonly HistoryEvent[]): string => writeFile('ties.jsonl', serialize(events, 'jsonl'));
 
   test('are concurrent, and many of them cause a warning that says what to do', async () => {
     const { code, out, err } = await run(['check', file(frozen), '-m', 'register']);
@@ -41,7 +41,7 @@ describe('events with the same time', () => {
     expect(err).toBe('');
   });
 
-  test('accept no other rule', async () => {
+  test('accept no rule other than concurrent and ordered', async () => {
     const { code, err } = await run(['check', file(frozen), '-m', 'register', '--ties', 'order']);
     expect(err).toMatchInlineSnapshot(`"Unknown tie rule "order". Did you mean ordered? Known: concurrent, ordered."`);
     expect(code).toBe(254);
@@ -65,7 +65,12 @@ describe('a violated history', () => {
   test.each(['jsonl', 'edn', 'json'] as const)(
     'in %s prints its sentence and lanes, and exits with 1',
     async (format) => {
-      const { code, out, err } = await run(['check', fileOf('history', textOf(stale, format)), '--model', 'register']);
+      const { code, out, err } = await run([
+        'check',
+        writeFile('history', serialize(stale, format)),
+        '--model',
+        'register',
+      ]);
       expect(err).toBe('');
       expect(out.startsWith(sentence(true, ' from key 17'))).toBe(true);
       expect(out).toMatch(new RegExp(`3 operations \\(${format}\\) read in N ms and checked in N ms\\.\n$`));
@@ -74,21 +79,21 @@ describe('a violated history', () => {
   );
 
   test('can be read from standard input', async () => {
-    const { code, out } = await run(['check', '-', '-m', 'register'], textOf(stale, 'edn'));
+    const { code, out } = await run(['check', '-', '-m', 'register'], serialize(stale, 'edn'));
     expect(out.startsWith(sentence(true, ' from key 17'))).toBe(true);
     expect(code).toBe(1);
   });
 
-  test('without times is explained without durations', async () => {
+  test('without timestamps is explained without durations', async () => {
     const alone = stale.map((event) => ({ ...event, key: null }));
-    const { code, out } = await run(['check', '-', '-m', 'register'], textOf(alone, 'porcupine-jepsen'));
+    const { code, out } = await run(['check', '-', '-m', 'register'], serialize(alone, 'porcupine-jepsen'));
     expect(out.startsWith(sentence(false, ''))).toBe(true);
     expect(code).toBe(1);
   });
 
   test('can be printed as JSON, including values that JSON cannot represent', async () => {
     const large = new Script(2n ** 60n).does(1, 'write', 2n ** 63n, null).does(1, 'read', null, 2n ** 62n).events;
-    const { code, out } = await run(['check', '-', '-m', 'register', '-o', 'json'], textOf(large, 'jsonl'));
+    const { code, out } = await run(['check', '-', '-m', 'register', '-o', 'json'], serialize(large, 'jsonl'));
     const analysis = JSON.parse(out.replaceAll('N ms', '0')) as unknown;
     expect(analysis).toMatchObject({
       verdict: { valid: false },
@@ -104,7 +109,7 @@ describe('the consistency models of a history', () => {
   test('are listed one by one, with the violations of the weakest broken models', async () => {
     const { code, out, err } = await run(
       ['check', '-', '--models', 'sequential,pram,linearizable'],
-      textOf(stale, 'edn'),
+      serialize(stale, 'edn'),
     );
     expect(err).toBe('');
     expect(out).toMatchInlineSnapshot(`
@@ -123,8 +128,8 @@ describe('the consistency models of a history', () => {
     expect(code).toBe(1);
   });
 
-  test('are all listed if nothing else was asked for', async () => {
-    const { out } = await run(['check', '-', '--models', 'all'], textOf(stale, 'edn'));
+  test('are all listed with --models all', async () => {
+    const { out } = await run(['check', '-', '--models', 'all'], serialize(stale, 'edn'));
     const listed = consistencyModels.filter((model) => new RegExp(`^  ${model} +(holds|broken)`, 'm').test(out));
     expect(listed).toEqual(consistencyModels);
   });
@@ -133,17 +138,17 @@ describe('the consistency models of a history', () => {
     const back = new Script().does(1, 'write', 1, null).does(1, 'write', 2, null);
     const { code, out } = await run(
       ['check', '-', '--models', 'monotonic-reads,pram'],
-      textOf(back.does(2, 'read', null, 2).does(2, 'read', null, 1).events, 'jsonl'),
+      serialize(back.does(2, 'read', null, 2).does(2, 'read', null, 1).events, 'jsonl'),
     );
     expect(out).toContain('  pram             broken, since monotonic-reads is\n  monotonic-reads  broken\n');
     expect(out).toContain('- operation 0 comes before operation 2: process 1 did them in this order.');
     expect(out).not.toContain('linearizable');
     expect(code).toBe(1);
-    expect((await run(['check', '-', '--models', 'sequential'], textOf(stale, 'jsonl'))).code).toBe(0);
+    expect((await run(['check', '-', '--models', 'sequential'], serialize(stale, 'jsonl'))).code).toBe(0);
   });
 
   test('can be printed as JSON, by name', async () => {
-    const { out } = await run(['check', '-', '--models', 'all', '-o', 'json'], textOf(stale, 'jsonl'));
+    const { out } = await run(['check', '-', '--models', 'all', '-o', 'json'], serialize(stale, 'jsonl'));
     expect(JSON.parse(out.replaceAll('N ms', '0'))).toMatchObject({
       holds: ['sequential'],
       verdicts: { linearizable: { valid: false }, pram: { valid: true, impliedBy: 'sequential' } },
@@ -156,22 +161,22 @@ describe('the consistency models of a history', () => {
     expect(empty.code).toBe(2);
     const long = new Script();
     for (let value = 0; value < 2_000; value++) long.does(1, 'write', value, null);
-    const late = await run(['check', '-', '--models', 'causal', '--time-limit', '0'], textOf(long.events, 'jsonl'));
+    const late = await run(['check', '-', '--models', 'causal', '--time-limit', '0'], serialize(long.events, 'jsonl'));
     expect(late.out).toContain('  causal  unknown: stopped while reading the file, after 2,000 events');
     expect(late.code).toBe(2);
   });
 });
 
-describe('what the options change', () => {
+describe('options', () => {
   test('--init is the initial value of every key', async () => {
-    const seen = textOf(new Script().does(1, 'read', null, 0).events, 'jsonl');
+    const seen = serialize(new Script().does(1, 'read', null, 0).events, 'jsonl');
     expect((await run(['check', '-', '-m', 'register'], seen)).code).toBe(1);
     expect((await run(['check', '-', '-m', 'register', '--init', '0'], seen)).code).toBe(0);
     expect((await run(['check', '-', '-m', 'register', '--init', 'nil'], seen)).code).toBe(1);
   });
 
   test('--init may be negative, with or without =', async () => {
-    const seen = textOf(new Script().does(1, 'read', null, -5).events, 'jsonl');
+    const seen = serialize(new Script().does(1, 'read', null, -5).events, 'jsonl');
     expect((await run(['check', '-', '-m', 'counter', '--init', '-5'], seen)).code).toBe(0);
     expect((await run(['check', '-', '-m', 'counter', '--init=-5'], seen)).code).toBe(0);
     expect((await run(['check', '-', '-m', 'counter', '--init', '-4'], seen)).code).toBe(1);
@@ -204,8 +209,8 @@ test('convert translates every format into every other', async () => {
   // Plume's format has only transactions.
   for (const format of formatNames.filter((name) => name !== 'plume')) {
     const events = format === 'porcupine-jepsen' ? good.map((event) => ({ ...event, key: null })) : good;
-    const { code, out } = await run(['convert', '-', '--to', format], textOf(events, 'jsonl'));
-    expect(out.replaceAll('N ms', '')).toBe(textOf(events, format));
+    const { code, out } = await run(['convert', '-', '--to', format], serialize(events, 'jsonl'));
+    expect(out.replaceAll('N ms', '')).toBe(serialize(events, format));
     expect(code).toBe(0);
   }
 });
@@ -228,9 +233,9 @@ test.each([
     .does(1, 'write', nasty, null)
     .does(2, 'read', null, 'y'.repeat(5_000))
     .events.map((event) => ({ ...event, key: nasty, node: nasty }));
-  const { code, out, err } = await run(['check', fileOf('nasty.jsonl', textOf(events, 'jsonl')), ...flags]);
+  const { code, out, err } = await run(['check', writeFile('nasty.jsonl', serialize(events, 'jsonl')), ...flags]);
   expect(code).toBe(1);
-  // eslint-disable-next-line no-control-regex -- it is what must not be there
+  // eslint-disable-next-line no-control-regex -- control characters must be absent
   expect(`${out}${err}`).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]|^linearizable as register: true/m);
   expect(out.length).toBeLessThan(20_000);
 });

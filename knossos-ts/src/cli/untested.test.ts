@@ -1,4 +1,4 @@
-/** A pass must say what it did not test, and a hint must be true. */
+/** A valid verdict must say what was not tested, and every hint must be true. */
 import { expect, test } from 'vitest';
 import { run } from './testing/run-command.ts';
 import { sequentialEdn } from './testing/sequential-edn.ts';
@@ -38,7 +38,7 @@ test.each([
   ['append 1 -> 9; read -> [1]', '--model list-append', 'operation 0 (append) returned 9'],
   ['add 1 -> [5]; read -> [1]', '--model set', 'operation 0 (add) returned [5]'],
   ['add 1 -> 5; read -> 1', '--model eventual-counter', 'operation 0 (add) returned 5'],
-])('%s with %s warns that a result was not judged', async (line, flags, example) => {
+])('%s with %s warns that a result was not checked', async (line, flags, example) => {
   const { code, err } = await check(line, flags);
 
   expect([code, err]).toEqual([

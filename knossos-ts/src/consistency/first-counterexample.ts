@@ -1,5 +1,5 @@
 /** Finds the first operation that violates a consistency model. */
-import { firstRefuted, type Refuted } from '../explain/first-refuted.ts';
+import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { watchOf } from '../check/watch.ts';
 import { Deciders } from './deciders.ts';

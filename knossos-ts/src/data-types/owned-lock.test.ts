@@ -79,7 +79,7 @@ test.each<[string, readonly Call[]]>([
 test.each<[string, string, readonly Call[]]>([
   [
     'two owners at once',
-    'Process 1 acquired the lock on key 17 as "b", 2 ms after process 0 had acquired the lock as "a", and nobody can have released it by then.',
+    'Process 1 acquired the lock on key 17 as "b", 2 ms after process 0 had acquired the lock as "a", and no release can have taken effect by then.',
     [
       ['acquire', 'a', true],
       ['acquire', 'b', true],
@@ -114,7 +114,7 @@ test.each<[string, string, readonly Call[]]>([
   ],
   [
     'an acquire after a refused release',
-    'and nobody can have released it by then',
+    'and no release can have taken effect by then',
     [
       ['acquire', 'a', 1],
       ['release', 'a', false],

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { guessedOrder } from '../engines/guessed.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { checkSync } from '../check/check.ts';
-import { findFlaw } from '../explain/flaws/find-flaw.ts';
+import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { valueKey } from '../history/value.ts';
@@ -31,7 +31,7 @@ test.each(['fifo-queue', 'unordered-queue'] as const)(
       if (new Set(all).size < all.length) continue;
       const happened = operations.filter(({ type }) => type !== 'fail');
       const order = guessed(dataType, dataType.relevant?.(happened) ?? happened);
-      const flaw = findFlaw(dataType, operations);
+      const flaw = findDirectViolation(dataType, operations);
       counts[order === undefined ? 'flawed' : 'guessed']++;
       counts.unsure += Number(operations.some(({ f, type }) => f === 'dequeue' && type === 'info'));
       counts.empty += Number(operations.some(foundEmpty));
@@ -95,7 +95,7 @@ test('the explanation for a queue that was never empty lists each value once', (
     valid: false,
     counterexample: {
       sentence:
-        'Process 1 found the queue empty on key 17, although at no moment while it ran can it have been empty: 1 and 2 were in it; nobody returned any of them, and no more than 1 dequeue of unknown outcome may have taken one in time.',
+        'Process 1 found the queue empty on key 17, although the queue was never empty during that call: it contained 1 and 2; no dequeue returned any of them, and at most 1 indeterminate dequeue can have removed a value in time.',
     },
   });
 });

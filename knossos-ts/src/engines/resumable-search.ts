@@ -28,3 +28,15 @@ export interface Reached {
   readonly of: number;
   readonly next: Operation | undefined;
 }
+
+const workPerSlice = 20_000;
+
+/** Runs the search in slices, yielding between them. Returns undefined if it is still undecided after `work` units. */
+export function* advanceInSlices(search: Search, work: number): Generator<void, SearchResult | undefined> {
+  while (search.work < work) {
+    const result = search.advance(workPerSlice);
+    if (result !== undefined) return result;
+    yield;
+  }
+  return undefined;
+}

@@ -8,21 +8,21 @@ import { Rejection, type DataType } from '../data-types/data-type.ts';
 /** The maximum number of operations. */
 export const bruteForceLimit = 12;
 
-/** The limit for states of partial orders: some tenths of a second. Appends in progress together have many orders. */
-const mostStates = 20_000;
+/** Limit on visited states, which takes a few tenths of a second to reach. Concurrent appends have many orders. */
+const maxStates = 20_000;
 
-/** Whether all orders of a few operations were tried, and none is legal. False if there are too many orders. */
+/** Whether brute force proves that the operations have no legal order. False if there are too many to try. */
 export const hasNoOrder = (dataType: DataType<unknown>, operations: readonly Operation[]): boolean =>
-  operations.length <= bruteForceLimit && !hasLegalOrder(dataType, operations, mostStates);
+  operations.length <= bruteForceLimit && !hasLegalOrder(dataType, operations, maxStates);
 
 /**
- * Whether a legal order exists that contains all ok operations and any subset of the info ones. At most 30 operations.
- * `most`: with more states of partial orders than this, an order counts as found.
+ * Whether a legal order exists that contains all ok operations and any subset of the info operations. Accepts at most
+ * 30 operations. Gives up and returns true after visiting `limit` states.
  */
 export function hasLegalOrder<S>(
   dataType: DataType<S>,
   history: readonly Operation[],
-  most: number = Infinity,
+  limit: number = Infinity,
 ): boolean {
   const operations = history.filter((operation) => operation.type !== 'fail');
   if (operations.length > 30) throw new Error(`Too many operations for brute force: ${operations.length}`);
@@ -33,7 +33,7 @@ export function hasLegalOrder<S>(
     if ((placed & needed) === needed) return true;
     const key = `${placed} ${dataType.key(state)}`;
     if (failed.has(key)) return false;
-    if (failed.size >= most) return true;
+    if (failed.size >= limit) return true;
     failed.add(key);
     for (const [index, operation] of operations.entries()) {
       if ((placed & (1 << index)) !== 0 || !mayBeNext(operations, placed, operation)) continue;
@@ -46,6 +46,6 @@ export function hasLegalOrder<S>(
   return extend(0, dataType.init);
 }
 
-/** No operation outside the order so far returned before this one was called. */
+/** Whether every operation that returned before `operation` was called has already been placed. */
 const mayBeNext = (operations: readonly Operation[], placed: number, operation: Operation): boolean =>
   operations.every((other, index) => (placed & (1 << index)) !== 0 || other.returned >= operation.called);

@@ -84,12 +84,12 @@ const sentences: readonly (readonly [string, Script, string])[] = [
     "Process 4 read null from key 17 at node n1, although process 1's write of 7 was acknowledged 1 ms earlier, and no operation that could restore null was ever invoked.",
   ],
   [
-    'a value from nowhere',
+    'a value that was never written',
     new Script().does(4, 'read', null, 9),
     'Process 4 read 9 from key 17, but nothing ever tried to write 9 there.',
   ],
   [
-    'a value of a write that failed',
+    'a value from a failed write',
     new Script().invoke(2, 'write', 9).fail(2, 'write').does(4, 'read', null, 9),
     "Process 4 read 9 from key 17, although process 2's write of 9 definitely failed and nothing else ever wrote 9.",
   ],
@@ -109,7 +109,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
     'Process 2 and process 3 both ran a successful cas from 1 on key 17 (to 2 and to 3), although 1 was written only once.',
   ],
   [
-    'a value that goes and comes back',
+    'a value that flickers',
     new Script()
       .invoke(1, 'write', 1)
       .invoke(2, 'write', 2)
@@ -129,7 +129,7 @@ const sentences: readonly (readonly [string, Script, string])[] = [
     'Process 2 had its cas from 9 to 4 refused on key 17 and found the value 1, 1 ms after its own write of 2 was acknowledged.',
   ],
   [
-    'a cas that was refused without cause',
+    'a cas that was wrongly refused',
     new Script().does(1, 'write', 1, null).does(2, 'cas', [1, 4], { swapped: false }),
     "Process 2 had its cas from 1 to 4 refused on key 17, 1 ms after process 1's write of 1 was acknowledged, and no operation that could change the value was invoked after that.",
   ],
@@ -167,7 +167,7 @@ test.each(sentences)('%s', (_, script, sentence) => {
   expect(counterexample.verified).toBe(true);
 });
 
-test('a stale read among 400 operations is explained with three', () => {
+test('a stale read among 400 operations is explained with three of them', () => {
   const history = busyHistory({ operations: 400, clients: 8, info: 0.1, seed: 3 });
   const reads = history.filter(({ f, type, output }) => f === 'read' && type === 'ok' && output !== null);
   const old = reads[20]?.output ?? null;
@@ -189,7 +189,7 @@ test.each([
   [1_000, 5, 0],
   [5_000, 4, 0],
   [60, 3, 0.05],
-])('%i operations on five values, %i clients, %f of unknown outcome: a stale read has a short proof', (...shape) => {
+])('%i operations on five values, %i clients, %f indeterminate: a stale read has a short proof', (...shape) => {
   const [operations, clients, info] = shape;
   const history = busyHistory({ operations, clients, info, values: 5, seed: operations });
   const values = [0, 1, 2, 3, 4];
@@ -206,7 +206,7 @@ test.each([
   }
 });
 
-test('a text that became shorter is explained at once, although many appends have no known outcome', () => {
+test('a string that shrinks is explained without a search, despite many pending appends', () => {
   const script = new Script('a').does(0, 'put', 'x', null);
   const appended = Array.from({ length: 30 }, (_, number) => `<${number}>`);
   for (const [number, text] of appended.entries()) script.invoke(10 + number, 'append', text);
@@ -227,16 +227,16 @@ test('a text that became shorter is explained at once, although many appends hav
 });
 
 test('operations that return after the point of failure may have any result', () => {
-  // The read of 9 overlaps the failing read, and its write started only after that, so it is irrelevant.
+  // The read of 9 overlaps the failing read, and its write started only afterward, so it is irrelevant.
   const script = new Script().does(1, 'write', 1, null).does(1, 'write', 2, null).invoke(2, 'read').invoke(3, 'read');
   script.ok(2, 'read', 1).invoke(4, 'write', 9).ok(3, 'read', 9).ok(4, 'write');
 
   expect(counterexampleOf(script.events).operations.map(({ id }) => id)).toEqual([0, 2, 4]);
 });
 
-test('a write that a refused cas proves stays in the counterexample', () => {
-  // The cas was refused, so the value was 1 before it, and 0 cannot have returned. Without the write of 1, the cas
-  // would be accused.
+test('a write stays in the counterexample if a refused cas proves that it took effect', () => {
+  // The cas was refused, so the value was 1 by then and cannot have gone back to 0. Without the write of 1, the cas
+  // would be the offending operation.
   const script = new Script().does(1, 'write', 0, null).invoke(2, 'write', 1);
   script.does(3, 'cas', [0, 5], { swapped: false }).does(4, 'read', null, 0).ok(2, 'write');
 

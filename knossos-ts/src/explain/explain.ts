@@ -1,127 +1,238 @@
-/** Explains a violation on one key: a few operations, one sentence, and the reasons why no other order is legal. */
+/**
+ * Builds the counterexample for a violation on one key. It finds the offending operation (the first one whose result no
+ * legal order explains), reduces the history to a few operations, and describes them in one sentence.
+ */
+import type { DataType, Words } from '../data-types/data-type.ts';
+import { inSteps } from '../data-types/in-steps.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import type { DataType } from '../data-types/data-type.ts';
+import { completed, until } from '../history/prefix.ts';
+import { showKey } from '../history/value.ts';
 import type { Counterexample } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
-import { coreProof } from './core/core-proof.ts';
-import { Evidence } from './evidence.ts';
-import type { Flaw } from './flaws/flaw.ts';
-import { isRefuted } from './flaws/queue-verifier.ts';
-import { forcedOrders } from './forced.ts';
-import { noWay, whyRefused } from './longest-order.ts';
-import { plainSentence } from './plain-sentence.ts';
+import { coreProof } from './core.ts';
+import { ValueIndex } from './value-index.ts';
+import { explainRegister, withLater } from './register-sentences.ts';
+import { anyImpossible, firstImpossible, type Bounds } from './first-impossible.ts';
+import { findDirectViolation } from './direct/find-violation.ts';
+import type { DirectViolation } from './direct/violation.ts';
+import { isRefuted } from './direct/queue-verifier.ts';
+import { forcedOrders } from './forced-orders.ts';
+import {
+  noLegalOrder,
+  whyRefused,
+  analyzeExcerpt,
+  isSelfContained,
+  truncateProof,
+  replayOrder,
+  analyzeOrders,
+} from './orders.ts';
+import { describeCall, describeLocation } from './phrases.ts';
 import { shrink } from './shrink.ts';
-import { explanationOf, withLater } from './explanation.ts';
-import { excerptOf, isWhole, knownTo, stepsOf, storyOf } from './story.ts';
+import { count, counted } from '../text/format.ts';
+
+/** Callbacks that report intermediate results, so that the caller can stop at any time and keep the best one. */
+interface Progress {
+  /** Called when the prefix that ends with the return of `last` is known to be violated. */
+  readonly onCloser: (last: Operation) => void;
+  /** Called with a smaller set of operations that has no legal order. */
+  readonly onSmaller: (operations: readonly Operation[]) => void;
+}
+
+/**
+ * Finds and explains the first impossible operation. `history` must be violated; see `firstImpossible`. Yields after
+ * each bounded unit of work.
+ */
+export function* explainViolation(
+  dataType: DataType<unknown>,
+  key: Value,
+  history: readonly Operation[],
+  bounds: Bounds,
+  progress: Partial<Progress> = {},
+): Generator<void, Counterexample> {
+  const last = yield* firstImpossible(dataType, history, bounds, progress);
+  return yield* explainFirst(dataType, key, history, last as Operation, { ...progress, violation: bounds.violation });
+}
+
+/** Like `explainViolation`, but takes the first impossible operation, `last`, as an argument. */
+export function* explainFirst(
+  dataType: DataType<unknown>,
+  key: Value,
+  history: readonly Operation[],
+  last: Operation,
+  { onCloser, onSmaller, violation: found }: Partial<Progress> & Pick<Bounds, 'violation'> = {},
+): Generator<void, Counterexample> {
+  const known = inSteps(dataType, until(last, history)).operations;
+  const offending = yield* firstImpossibleStep(dataType, known, last);
+  onCloser?.(offending);
+  const whole = inSteps(dataType, history).operations;
+  yield;
+  const violation =
+    found?.subject.id === offending.id
+      ? found
+      : (findDirectViolation(dataType, whole, offending) ?? findBelatedViolation(dataType, whole, known, offending));
+  if (violation !== undefined) return explainDirectViolation(dataType, key, violation, whole);
+  const steps = inSteps(dataType, until(offending, known));
+  return yield* explain(steps.dataType, key, { whole, known: steps.operations }, offending, onSmaller);
+}
+
+/**
+ * Finds a direct violation by an earlier operation that became certain only when the offending operation returned.
+ * Until then, the pending offending operation could explain the earlier result: for example, a pending dequeue may have
+ * removed any value.
+ */
+function findBelatedViolation(
+  dataType: DataType<unknown>,
+  whole: readonly Operation[],
+  known: readonly Operation[],
+  offending: Operation,
+): DirectViolation | undefined {
+  const found = findDirectViolation(dataType, known);
+  const violation = found && findDirectViolation(dataType, whole, found.subject);
+  if (violation === undefined) return undefined;
+  const since = `; this became certain when process ${offending.process} ${describeCall(offending, dataType.words)}.`;
+  const others = violation.operations.filter(({ id }) => id !== offending.id);
+  return {
+    sentence: violation.sentence.replace(/\.$/, since),
+    operations: [...others, offending],
+    subject: violation.subject,
+    since: offending,
+  };
+}
+
+/**
+ * Explains the first violation in the prefix that ends with the return of `last`. Returns undefined if the prefix is
+ * legal or undecided.
+ */
+export function* searchEarlier(
+  dataType: DataType<unknown>,
+  key: Value,
+  history: readonly Operation[],
+  last: Operation,
+): Generator<void, Counterexample | undefined> {
+  const first = yield* anyImpossible(dataType, until(last, history));
+  return first && (yield* explainFirst(dataType, key, history, first));
+}
+
+/** Returns the first impossible step of an operation that has several, such as the dequeues of a drain. */
+function* firstImpossibleStep(
+  dataType: DataType<unknown>,
+  known: readonly Operation[],
+  operation: Operation,
+): Generator<void, Operation> {
+  const steps = known.filter(({ id }) => Math.floor(id) === operation.id);
+  const [from = completed(known).at(-1) as Operation] = steps;
+  if (steps.length < 2) return from;
+  return (yield* firstImpossible(dataType, known, { from, to: steps.at(-1) })) as Operation;
+}
 
 /** The operations on a key. */
 export interface KeyOperations {
-  /** As recorded. The sentence may refer to what came later. */
+  /** The history as recorded. The sentence may refer to operations after the violation. */
   readonly whole: readonly Operation[];
-  /** As they were known when the accused operation returned. They have no legal order. */
+  /** The history as of the offending operation's return. It has no legal order. */
   readonly known: readonly Operation[];
 }
 
 /**
- * `onSmaller` is called with each smaller set of operations that has no legal order. Yields after each bounded piece of
- * work.
+ * Reduces the history to a small proof and describes it. Calls `onSmaller` with each smaller set of operations that has
+ * no legal order. Yields after each bounded unit of work.
  */
 export function* explain(
   dataType: DataType<unknown>,
   key: Value,
   { whole, known }: KeyOperations,
-  accused: Operation,
+  offending: Operation,
   onSmaller: (operations: readonly Operation[]) => void = () => {},
 ): Generator<void, Counterexample> {
   const isLong = dataType.isRegister === true && known.length > bruteForceLimit;
-  const proof = isLong ? yield* coreProof(dataType, known, accused) : undefined;
+  const proof = isLong ? yield* coreProof(dataType, known, offending) : undefined;
   if (proof !== undefined) {
     onSmaller(proof);
     yield;
-    return explainProof(dataType, key, { whole, proof }, accused, true);
+    return explainProof(dataType, key, { whole, proof }, offending, true);
   }
   const recorded = new Map(whole.map((operation) => [operation.id, operation]));
-  const kept = yield* shrink(dataType, known, accused, onSmaller);
-  const few = withoutIdle(dataType, kept, accused, (operation) => recorded.get(operation.id) ?? operation);
+  const kept = yield* shrink(dataType, known, offending, onSmaller);
+  const few = dropNoOps(dataType, kept, offending, (operation) => recorded.get(operation.id) ?? operation);
   yield;
-  return explainProof(dataType, key, { whole, proof: few }, accused, false);
+  return explainProof(dataType, key, { whole, proof: few }, offending, false);
 }
 
-/** What a proof consists of. */
-interface ProofOf {
+interface KeyProof {
   /** All operations on the key, as recorded. */
   readonly whole: readonly Operation[];
-  /** Some of them without a legal order, as they were known when the accused operation returned. */
+  /** A subset without a legal order, as of the offending operation's return. */
   readonly proof: readonly Operation[];
 }
 
-/** `isVerified`: a second method agrees that these operations prove a violation of the whole history. */
+/** Describes a proof. `isVerified` means that an independent check has confirmed that it refutes the whole history. */
 export function explainProof(
   dataType: DataType<unknown>,
   key: Value,
-  { whole, proof: unsorted }: ProofOf,
-  accused: Operation,
+  { whole, proof: unsorted }: KeyProof,
+  offending: Operation,
   isVerified: boolean,
 ): Counterexample {
   const proof = unsorted.toSorted(byCall);
   const ids = new Set(proof.map(({ id }) => id));
   const recorded = new Map(whole.filter(({ id }) => ids.has(id)).map((operation) => [operation.id, operation]));
   const operations = proof.map((operation) => recorded.get(operation.id) ?? operation);
-  const evidence = dataType.isRegister === true ? new Evidence(dataType.init as Value, whole, operations) : undefined;
-  const explanation = evidence && explanationOf(evidence, operations, accused);
-  const { found, alternatives = [], ...story } = storyOf(dataType, { known: proof, operations }, accused);
+  const valueIndex =
+    dataType.isRegister === true ? new ValueIndex(dataType.init as Value, whole, operations) : undefined;
+  const explanation = valueIndex && explainRegister(valueIndex, operations, offending);
+  const { found, alternatives = [], ...story } = analyzeOrders(dataType, { known: proof, operations }, offending);
   return {
     key,
-    sentence: explanation?.sentence ?? plainSentence(dataType, key, operations, accused, found),
+    sentence: explanation?.sentence ?? genericSentence(dataType, key, operations, offending, found),
     operations: withLater(operations, explanation),
     ...story,
-    forced: forcedOrders(evidence, operations, dataType.words),
+    forced: forcedOrders(valueIndex, operations, dataType.words),
     alternatives,
     verified: hasNoOrder(dataType, proof) || (isVerified && proof.length > bruteForceLimit),
   };
 }
 
 /**
- * Leaves out what was refused after the accused operation had returned, unless it could still explain what others saw,
- * and then the observations that only ruled it out.
+ * Removes operations that had no effect, as long as the proof stays valid: first updates that were refused after the
+ * offending operation returned, then the reads that served only to rule them out.
  */
-function withoutIdle(
+function dropNoOps(
   dataType: DataType<unknown>,
   operations: readonly Operation[],
-  accused: Operation,
+  offending: Operation,
   asRecorded: (operation: Operation) => Operation,
 ): readonly Operation[] {
-  const idle = operations.filter((one) => one !== accused && dataType.readOnly?.(asRecorded(one)) === true);
+  const idle = operations.filter((one) => one !== offending && dataType.readOnly?.(asRecorded(one)) === true);
   let kept = operations;
   for (const one of idle.toSorted((some, other) => Number(some.type === 'ok') - Number(other.type === 'ok'))) {
     const rest = kept.filter((operation) => operation !== one);
-    if (isWhole(dataType, rest, accused) && hasNoOrder(dataType, rest)) kept = rest;
+    if (isSelfContained(dataType, rest, offending) && hasNoOrder(dataType, rest)) kept = rest;
   }
   return kept;
 }
 
 const byCall = (one: Operation, other: Operation): number => one.called - other.called || one.id - other.id;
 
-/** The explanation of a flaw that was found without a search. `history`: all operations on the key. */
-export function explainFlaw(
+/** Builds the counterexample for a violation found without a search. `history` holds all operations on the key. */
+export function explainDirectViolation(
   dataType: DataType<unknown>,
   key: Value,
-  flaw: Flaw,
+  violation: DirectViolation,
   history: readonly Operation[],
 ): Counterexample {
-  const operations = flaw.operations.toSorted(byCall);
-  const { subject, since: accused = subject } = flaw;
-  const proof = knownTo(dataType, operations, accused);
+  const operations = violation.operations.toSorted(byCall);
+  const { subject, since: offending = subject } = violation;
+  const proof = truncateProof(dataType, operations, offending);
   const {
     found: _,
     alternatives = [],
     ...story
-  } = isWhole(dataType, proof.known, accused)
-    ? storyOf(dataType, proof, accused)
-    : excerptOf(dataType, history, operations, accused);
+  } = isSelfContained(dataType, proof.known, offending)
+    ? analyzeOrders(dataType, proof, offending)
+    : analyzeExcerpt(dataType, history, operations, offending);
   return {
     key,
-    sentence: flaw.sentence,
+    sentence: violation.sentence,
     operations,
     ...story,
     forced: forcedOrders(undefined, operations, dataType.words),
@@ -134,7 +245,7 @@ export function explainFlaw(
 }
 
 /**
- * A counterexample without further analysis: the whole history of the key up to the point where every order fails.
+ * Builds an unreduced counterexample: the whole history of the key up to the return of `at`, where every order fails.
  * `order` is the longest legal order, if there was time to compute it.
  */
 export function bareCounterexample(
@@ -147,13 +258,50 @@ export function bareCounterexample(
   const operations = history.filter(({ type, called }) => type !== 'fail' && called <= at.returned);
   return {
     key,
-    sentence: plainSentence(dataType, key, operations, at, order),
+    sentence: genericSentence(dataType, key, operations, at, order),
     operations,
     impossible: at.id,
-    order: stepsOf(dataType, order ?? []),
-    rejected: { operation: at.id, why: order === undefined ? noWay : whyRefused(dataType, order, at) },
+    order: replayOrder(dataType, order ?? []),
+    rejected: { operation: at.id, why: order === undefined ? noLegalOrder : whyRefused(dataType, order, at) },
     forced: [],
     alternatives: [],
     verified: false,
   };
 }
+
+/**
+ * Returns the sentence for a violation that has no specific explanation. `order` is the longest legal order, if known.
+ */
+function genericSentence(
+  dataType: DataType<unknown>,
+  key: Value,
+  operations: readonly Operation[],
+  impossible: Operation,
+  order: readonly Operation[] | undefined,
+): string {
+  const { words } = dataType;
+  const named = key === null ? '' : ` on key ${showKey(key)}`;
+  const these = operations.length <= bruteForceLimit ? 'these ' : '';
+  const who = `process ${impossible.process}`;
+  const state = words?.state ?? 'value';
+  // The state of an object with parts is described by its changes, so its initial state has no useful description.
+  const hasParts = dataType.partsOf !== undefined;
+  if (operations.length === 1) {
+    const alone = `Nothing explains the result of the only operation${named}`;
+    if (order === undefined || hasParts) return `${alone}: ${who} cannot have ${perfectTense(impossible, words)}.`;
+    const held = dataType.describe(dataType.init);
+    return `${alone}: initially the ${state} is ${held}, so ${who} cannot have ${perfectTense(impossible, words)}.`;
+  }
+  const none = `No order of ${these}${counted(operations.length, 'operation')}${named} explains their results`;
+  if (order === undefined) return `${none} by the time ${who} ${describeCall(impossible, words)}.`;
+  const left = replayOrder(dataType, order).at(-1)?.state ?? dataType.describe(dataType.init);
+  if (hasParts && left === dataType.describe(dataType.init))
+    return `${none}: ${who} cannot have ${perfectTense(impossible, words)}.`;
+  const when = order.length === 0 ? 'initially' : `after ${count(order.length)} of them`;
+  return `${none}: ${when} the ${state} is ${left}, so ${who} cannot have ${perfectTense(impossible, words)}.`;
+}
+
+/** Returns the phrase of `describeCall` in the form that follows "cannot have". */
+const perfectTense = (operation: Operation, words: Words | undefined): string =>
+  words?.perfect?.(operation, describeLocation(operation)) ??
+  describeCall(operation, words).replace(/^wrote /, 'written ');

@@ -1,6 +1,6 @@
 /**
- * Finds the first operation whose result no legal order explains. Without its result the history up to its return is
- * legal, and with it, it is violated.
+ * Finds the first operation whose result no legal order explains. The history up to its return is legal without that
+ * result and violated with it.
  */
 import { searchFor } from '../engines/search.ts';
 import { inSteps } from '../data-types/in-steps.ts';
@@ -8,54 +8,54 @@ import type { DataType } from '../data-types/data-type.ts';
 import type { Operation } from '../history/operation.ts';
 import { completed, pending, until } from '../history/prefix.ts';
 import { firstViolated, type Violated } from './first-violated.ts';
-import { findFlaw } from './flaws/find-flaw.ts';
-import type { Flaw } from './flaws/flaw.ts';
-import { inPieces } from './pieces.ts';
+import { findDirectViolation } from './direct/find-violation.ts';
+import type { DirectViolation } from './direct/violation.ts';
+import { advanceInSlices } from '../engines/resumable-search.ts';
 
-/** What is known about a violation. */
+/** Known bounds on the position of a violation. */
 export interface Bounds {
-  /** The operations that were called before this one returned have no legal order. Default: the last one to return. */
+  /** The operations called before `to` returned have no legal order. Default: the last operation to return. */
   readonly to?: Operation | undefined;
-  /** Everything that returned before this operation has a legal order. Default: unknown. */
+  /** The operations that returned before `from` have a legal order. Default: unknown. */
   readonly from?: Operation | undefined;
-  /** A flaw of the whole history, instead of the bounds. */
-  readonly flaw?: Flaw | undefined;
+  /** A direct violation in the whole history. If set, it replaces the bounds. */
+  readonly violation?: DirectViolation | undefined;
 }
 
 /**
- * Work limits: more than a search with few wrong choices needs for one prefix, and some seconds for all of them. An
- * undecided prefix counts as legal. Most legal ones are decided with the smaller limit, which takes less time than to
- * look for a flaw.
+ * Work limits. The limit per prefix suffices for a search that rarely backtracks, and the total amounts to a few
+ * seconds. An undecided prefix counts as legal. Most legal prefixes are decided within the smaller first limit, which
+ * is faster than looking for a direct violation.
  */
 const workPerPrefix = { atLeast: 100_000, perOperation: 60 };
 const workAtFirst = { atLeast: 20_000, perOperation: 20 };
-const workInAll = 40_000_000;
+const totalWork = 40_000_000;
 
 interface Options {
-  /** Called with each operation at whose return the history is known to be violated, the latest one first. */
+  /** Called with the last operation of each prefix that is found to be violated, longest prefix first. */
   readonly onCloser: (last: Operation) => void;
-  /** Refutes a part of the history without a search: returns the operation that completes the proof, if there is one. */
+  /** Tries to refute a prefix without a search. Returns the operation that completes the proof, if any. */
   readonly refute: (operations: readonly Operation[]) => Generator<void, Operation | undefined>;
 }
 
 /**
- * `history`: violated, and as recorded, with drains as single operations. Undefined only if it has no results. Yields
- * after each bounded piece of work.
+ * Returns the first impossible operation, or undefined if no operation has a result. `history` must be violated and as
+ * recorded, with drains as single operations. Yields after each bounded unit of work.
  */
 export function* firstImpossible(
   dataType: DataType<unknown>,
   history: readonly Operation[],
-  { from, to, flaw }: Bounds,
+  { from, to, violation }: Bounds,
   options: Partial<Options> = {},
 ): Generator<void, Operation | undefined> {
   const prefixes = new Prefixes(dataType, history, options);
   const last = prefixes.ends.length - 1;
   const known =
-    flaw === undefined ? prefixes.violated(from, to ?? prefixes.ends[last]) : prefixes.violatedBy(flaw, last);
+    violation === undefined ? prefixes.violated(from, to ?? prefixes.ends[last]) : prefixes.violatedBy(violation, last);
   return prefixes.ends[yield* firstViolated(known, (end) => prefixes.judge(end))];
 }
 
-/** The same for a history that may be legal; undefined if it is, or if that cannot be decided. */
+/** Like `firstImpossible`, for a history that may be legal. Returns undefined if it is legal or undecided. */
 export function* anyImpossible(
   dataType: DataType<unknown>,
   history: readonly Operation[],
@@ -67,25 +67,25 @@ export function* anyImpossible(
 
 /** The prefixes of a history, each of which ends with the return of an operation. */
 class Prefixes {
-  /** The operations that returned, first to last. */
+  /** The completed operations, in order of return. */
   readonly ends: readonly Operation[];
   readonly #dataType: DataType<unknown>;
   readonly #history: readonly Operation[];
   readonly #options: Partial<Options>;
-  readonly #places: ReadonlyMap<number, number>;
-  #left = workInAll;
+  readonly #indices: ReadonlyMap<number, number>;
+  #left = totalWork;
 
   constructor(dataType: DataType<unknown>, history: readonly Operation[], options: Partial<Options>) {
     this.#dataType = dataType;
     this.#history = history;
     this.#options = options;
     this.ends = completed(history);
-    this.#places = new Map(this.ends.map(({ id }, place) => [id, place]));
+    this.#indices = new Map(this.ends.map(({ id }, index) => [id, index]));
   }
 
-  /** Also of a single step: those of operation 7 are called 7.1, 7.2 and so on. */
-  placeOf(operation: Operation | undefined): number | undefined {
-    return operation && (this.#places.get(operation.id) ?? this.#places.get(Math.floor(operation.id)));
+  /** Returns the operation's index in `ends`. A step such as 7.1 or 7.2 has the index of operation 7. */
+  indexOf(operation: Operation | undefined): number | undefined {
+    return operation && (this.#indices.get(operation.id) ?? this.#indices.get(Math.floor(operation.id)));
   }
 
   *judge(end: number): Generator<void, Violated | undefined> {
@@ -105,42 +105,43 @@ class Prefixes {
     const search = searchFor(dataType, operations);
     const limit = ({ atLeast, perOperation }: typeof workPerPrefix): number =>
       Math.max(atLeast, operations.length * perOperation);
-    let result = yield* inPieces(search, limit(workAtFirst));
+    let result = yield* advanceInSlices(search, limit(workAtFirst));
     if (result === undefined) {
-      const flaw = findFlaw(this.#dataType, operations);
-      if (flaw !== undefined) return this.violatedBy(flaw, end);
+      const violation = findDirectViolation(this.#dataType, operations);
+      if (violation !== undefined) return this.violatedBy(violation, end);
       yield;
-      result = yield* inPieces(search, limit(workPerPrefix));
+      result = yield* advanceInSlices(search, limit(workPerPrefix));
     }
     this.#left -= search.work;
     if (result?.legal !== false) return undefined;
     return this.violated(search.reached?.next, result.at);
   }
 
-  /** `end`: of the prefix that has the flaw. */
-  violatedBy({ needsMore = false, subject, operations }: Flaw, end: number): Violated {
+  /** Derives bounds from a direct violation in the prefix with index `end`. */
+  violatedBy({ needsLaterResults: needsMore = false, subject, operations }: DirectViolation, end: number): Violated {
     if (!needsMore) return this.violated(undefined, subject);
-    const next = this.placeOf(completed(operations).at(-1)) ?? end;
+    const next = this.indexOf(completed(operations).at(-1)) ?? end;
     return next < end ? { to: end, next } : { to: end };
   }
 
   /**
-   * `from`: everything before it has an order. `to`: nothing that was called before it returned has one. That counts the
-   * results of all these operations, some of which returned later: a cas that somebody saw, and that was then refused.
+   * Converts operations to prefix bounds. The operations before `from` have a legal order, and those called before `to`
+   * returned have none. The latter may depend on results that arrived after `to` returned, such as the refusal of a cas
+   * whose value had already been read.
    */
   violated(from: Operation | undefined, to: Operation | undefined): Violated {
-    const low = this.placeOf(from) ?? 0;
-    const known = this.placeOf(to) ?? 0;
+    const low = this.indexOf(from) ?? 0;
+    const known = this.indexOf(to) ?? 0;
     const last = this.ends[known];
     const isOpen = (one: Operation): boolean =>
       last !== undefined && one.called <= last.returned && revealsMore(this.#dataType, one);
-    const high = this.ends.findLastIndex((one, place) => place <= known || isOpen(one));
+    const high = this.ends.findLastIndex((one, index) => index <= known || isOpen(one));
     if (high > known) return { from: low, to: high, next: known };
     return from === undefined ? { to: high } : { from: low, to: high, next: low };
   }
 }
 
-/** Whether the result limits what the operation can have done. */
+/** Whether the operation's result rules out effects that were possible while it was pending. */
 function revealsMore(dataType: DataType<unknown>, operation: Operation): boolean {
   const open = pending(operation);
   if (dataType.readOnly?.(operation) === true) return !dataType.readOnly(open);

@@ -1,28 +1,31 @@
+import type { Operation } from '../history/operation.ts';
+import { completed, knownAt } from '../history/prefix.ts';
+
 /**
- * Finds the shortest violated prefix of a history. Whatever follows, a violation stays one, so bisection is enough. But
- * a violation that was found in a long prefix is usually complete much earlier, and often it is the first one. So the
- * next question is whether the history is violated just before that, and only every third question bisects.
+ * Finds the shortest violated prefix of a history. Every extension of a violated prefix is violated, so bisection would
+ * work. However, a violation found in a long prefix usually completes much earlier, and is often the first. The search
+ * therefore probes just before the last violation found, and bisects only on every third step.
  */
 
-/** A violation of a prefix. Ends of prefixes are whole numbers. */
+/** Bounds on the shortest violated prefix. A prefix is identified by the index of its end. */
 export interface Violated {
   /** The prefix that ends here is violated. */
   readonly to: number;
   /** No shorter prefix than this one is violated. Default: 0. */
   readonly from?: number;
-  /** The end to ask about next. Default: the one before `to`. */
+  /** The prefix to probe next. Default: `to - 1`. */
   readonly next?: number;
 }
 
-/** Whether the prefix with this end is violated. Undefined if it is not, or if it cannot be decided. */
-export type Ask = (end: number) => Generator<void, Violated | undefined>;
+/** Checks the prefix that ends at `end`. Returns undefined if it is legal or undecided. */
+export type Probe = (end: number) => Generator<void, Violated | undefined>;
 
-/** The end of the shortest violated prefix. Yields after each bounded piece of work. */
-export function* firstViolated(known: Violated, ask: Ask): Generator<void, number> {
+/** Returns the end of the shortest violated prefix. Yields after each bounded unit of work. */
+export function* firstViolated(known: Violated, probe: Probe): Generator<void, number> {
   let { from: low = 0, to: high, next = high - 1 } = known;
   for (let turn = 1; low < high; turn++) {
     const end = turn % 3 === 0 ? Math.floor((low + high) / 2) : Math.min(Math.max(next, low), high - 1);
-    const found = yield* ask(end);
+    const found = yield* probe(end);
     if (found === undefined) low = end + 1;
     else {
       high = Math.min(found.to, end);
@@ -31,4 +34,60 @@ export function* firstViolated(known: Violated, ask: Ask): Generator<void, numbe
     next = found?.next ?? high - 1;
   }
   return high;
+}
+
+/** A violation of some prefix. */
+export interface Refuted<Counterexample> {
+  /** The ids of the operations in the proof; undefined if it may involve all of them. */
+  readonly involved: readonly (number | 'initial')[] | undefined;
+  readonly explain: () => Counterexample;
+}
+
+interface Shown {
+  readonly operations: readonly Operation[];
+  readonly impossible?: number;
+}
+
+/**
+ * Finds the shortest violated prefix for a model without real time. In such a model an operation may observe a later
+ * write, so each prefix also includes all later calls, as indeterminate operations.
+ *
+ * `found` is the violation of the whole history. `refute` checks the prefix that ends with `last`, and returns
+ * undefined if it is legal or undecided. If time runs out, the result is the earliest violation found so far. Yields
+ * after each prefix.
+ */
+export function* firstRefuted<Counterexample extends Shown>(
+  history: readonly Operation[],
+  found: Counterexample,
+  refute: (known: readonly Operation[], last: Operation) => Refuted<Counterexample> | undefined,
+  isLate: () => boolean,
+): Generator<void, Counterexample> {
+  const ends = completed(history);
+  const indices = new Map<number | 'initial', number>(ends.map(({ id }, index) => [id, index]));
+  /** Returns the index at which the violation is complete, or the last index if that is unknown. */
+  const lastOf = ({ involved }: Refuted<Counterexample>): number =>
+    involved?.reduce<number>((last, id) => Math.max(last, indices.get(id) ?? 0), 0) ?? ends.length - 1;
+  let first: Refuted<Counterexample> = { involved: found.operations.map(({ id }) => id), explain: () => found };
+  const probe = function* (end: number): Generator<void, Violated | undefined> {
+    const last = ends[end] as Operation;
+    const refuted = isLate() ? undefined : refute(knownAt(last, history), last);
+    yield;
+    if (refuted === undefined) return undefined;
+    first = refuted;
+    const next = lastOf(refuted);
+    return next < end ? { to: end, next } : { to: end };
+  };
+  const end = yield* firstViolated({ to: ends.length - 1, next: lastOf(first) }, probe);
+  const impossible = ends[isLate() ? lastOf(first) : end];
+  return impossible === undefined ? found : markOffending(impossible, first.explain(), history);
+}
+
+/** Replaces the counterexample's operations with the recorded ones, and marks the one that completes the violation. */
+function markOffending<Counterexample extends Shown>(
+  impossible: Operation,
+  found: Counterexample,
+  history: readonly Operation[],
+): Counterexample {
+  const shown = new Set([...found.operations.map(({ id }) => id), impossible.id]);
+  return { ...found, operations: history.filter(({ id }) => shown.has(id)), impossible: impossible.id };
 }

@@ -1,36 +1,139 @@
 /**
- * All legal orders of a few operations: how long they are, where they end, and which operations only real time
- * excluded.
+ * Describes the possible orders of a proof's operations: the longest legal order, why the offending operation cannot
+ * follow it, and why the alternatives fail.
  */
-import type { Operation } from '../history/operation.ts';
 import { Rejection, type DataType, type Words } from '../data-types/data-type.ts';
-import { bruteForceLimit } from './brute-force.ts';
-import { whose } from './phrases.ts';
+import { inSteps } from '../data-types/in-steps.ts';
+import { searchFor } from '../engines/search.ts';
+import type { Operation } from '../history/operation.ts';
+import { pending, until } from '../history/prefix.ts';
+import type { Counterexample, OrderStep } from '../verdict.ts';
+import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
+import { nameWithProcess, createNamer } from './phrases.ts';
+import { capital, duration, listed } from '../text/format.ts';
+
+export type OrderAnalysis = Pick<Counterexample, 'impossible' | 'order' | 'rejected'> & {
+  /** Undefined if there are too many operations to try all orders. */
+  readonly alternatives: Counterexample['alternatives'] | undefined;
+  /** The legal order that ends before the offending operation. */
+  readonly found: readonly Operation[];
+};
+
+/** The operations of a proof. */
+export interface Proof {
+  /** The operations as recorded. */
+  readonly operations: readonly Operation[];
+  /** The operations as checked: those still pending when the offending operation returned have no result. */
+  readonly known: readonly Operation[];
+}
+
+export function analyzeOrders(
+  dataType: DataType<unknown>,
+  { known, operations }: Proof,
+  offending: Operation,
+): OrderAnalysis {
+  const orders = legalOrders(dataType, known, offending);
+  const { operations: found, refused, why } = orders?.longest ?? longestOrder(dataType, known, offending);
+  return {
+    impossible: refused.id,
+    order: replayOrder(dataType, found),
+    rejected: { operation: refused.id, why },
+    alternatives: orders === undefined ? undefined : listAlternatives(orders, known, operations, dataType.words),
+    found,
+  };
+}
+
+/**
+ * Truncates `operations`, which have no legal order, at the offending operation's return, unless the proof needs later
+ * results.
+ */
+export function truncateProof(
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  offending: Operation,
+): Proof {
+  const known = until(offending, operations).filter((one) => one.type === 'ok' || dataType.readOnly?.(one) !== true);
+  const isEnough = known.length > bruteForceLimit || hasNoOrder(dataType, known);
+  return { operations, known: isEnough ? known : operations };
+}
+
+/**
+ * Like `analyzeOrders`, for operations that depend on others that are not shown, such as reads without their writes. It
+ * orders all of `history` up to the offending operation's return, but lists only `operations`.
+ */
+export function analyzeExcerpt(
+  dataType: DataType<unknown>,
+  history: readonly Operation[],
+  operations: readonly Operation[],
+  offending: Operation,
+): OrderAnalysis {
+  const shown = new Set(operations.map(({ id }) => id));
+  const steps = inSteps(dataType, until(offending, history));
+  const found = operations.length > bruteForceLimit ? [] : findOrder(steps.dataType, steps.operations, offending);
+  // Indeterminate operations may lead to too many states to compute.
+  const isClear = found.length > 0 && found.every(({ type }) => type === 'ok');
+  return {
+    impossible: offending.id,
+    order: isClear ? replayOrder(steps.dataType, found, ({ id }) => shown.has(id)) : [],
+    rejected: { operation: offending.id, why: isClear ? whyRefused(steps.dataType, found, offending) : noLegalOrder },
+    alternatives: undefined,
+    found,
+  };
+}
+
+/**
+ * Whether the operations have a legal order if the offending operation's result is ignored. False if there are too many
+ * for brute force.
+ */
+export const isSelfContained = (
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  offending: Operation,
+): boolean =>
+  operations.length <= bruteForceLimit &&
+  !hasNoOrder(
+    dataType,
+    operations.map((operation) => (operation === offending ? pending(offending) : operation)),
+  );
+
+/** Replays an order, and returns the state after each operation that `isShown` accepts. */
+export function replayOrder(
+  dataType: DataType<unknown>,
+  order: readonly Operation[],
+  isShown: (operation: Operation) => boolean = () => true,
+): OrderStep[] {
+  let state = dataType.init;
+  return order.flatMap((operation) => {
+    const next = dataType.step(state, operation);
+    if (!(next instanceof Rejection)) state = next;
+    return isShown(operation) ? [{ operation: operation.id, state: dataType.describe(state) }] : [];
+  });
+}
 
 export interface LegalOrder {
   readonly operations: readonly Operation[];
-  /** An ok operation that could be next, but is illegal in this state. */
+  /** An ok operation that real time allows next, but that is illegal in this state. */
   readonly refused: Operation;
   readonly why: string;
 }
 
 export interface Orders {
   /**
-   * The legal order that ends at the accused operation, with the most ok operations, and no more info operations than
-   * necessary.
+   * The legal order that ends before the offending operation, with the most ok operations and no more info operations
+   * than necessary.
    */
   readonly longest: LegalOrder;
-  /** The ends of the other legal orders, longest first. */
+  /** The other maximal legal orders, longest first. */
   readonly deadEnds: readonly LegalOrder[];
   /**
-   * `early` was legal at some point of an order, but `late`, which returned before `early` was called, was not in the
-   * order yet.
+   * Pairs that only real time rules out: `early` was legal at some point of an order, but had to wait for `late`, which
+   * returned before `early` was called.
    */
   readonly keptOut: readonly { readonly early: Operation; readonly late: Operation }[];
 }
 
-/** The limit for partial orders: some tenths of a second. */
-const mostNodes = 5_000;
+/** Limit on partial orders, which takes a few tenths of a second to reach. */
+const maxNodes = 5_000;
 
 interface Node<S> {
   readonly placed: number;
@@ -40,13 +143,13 @@ interface Node<S> {
 }
 
 /**
- * Undefined if there are too many operations or orders for brute force, or if nothing is wrong with them. `accused`: the operation
- * to refuse if there is a choice.
+ * Enumerates all legal orders of a few operations. Returns undefined if there are too many operations or orders, or if
+ * no order reaches a dead end. Where several operations are illegal, it reports `offending`.
  */
-export function legalOrders<S>(
+function legalOrders<S>(
   dataType: DataType<S>,
   operations: readonly Operation[],
-  accused: Operation,
+  offending: Operation,
 ): Orders | undefined {
   if (operations.length > bruteForceLimit) return undefined;
   const keptOut = new Map<string, { readonly early: Operation; readonly late: Operation }>();
@@ -54,13 +157,13 @@ export function legalOrders<S>(
   const known = new Set<string>();
   const open: Node<S>[] = [{ placed: 0, state: dataType.init, order: [], certain: 0 }];
   for (let node = open.shift(); node !== undefined; node = open.shift()) {
-    if (known.size > mostNodes) return undefined;
+    if (known.size > maxNodes) return undefined;
     const refused: { readonly operation: Operation; readonly why: string }[] = [];
     let goesOn = false;
     for (const [index, operation] of operations.entries()) {
       if ((node.placed & (1 << index)) !== 0) continue;
       const next = dataType.step(node.state, operation);
-      const late = blocker(operations, node.placed, operation);
+      const late = findBlocker(operations, node.placed, operation);
       if (late !== undefined) {
         if (!(next instanceof Rejection)) keptOut.set(`${operation.id} ${late.id}`, { early: operation, late });
       } else if (next instanceof Rejection) {
@@ -75,41 +178,153 @@ export function legalOrders<S>(
         open.push({ placed, state: next, order: [...node.order, operation], certain });
       }
     }
-    const last = refused.find(({ operation }) => operation === accused) ?? refused[0];
+    const last = refused.find(({ operation }) => operation === offending) ?? refused[0];
     if (!goesOn && last !== undefined) {
       ends.push({ operations: node.order, refused: last.operation, why: last.why, certain: node.certain });
     }
   }
-  // The sort is stable, so among equals the order of the search remains, which tries few info operations before many.
-  ends.sort((one, other) => rank(other, accused) - rank(one, accused) || other.certain - one.certain);
+  // The sort is stable, so ties keep the search order, which tries fewer info operations first.
+  ends.sort((one, other) => rank(other, offending) - rank(one, offending) || other.certain - one.certain);
   const [longest, ...deadEnds] = ends;
   if (longest === undefined) return undefined;
-  return { longest: endingAt(accused, longest, dataType.words), deadEnds, keptOut: [...keptOut.values()] };
+  return { longest: endingAt(offending, longest, dataType.words), deadEnds, keptOut: [...keptOut.values()] };
 }
 
-const rank = ({ operations, refused }: LegalOrder, accused: Operation): number =>
-  refused === accused ? 2 : operations.includes(accused) ? 1 : 0;
+const rank = ({ operations, refused }: LegalOrder, offending: Operation): number =>
+  refused === offending ? 2 : operations.includes(offending) ? 1 : 0;
 
 /**
- * An operation may fit where it stands and still be the one that is wrong: a refused cas, if somebody saw its value. The
- * order then ends before it.
+ * Cuts an order off before the offending operation. That operation may be legal at its position and still cause the
+ * violation, such as a refused cas whose value was read.
  */
-export function endingAt(accused: Operation, order: LegalOrder, words?: Words): LegalOrder {
-  const place = order.operations.indexOf(accused);
-  if (place === -1) return order;
-  const why = `after it, ${whose(order.refused, words)} is impossible: ${order.why}`;
-  return { operations: order.operations.slice(0, place), refused: accused, why };
+function endingAt(offending: Operation, order: LegalOrder, words?: Words): LegalOrder {
+  const index = order.operations.indexOf(offending);
+  if (index === -1) return order;
+  const why = `after it, ${nameWithProcess(order.refused, words)} is impossible: ${order.why}`;
+  return { operations: order.operations.slice(0, index), refused: offending, why };
 }
 
 /**
- * An operation that must precede this one and is not in the order yet. Among several, the one that returned last,
- * because it is closest.
+ * Returns an unplaced operation that must precede `operation`. If there are several, it returns the last to return,
+ * which is the closest.
  */
-function blocker(operations: readonly Operation[], placed: number, operation: Operation): Operation | undefined {
+function findBlocker(operations: readonly Operation[], placed: number, operation: Operation): Operation | undefined {
   let found: Operation | undefined;
   for (const [index, other] of operations.entries()) {
     if ((placed & (1 << index)) !== 0 || other.returned >= operation.called) continue;
     if (found === undefined || other.returned > found.returned) found = other;
   }
   return found;
+}
+
+/** The work limit in search units, which amounts to a few tenths of a second. */
+const searchWork = 1_000_000;
+
+/**
+ * Uses the search engine to find the longest legal order that ends before `offending`, for proofs too large for brute
+ * force. `operations` must have a legal order if the result of `offending` is ignored.
+ */
+function longestOrder(dataType: DataType<unknown>, operations: readonly Operation[], offending: Operation): LegalOrder {
+  const order = findOrder(dataType, operations, offending);
+  return { operations: order, refused: offending, why: whyRefused(dataType, order, offending) };
+}
+
+/** Like `longestOrder`, but returns only the operations. */
+export function findOrder(
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  offending: Operation,
+): readonly Operation[] {
+  const others = operations.filter((operation) => operation !== offending);
+  return searchOrder(dataType, others) ?? withEffectOf(dataType, operations, offending);
+}
+
+function searchOrder(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Operation[] | undefined {
+  const search = searchFor(dataType, operations);
+  return search.advance(searchWork)?.legal === true ? search.order(searchWork) : undefined;
+}
+
+/**
+ * Handles the case where other operations depend on the offending operation's effect. The order is cut off where that
+ * effect occurs.
+ */
+function withEffectOf(
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  offending: Operation,
+): readonly Operation[] {
+  const open = pending(offending);
+  const search = searchFor(
+    dataType,
+    operations.map((operation) => (operation === offending ? open : operation)),
+  );
+  search.advance(searchWork);
+  const order = search.order(searchWork) ?? [];
+  const index = order.indexOf(open);
+  return index === -1 ? order : order.slice(0, index);
+}
+
+export const noLegalOrder = 'no legal order includes it';
+
+/** Returns the reason why `offending` cannot follow the operations in `order`. */
+export function whyRefused(dataType: DataType<unknown>, order: readonly Operation[], offending: Operation): string {
+  let state = dataType.init;
+  for (const operation of order) {
+    const next = dataType.step(state, operation);
+    if (!(next instanceof Rejection)) state = next;
+  }
+  const last = dataType.step(state, offending);
+  return last instanceof Rejection ? last.reason : noLegalOrder;
+}
+
+type Alternative = Counterexample['alternatives'][number];
+
+const maxAlternatives = { keptOut: 6, deadEnds: 4 };
+
+/**
+ * Lists other orders that a reader might try, each with the reason why it is illegal. `known` holds the operations as
+ * of the offending operation's return, and `operations` holds them as recorded.
+ */
+function listAlternatives(
+  orders: Orders,
+  known: readonly Operation[],
+  operations: readonly Operation[],
+  words?: Words,
+): Alternative[] {
+  const { refused } = orders.longest;
+  const name = createNamer(known, words);
+  // List first the orders that would have made the offending operation legal.
+  const keptOut = orders.keptOut.toSorted(
+    (one, other) => Number(other.early === refused) - Number(one.early === refused),
+  );
+  return [
+    ...keptOut.slice(0, maxAlternatives.keptOut).map(({ early, late }) => ({
+      title: `${capital(name(early))} before ${name(late)}`,
+      why: `${capital(name(late, true))} finished${formatLead(late, early)} before ${name(early, true)} started.`,
+    })),
+    ...orders.deadEnds.slice(0, maxAlternatives.deadEnds).map((end) => deadEnd(end, name)),
+    ...known
+      .filter(({ type }) => type === 'info')
+      .map((operation) => {
+        const isOpen = operations.some(({ id, type }) => id === operation.id && type === 'ok');
+        const doubt = isOpen
+          ? `${capital(name(operation, true))} was still in progress`
+          : `The outcome of ${name(operation, true)} is unknown`;
+        return {
+          title: `${capital(name(operation))} taking effect later, or never`,
+          why: `${doubt}. No order is legal, wherever it is placed and even if it is omitted.`,
+        };
+      }),
+  ];
+}
+
+const formatLead = (late: Operation, early: Operation): string => {
+  const length = early.invokedAt - late.completedAt;
+  return length >= 1_000 ? ` ${duration(length)}` : '';
+};
+
+function deadEnd({ operations, refused, why }: LegalOrder, name: ReturnType<typeof createNamer>): Alternative {
+  const title =
+    operations.length === 0 ? `${capital(name(refused))} first` : `First ${listed(operations.map((one) => name(one)))}`;
+  return { title, why: `Then ${name(refused, true)} is impossible: ${why}.` };
 }

@@ -1,14 +1,14 @@
 /**
- * Describes operations in words. Values are shown unchanged, because they are names; counts and measurements have
- * grouped digits.
+ * Builds the phrases that describe operations in sentences. Values are printed unchanged, because they are identifiers.
+ * Counts and measurements get thousands separators.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showKey, showValue } from '../history/value.ts';
 import { refusal, type Refusal } from '../data-types/register-values.ts';
 import type { Words } from '../data-types/data-type.ts';
-import { duration } from './words.ts';
+import { duration } from '../text/format.ts';
 
-/** `write of 42`, `read of 41`, `cas from 41 to 42`. Follows "the" or "process 7's". */
+/** Returns a noun phrase that can follow "the" or "process 7's": `write of 42`, `read of 41`, `cas from 41 to 42`. */
 export function noun(operation: Operation, words?: Words): string {
   if (words !== undefined) return words.noun(operation);
   const { f, input, output, type } = operation;
@@ -19,32 +19,30 @@ export function noun(operation: Operation, words?: Words): string {
   return `${refusal(operation) === undefined ? '' : 'refused '}cas from ${showPart(input, 0)} to ${showPart(input, 1)}`;
 }
 
-export const whose = (operation: Operation, words?: Words): string =>
+export const nameWithProcess = (operation: Operation, words?: Words): string =>
   `process ${operation.process}'s ${noun(operation, words)}`;
 
 /**
- * Returns a function that names an operation so that it differs from all others of `operations`: `the write of 42`,
- * `process 7's transaction`, or `process 7's transaction (operation 12)`. `isOwned`: always name the process.
+ * Returns a function that names an operation unambiguously among `operations`: `the write of 42`, `process 7's
+ * transaction`, or `process 7's transaction (operation 12)`. With `withProcess`, the name always includes the process.
  */
-export function namesAmong(
+export function createNamer(
   operations: readonly Operation[],
   words?: Words,
-): (operation: Operation, isOwned?: boolean) => string {
-  return (operation, isOwned = false) => {
+): (operation: Operation, withProcess?: boolean) => string {
+  return (operation, withProcess = false) => {
     const name = noun(operation, words);
     const alike = operations.filter((other) => other.id !== operation.id && noun(other, words) === name);
-    if (alike.length === 0 && !isOwned) return `the ${name}`;
+    if (alike.length === 0 && !withProcess) return `the ${name}`;
     const id = alike.some(({ process }) => process === operation.process) ? ` (operation ${operation.id})` : '';
-    return whose(operation, words) + id;
+    return nameWithProcess(operation, words) + id;
   };
 }
 
-export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-/** Follows "process 7": `read 41 from key 17 at node n1`. */
-export function deed(operation: Operation, words?: Words): string {
+/** Returns a verb phrase that can follow "process 7": `read 41 from key 17 at node n1`. */
+export function describeCall(operation: Operation, words?: Words): string {
   const { f, key, input, output, node } = operation;
-  if (words !== undefined) return words.deed(operation, place(operation));
+  if (words !== undefined) return words.deed(operation, describeLocation(operation));
   const at = node === undefined ? '' : ` at node ${node}`;
   const named = key === null ? '' : `key ${showKey(key)}`;
   if (f === 'read') return `read ${showValue(output)}${named && ` from ${named}`}${at}`;
@@ -52,43 +50,46 @@ export function deed(operation: Operation, words?: Words): string {
     const refused = refusal(operation);
     const what = f === 'write' ? `write of ${showValue(input)}` : 'delete';
     if (refused !== undefined)
-      return `had its ${what} refused${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
+      return `had its ${what} refused${named && ` on ${named}`}${at}${describeCurrent(refused)}`;
   }
   if (f === 'write') return `wrote ${showValue(input)}${named && ` to ${named}`}${at}`;
-  if (isInsert(operation)) return insertDeed(operation, named && ` at ${named}`, at);
+  if (isInsert(operation)) return describeInsert(operation, named && ` at ${named}`, at);
   if (f === 'delete' && input === null) return `deleted ${named || 'the value'}${at}`;
   if (f !== 'cas' || !isList(input)) return `called ${f}${named && ` on ${named}`}${at}`;
   const refused = refusal(operation);
   const [from, to] = [showPart(input, 0), showPart(input, 1)];
   if (refused === undefined) return `swapped ${from} for ${to}${named && ` on ${named}`}${at}`;
-  return `had its cas from ${from} to ${to} refused${named && ` on ${named}`}${at}${currentValueIn(refused)}`;
+  return `had its cas from ${from} to ${to} refused${named && ` on ${named}`}${at}${describeCurrent(refused)}`;
 }
 
-function insertDeed(operation: Operation, on: string, at: string): string {
+function describeInsert(operation: Operation, on: string, at: string): string {
   const refused = refusal(operation);
   const shown = showValue(operation.input);
   if (refused === undefined) return `inserted ${shown}${on}${at}`;
-  return `had its insert of ${shown} refused${on}${at}${currentValueIn(refused)}`;
+  return `had its insert of ${shown} refused${on}${at}${describeCurrent(refused)}`;
 }
 
-const currentValueIn = ({ current }: Refusal): string =>
+const describeCurrent = ({ current }: Refusal): string =>
   current === undefined ? '' : ` and found the value ${showValue(current)}`;
 
-/** For registers only. A custom data type without `words` may have an insert with other results. */
+/**
+ * Whether the operation is a register's insert. A custom data type without `words` may have an insert with other
+ * results.
+ */
 const isInsert = ({ f, type, output }: Operation): boolean =>
   f === 'insert' &&
   (type !== 'ok' ||
     (typeof output === 'object' && output !== null && !isList(output) && typeof output['inserted'] === 'boolean'));
 
-/** ` on key 17 at node n1`, or the part of it that applies. */
-export const place = ({ key, node }: Operation): string =>
+/** Returns ` on key 17 at node n1`, omitting the parts that do not apply. */
+export const describeLocation = ({ key, node }: Operation): string =>
   `${key === null ? '' : ` on key ${showKey(key)}`}${node === undefined ? '' : ` at node ${node}`}`;
 
 /**
  * Returns a clause that describes the result of an earlier operation: `process 3's write of 42 was acknowledged`. If
  * `subject` belongs to the same process, the clause uses a pronoun: `it had read 42`.
  */
-export function precedent(operation: Operation, subject?: Operation): string {
+export function describeResult(operation: Operation, subject?: Operation): string {
   const { f, process, output } = operation;
   const isOwn = process === subject?.process;
   if (f === 'read') return `${isOwn ? 'it' : `process ${process}`} had read ${showValue(output)}`;
@@ -98,12 +99,15 @@ export function precedent(operation: Operation, subject?: Operation): string {
   return `${owner} ${noun(operation)} was acknowledged`;
 }
 
-/** Follows "nothing": `ever added 5 there`; `had added 5 there by then` if an operation tried it later. */
-export const never = (did: string, value: Value, later: readonly Operation[]): string =>
+/**
+ * Returns a phrase that can follow "nothing": `ever added 5 there`, or `had added 5 there by then` if there were later
+ * attempts.
+ */
+export const describeNever = (did: string, value: Value, later: readonly Operation[]): string =>
   later.length === 0 ? `ever ${did} ${showValue(value)} there` : `had ${did} ${showValue(value)} there by then`;
 
-/** `431 ms after`, or only `after` if the times are too close to distinguish. */
-export function gap(before: number, after: number, word: string): string {
+/** Returns `431 ms after`, or just `after` if the instants are less than a microsecond apart. */
+export function describeGap(before: number, after: number, word: string): string {
   const length = after - before;
   return Number.isFinite(length) && length >= 1_000 ? `${duration(length)} ${word}` : word;
 }

@@ -23,7 +23,7 @@ test.each([
     'number 4',
   ],
 ] as const)(
-  'a %s that returns another type of value gets a hint about the written value (%#)',
+  'a %s that returns a value of the wrong type gets a hint about the written value (%#)',
   (model, script, written) => {
     expect(explained(model, script)).toEqual({
       sentence: expect.stringMatching(new RegExp(`; the written value is the ${written}\\.$`)),
@@ -40,17 +40,20 @@ test.each([
   ['list-append', new Script().does(1, 'read', null, [7, 8]).does(2, 'append', 4, null), [7, 8]],
   ['fifo-queue', new Script().does(1, 'dequeue', null, 7), [7]],
   ['counter', new Script().does(1, 'read', null, 100).does(1, 'add', 1, null), 100],
-] as const)('what a %s held before anything was written may be what it began with (%#)', (model, script, initial) => {
-  expect(explained(model, script).initial).toEqual(initial);
-  expect(checkSync(script.events, { model, initial }).verdict.valid).toBe(true);
-});
+] as const)(
+  'a value read from a %s before any write is suggested as the initial value (%#)',
+  (model, script, initial) => {
+    expect(explained(model, script).initial).toEqual(initial);
+    expect(checkSync(script.events, { model, initial }).verdict.valid).toBe(true);
+  },
+);
 
-test('a value that appears later was not the initial value', () => {
+test('a value that is first read after a write is not suggested as the initial value', () => {
   const script = new Script().does(1, 'write', 4, null).does(2, 'read', null, 0);
   expect(explained('register', script).initial).toBeUndefined();
 });
 
-test('a write that failed after the read had returned is no explanation', () => {
+test('a write that is invoked after the read returned does not explain it', () => {
   const script = new Script().does(1, 'write', 4, null).does(2, 'read', null, 0).invoke(3, 'write', 0).fail(3, 'write');
   expect(explained('register', script).sentence).toContain('but nothing had tried to write 0 there by then.');
   const queue = new Script().does(2, 'dequeue', null, 7).invoke(3, 'enqueue', 7).fail(3, 'enqueue');
@@ -63,12 +66,15 @@ test.each([
   ['register', 'write', 'read', 9],
   ['set', 'add', 'read', [9]],
   ['fifo-queue', 'enqueue', 'dequeue', 9],
-] as const)('what a %s shows of a failed operation may be that of one without an answer', (model, f, look, seen) => {
-  const script = new Script().invoke(1, f, 9).fail(1, f).does(2, look, null, seen);
-  const analysis = checkSync(script.events, { model });
-  expect(analysis.verdict).toMatchObject({ valid: false, counterexample: { failed: 0 } });
-  expect(analysisText(analysis, { model })).toContain('it may have taken effect: record it as info, not fail.');
-});
+] as const)(
+  'a %s that shows the value of a failed operation gets a hint to record it as info',
+  (model, f, look, seen) => {
+    const script = new Script().invoke(1, f, 9).fail(1, f).does(2, look, null, seen);
+    const analysis = checkSync(script.events, { model });
+    expect(analysis.verdict).toMatchObject({ valid: false, counterexample: { failed: 0 } });
+    expect(analysisText(analysis, { model })).toContain('it may have taken effect: record it as info, not fail.');
+  },
+);
 
 test.each([2, null])('a counter whose add of %j returns the previous count gets a hint', (amount) => {
   const { sentence } = explained('counter', new Script().does(1, 'add', amount, 0).does(2, 'read', null, amount ?? 1));

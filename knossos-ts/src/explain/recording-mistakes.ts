@@ -1,81 +1,85 @@
 /**
- * Three recording errors look like a store that invents values: a client that returns the string "4" where the number 4
- * was written, an object that was not empty initially, and a write without a response that is recorded as failed. All
- * three can be detected from the value that nobody wrote.
+ * Detects three recording mistakes that make a store appear to invent values: a client returns the string "4" where the
+ * number 4 was written, the object was not initially empty, or a write that got no response is recorded as failed. Each
+ * can be recognized from the unexplained value.
  */
-import type { Operation, Value } from '../history/operation.ts';
 import { initialOf } from '../data-types/key-value.ts';
-import { isList, sameValue, showValue } from '../history/value.ts';
 import { elementsOf, seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
+import type { Operation, Value } from '../history/operation.ts';
+import { isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Counterexample } from '../verdict.ts';
-import { FirstWrites } from './first-writes.ts';
 
 /**
- * `initial`: the initial value that the check assumed. `history`: all operations on a key; only read if the accused
- * operation saw a value that nobody wrote.
+ * Adds a hint to the counterexample if a recording mistake would explain it. `initial` is the initial value that the
+ * check assumed. `history` returns all operations on a key, and is called only if the offending operation saw an
+ * unexplained value.
  */
 export function withRecordingHint(
   found: Counterexample,
   initial: Value,
   history: (key: Value) => Iterable<Operation>,
 ): Counterexample {
-  const accused = found.operations.find(({ id }) => id === found.impossible);
-  if (accused !== undefined && returnsPreviousCount(accused)) {
+  const offending = found.operations.find(({ id }) => id === found.impossible);
+  if (offending !== undefined && returnsPreviousCount(offending)) {
     const hint = '; if an add returns the previous count, record the new count instead.';
     return { ...found, sentence: found.sentence.replace(/\.$/, hint) };
   }
   const suspect =
-    accused && seenBy(accused).find((seen) => elementsOf(seen.value).length > 0 && !isInitial(seen, initial));
+    offending && seenBy(offending).find((seen) => elementsOf(seen.value).length > 0 && !isInitial(seen, initial));
   if (suspect === undefined) return found;
-  const before = found.operations.filter(({ called }) => called <= (accused?.returned ?? 0));
+  const before = found.operations.filter(({ called }) => called <= (offending?.returned ?? 0));
   if (isExplained(suspect, before)) return found;
-  const inquiry = new Inquiry(suspect, accused as Operation);
-  for (const operation of history(suspect.key)) inquiry.add(operation);
-  const { twin, failed, isFromTheBeginning } = inquiry;
+  const scan = new SourceScan(suspect, offending as Operation);
+  for (const operation of history(suspect.key)) scan.add(operation);
+  const { lookalike, failed, isInitialValue: isFromTheBeginning } = scan;
   if (failed !== undefined) return { ...found, failed };
-  if (twin !== undefined) {
-    const sentence = found.sentence.replace(/\.$/, `; the written value is the ${kindOf(twin)} ${showValue(twin)}.`);
+  if (lookalike !== undefined) {
+    const sentence = found.sentence.replace(
+      /\.$/,
+      `; the written value is the ${typeName(lookalike)} ${showValue(lookalike)}.`,
+    );
     return { ...found, sentence };
   }
   if (!isFromTheBeginning) return found;
-  return { ...found, initial: accused?.f === 'dequeue' ? [suspect.value] : suspect.value };
+  return { ...found, initial: offending?.f === 'dequeue' ? [suspect.value] : suspect.value };
 }
 
-/** Whether the assumed initial value is the one that was seen, or a list with all its elements. */
+/** Whether the assumed initial value equals the observed value, or is a list that contains all of its elements. */
 const isInitial = ({ key, value }: Touch, initial: Value): boolean =>
   sameValue(value, initial) ||
   sameValue(value, initialOf(initial)(key)) ||
   (isList(initial) && elementsOf(value).every((element) => initial.some((one) => sameValue(one, element))));
 
 /**
- * A counter that starts at 0 and only grows cannot be less than an amount that was already added. So this result is the
- * count before the add.
+ * Whether an add appears to have returned the previous count. A counter that starts at 0 and only grows cannot be less
+ * than the amount just added.
  */
 const returnsPreviousCount = ({ f, type, input, output }: Operation): boolean =>
   f === 'add' && type === 'ok' && isNumber(output) && output >= 0 && output < (isNumber(input) ? input : 1);
 
 const isNumber = (value: Value): value is number | bigint => typeof value === 'number' || typeof value === 'bigint';
 
-class Inquiry {
+/** Scans the history of a key for possible sources of an unexplained value. */
+class SourceScan {
   readonly #suspect: Touch;
-  readonly #accused: Operation;
+  readonly #offending: Operation;
   readonly #writes = new FirstWrites();
-  /** Whether an operation that completed before the accused one saw another value. */
+  /** Whether an operation that completed before the offending one saw a different value. */
   #isContradicted = false;
-  /** A written value that looks like the suspicious one. */
-  twin: Value | undefined;
+  /** A written value that prints like the unexplained one but has a different type. */
+  lookalike: Value | undefined;
   /** The id of an operation that tried to write the value in time, but is recorded as failed. */
   failed: number | undefined;
 
-  constructor(suspect: Touch, accused: Operation) {
+  constructor(suspect: Touch, offending: Operation) {
     this.#suspect = suspect;
-    this.#accused = accused;
+    this.#offending = offending;
   }
 
   add(operation: Operation): void {
     const { called, returned, type } = operation;
     const { key, value } = this.#suspect;
-    if (returned < this.#accused.called)
+    if (returned < this.#offending.called)
       this.#isContradicted ||= seenBy(operation).some(
         (seen) => sameValue(seen.key, key) && !sameValue(seen.value, value),
       );
@@ -83,15 +87,15 @@ class Inquiry {
       if (!sameValue(written.key, key)) continue;
       this.#writes.add(operation, written);
       for (const element of elementsOf(value)) {
-        if (type === 'fail' && called <= this.#accused.returned && sameValue(element, written.value))
+        if (type === 'fail' && called <= this.#offending.returned && sameValue(element, written.value))
           this.failed ??= operation.id;
-        if (looksLike(element, written.value)) this.twin = written.value;
+        if (looksLike(element, written.value)) this.lookalike = written.value;
       }
     }
   }
 
-  get isFromTheBeginning(): boolean {
-    return !this.#isContradicted && this.#writes.isInitialRead(this.#accused, this.#suspect);
+  get isInitialValue(): boolean {
+    return !this.#isContradicted && this.#writes.isInitialRead(this.#offending, this.#suspect);
   }
 }
 
@@ -105,5 +109,40 @@ const isExplained = (suspect: Touch, operations: readonly Operation[]): boolean 
 const looksLike = (one: Value, other: Value): boolean =>
   typeof one !== 'object' && typeof other !== 'object' && typeof one !== typeof other && String(one) === String(other);
 
-const kindOf = (value: Value): string =>
+const typeName = (value: Value): string =>
   typeof value === 'string' ? 'string' : typeof value === 'boolean' ? 'boolean' : 'number';
+
+interface KeyWrites {
+  /** The position from which the key may have differed from its initial state. */
+  changed: number;
+  /** For each value, the position at which the first attempt to write it was invoked. */
+  readonly attempts: Map<ValueKey, number>;
+}
+
+/** Decides whether a read can only have returned its key's initial value. Every suggestion of `--init` uses this rule. */
+export class FirstWrites {
+  readonly #keys = new Map<ValueKey, KeyWrites>();
+
+  /** Operations may be added in any order, and both while they are pending and after they have completed. */
+  add({ f, type, called, returned }: Operation, written: Touch): void {
+    const [key, value] = [valueKey(written.key), valueKey(written.value)];
+    let writes = this.#keys.get(key);
+    if (writes === undefined) this.#keys.set(key, (writes = { changed: Infinity, attempts: new Map() }));
+    // A counter read may include a pending add, whereas a register read of another value says nothing about a pending
+    // write.
+    if (type !== 'fail') writes.changed = Math.min(writes.changed, f === 'add' ? called : returned);
+    writes.attempts.set(value, Math.min(writes.attempts.get(value) ?? Infinity, called));
+  }
+
+  /** Whether the operation saw the value before any write could have produced or overwritten it. */
+  isInitialRead({ f, called, returned }: Operation, { key, value }: Touch): boolean {
+    const writes = this.#keys.get(valueKey(key));
+    if (writes === undefined) return true;
+    // `--init` applies to every key, so exclude values that a transaction writes to this key later.
+    const isUnwritten = [value, ...elementsOf(value)].every((one) => {
+      const attempt = writes.attempts.get(valueKey(one));
+      return attempt === undefined || (f !== 'txn' && returned < attempt);
+    });
+    return called < writes.changed && isUnwritten;
+  }
+}

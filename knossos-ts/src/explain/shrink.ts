@@ -1,35 +1,35 @@
 /**
- * Shrinks a history that has no legal order, and keeps it that way. It only tries removals that keep every legal
- * history legal: a value with all of its operations, or an operation that changes nothing. Removing a single write
- * instead would leave reads of values that were never written. The order of attempts is that of delta debugging (Zeller
- * & Hildebrandt 2002).
+ * Shrinks a violated history while keeping it violated. It tries only removals that keep every legal history legal: a
+ * value with all of its operations, or an operation that changes nothing. Removing a single write would leave reads of
+ * a value that was never written. Removals are tried in the order of delta debugging (Zeller & Hildebrandt 2002).
  */
+import type { DataType } from '../data-types/data-type.ts';
+import { seesAbsence, observedValue, producedValue } from '../data-types/register-values.ts';
+import { advanceInSlices } from '../engines/resumable-search.ts';
 import { searchFor } from '../engines/search.ts';
 import type { Operation } from '../history/operation.ts';
-import type { DataType } from '../data-types/data-type.ts';
-import { seesAbsence } from '../data-types/register-values.ts';
-import { inPieces } from './pieces.ts';
-import { ValueBlocks } from './value-blocks.ts';
+import { sameValue, valueKey, type ValueKey } from '../history/value.ts';
 
-/** Work limit for one question, in the units of the search. Undecided counts as legal. */
-const workPerQuestion = 1_000_000;
-/** Work limit for all questions: some seconds. After that the history does not shrink further. */
-const workInAll = 60_000_000;
+/** Work limit for one candidate, in search units. An undecided candidate counts as legal. */
+const workPerCandidate = 1_000_000;
+/** Work limit for all candidates, which amounts to a few seconds. Shrinking stops when it is reached. */
+const totalWork = 60_000_000;
 
-/** The numbers of latest calls that are tried alone first, because a long history usually fails near its end. */
+/** Suffix lengths to try first, because a long history usually fails near its end. */
 const lastCalls = [50, 1_000, 20_000];
 
 /**
- * `history`: it has no legal order, and nothing is wrong without the result of `accused`, which always stays. `onSmaller`
- * is called with each smaller illegal history. Yields after each bounded piece of work.
+ * Returns a smaller violated history that still contains `offending`. `history` must be violated, but legal if the
+ * result of `offending` is ignored. Calls `onSmaller` with each smaller violated history. Yields after each bounded
+ * unit of work.
  */
 export function* shrink(
   dataType: DataType<unknown>,
   history: readonly Operation[],
-  accused: Operation,
+  offending: Operation,
   onSmaller: (kept: readonly Operation[]) => void,
 ): Generator<void, readonly Operation[]> {
-  const oracle = new Oracle(dataType, accused, onSmaller);
+  const oracle = new Oracle(dataType, offending, onSmaller);
   const bound = history.filter(
     (operation) => operation.type !== 'fail' && (operation.type === 'ok' || !oracle.isReadOnly(operation)),
   );
@@ -39,8 +39,8 @@ export function* shrink(
 }
 
 /**
- * Tries every kind of removal once. One never enables another, because an operation that is needed stays needed in a smaller
- * history.
+ * Tries each kind of removal once. One pass suffices, because an operation that is necessary stays necessary in a
+ * smaller history.
  */
 function* dropAll(oracle: Oracle, history: readonly Operation[]): Generator<void, readonly Operation[]> {
   let kept = history;
@@ -54,17 +54,17 @@ function* dropAll(oracle: Oracle, history: readonly Operation[]): Generator<void
   return yield* dropUnits(oracle, kept, kept.filter(oracle.isReadOnly), itself);
 }
 
-/** Removes all values except those of the last calls and of the accused operation, if the rest is still illegal. */
+/** Keeps only the values used by the last calls and the offending operation, if that history is still violated. */
 function* keepLast(oracle: Oracle, history: readonly Operation[]): Generator<void, readonly Operation[]> {
   for (const calls of lastCalls) {
     if (calls * 2 > history.length) return history;
     const values = new ValueBlocks(history);
-    const near = new ValueBlocks([...history.slice(-calls), oracle.accused]);
+    const near = new ValueBlocks([...history.slice(-calls), oracle.offending]);
     const wanted = new Set(near.all);
     const block = values.blockOf(values.all.filter((value) => !wanted.has(value)));
     const candidate = history.filter((operation) => !block.has(operation));
     yield;
-    if (!block.has(oracle.accused) && (yield* oracle.isIllegal(candidate))) return candidate;
+    if (!block.has(oracle.offending) && (yield* oracle.isIllegal(candidate))) return candidate;
   }
   return history;
 }
@@ -88,7 +88,7 @@ function* dropUnits<Unit>(
       const block = operationsOf(chunk);
       const candidate = kept.filter((operation) => !block.has(operation));
       oracle.charge(kept.length + block.size);
-      const isOptional = candidate.length < kept.length && !block.has(oracle.accused);
+      const isOptional = candidate.length < kept.length && !block.has(oracle.offending);
       if (isOptional && (yield* oracle.isIllegal(candidate))) kept = candidate;
       else for (const unit of chunk) needed.push(unit);
     }
@@ -99,13 +99,13 @@ function* dropUnits<Unit>(
 
 /** Decides whether a history is illegal, until its work limit is reached. */
 class Oracle {
-  readonly accused: Operation;
+  readonly offending: Operation;
   readonly #dataType: DataType<unknown>;
   readonly #onSmaller: (kept: readonly Operation[]) => void;
-  #left = workInAll;
+  #left = totalWork;
 
-  constructor(dataType: DataType<unknown>, accused: Operation, onSmaller: (kept: readonly Operation[]) => void) {
-    this.accused = accused;
+  constructor(dataType: DataType<unknown>, offending: Operation, onSmaller: (kept: readonly Operation[]) => void) {
+    this.offending = offending;
     this.#dataType = dataType;
     this.#onSmaller = onSmaller;
   }
@@ -126,10 +126,52 @@ class Oracle {
 
   *isIllegal(history: readonly Operation[]): Generator<void, boolean> {
     const search = searchFor(this.#dataType, history);
-    const result = yield* inPieces(search, workPerQuestion);
+    const result = yield* advanceInSlices(search, workPerCandidate);
     this.charge(search.work);
     if (result?.legal !== false) return false;
     this.#onSmaller(history);
     return true;
   }
+}
+
+/**
+ * Groups the operations that can only be removed together. In a legal order, the operations that see one value form
+ * contiguous runs. Each run starts with a write of the value, and ends with an operation that overwrites it or derives
+ * another value from it. Removing a value with all of its operations, and recursively the values derived from it, leaves
+ * a legal order.
+ */
+export class ValueBlocks {
+  readonly #touching = new Map<ValueKey, Operation[]>();
+  /** The values that a cas derived from each value. */
+  readonly #derived = new Map<ValueKey, ValueKey[]>();
+
+  constructor(history: readonly Operation[]) {
+    for (const operation of history) {
+      const observed = observedValue(operation);
+      const produced = producedValue(operation);
+      if (observed !== undefined) append(this.#touching, valueKey(observed), operation);
+      if (produced !== undefined) append(this.#touching, valueKey(produced), operation);
+      if (observed !== undefined && produced !== undefined && !sameValue(observed, produced)) {
+        append(this.#derived, valueKey(observed), valueKey(produced));
+      }
+    }
+  }
+
+  /** All values, in order of first use. */
+  get all(): ValueKey[] {
+    return [...this.#touching.keys()];
+  }
+
+  blockOf(some: readonly ValueKey[]): ReadonlySet<Operation> {
+    const values = new Set(some);
+    // Iterating over a Set also visits the members added during the loop.
+    for (const member of values) for (const next of this.#derived.get(member) ?? []) values.add(next);
+    return new Set([...values].flatMap((member) => this.#touching.get(member) ?? []));
+  }
+}
+
+function append<K, V>(lists: Map<K, V[]>, key: K, item: V): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
 }

@@ -20,7 +20,7 @@ function fileOf(events: readonly HistoryEvent[], format: FormatName = 'jsonl'): 
   return path;
 }
 
-/** Several keys in parallel; the read of key `stale` near the end returns an old value. */
+/** Runs several keys in parallel. The last read of key `stale` returns an old value. */
 function manyKeys(keys: number, rounds: number, stale?: number): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const emit = (
@@ -32,16 +32,16 @@ function manyKeys(keys: number, rounds: number, stale?: number): HistoryEvent[] 
   ): void => {
     events.push({ index: events.length, time: events.length * 1e6, process, type, f, key, value });
   };
-  const lives = Array.from({ length: keys }, () => 0);
+  const incarnations = Array.from({ length: keys }, () => 0);
   for (let round = 0; round < rounds; round++) {
     if (round === 2) emit('nemesis', 'info', 'cut', null, null);
     for (let key = 0; key < keys; key++) {
-      const writer = 2 * key + 10_000 * (lives[key] ?? 0);
+      const writer = 2 * key + 10_000 * (incarnations[key] ?? 0);
       emit(writer, 'invoke', 'write', key, round);
       emit(2 * key + 1, 'invoke', 'read', key, null);
-      const isUnsure = round % 5 === 3;
-      emit(writer, isUnsure ? 'info' : 'ok', 'write', key, null);
-      if (isUnsure) lives[key] = (lives[key] ?? 0) + 1;
+      const isIndeterminate = round % 5 === 3;
+      emit(writer, isIndeterminate ? 'info' : 'ok', 'write', key, null);
+      if (isIndeterminate) incarnations[key] = (incarnations[key] ?? 0) + 1;
       emit(2 * key + 1, 'ok', 'read', key, key === stale && round === rounds - 1 ? round - 3 : round);
     }
   }
@@ -50,27 +50,30 @@ function manyKeys(keys: number, rounds: number, stale?: number): HistoryEvent[] 
 
 const model = 'cas-register';
 
-test.each<FormatName>(['jsonl', 'edn', 'json'])('a %s file in parts is judged as the whole is', async (format) => {
-  const events = manyKeys(40, 20, 17);
-  const path = fileOf(events, format);
+test.each<FormatName>(['jsonl', 'edn', 'json'])(
+  'a %s file gets the same verdicts in parts as in one piece',
+  async (format) => {
+    const events = manyKeys(40, 20, 17);
+    const path = fileOf(events, format);
 
-  const whole = await checkFile(path, { model });
-  const parted = await checkFile(path, { model, bytesAtOnce: 20_000 });
+    const whole = await checkFile(path, { model });
+    const parted = await checkFile(path, { model, bytesAtOnce: 20_000 });
 
-  expect(whole.parts).toBe(1);
-  expect(parted.parts).toBeGreaterThan(5);
-  expect(parted.summary).toBe('39 of 40 keys proven; key 17 violated');
-  expect(parted.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid])).toEqual(
-    whole.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid]),
-  );
-  expect([parted.events, parted.operations, parted.format]).toEqual([events.length, 1_600, format]);
-  const inMemory = await check(events, { model });
-  const sentence = (analysis: typeof inMemory): unknown =>
-    analysis.verdict.valid === false ? analysis.verdict.counterexample.sentence : analysis.verdict;
-  expect(sentence(parted)).toBe(sentence(inMemory));
-});
+    expect(whole.parts).toBe(1);
+    expect(parted.parts).toBeGreaterThan(5);
+    expect(parted.summary).toBe('39 of 40 keys proven; key 17 violated');
+    expect(parted.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid])).toEqual(
+      whole.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid]),
+    );
+    expect([parted.events, parted.operations, parted.format]).toEqual([events.length, 1_600, format]);
+    const inMemory = await check(events, { model });
+    const sentence = (analysis: typeof inMemory): unknown =>
+      analysis.verdict.valid === false ? analysis.verdict.counterexample.sentence : analysis.verdict;
+    expect(sentence(parted)).toBe(sentence(inMemory));
+  },
+);
 
-test('an operation that may have changed every key leaves all of them undecided, also when judged in parts', async () => {
+test('an operation that may have changed every key leaves all keys undecided, even in a partitioned file', async () => {
   const flush = new Script().does(1, 'flush', null, null).events.map((event) => ({ ...event, key: null }));
   const events = [...flush, ...manyKeys(20, 5, 17)].map((event, index) => ({ ...event, index, time: index }));
   const path = fileOf(events);
@@ -81,7 +84,7 @@ test('an operation that may have changed every key leaves all of them undecided,
   expect([whole, parted].map(({ verdict }) => verdict.valid)).toEqual(['unknown', 'unknown']);
 });
 
-test('a key that does not fit into memory is unknown, and the others are judged', async () => {
+test('a key that does not fit in memory is unknown, and the other keys are checked', async () => {
   const large = new Script(0);
   for (let value = 1; value < 400; value++) large.does(1, 'write', value, null);
   const small = new Script(1).does(2, 'write', 1, null).does(2, 'read', null, 1);
@@ -97,7 +100,7 @@ test('a key that does not fit into memory is unknown, and the others are judged'
   );
 });
 
-test('large keys in the same temporary file are judged one after the other', async () => {
+test('large keys in the same temporary file are checked one after the other', async () => {
   const buckets = 8;
   const events: HistoryEvent[] = [];
   const does = (key: number, f: string, input: number | null, output: number | null): void => {
@@ -109,7 +112,7 @@ test('large keys in the same temporary file are judged one after the other', asy
     }
   };
   for (let key = 0; key < 4 * buckets; key++) does(key, 'write', 1, null);
-  // The keys are distributed over the files in turn.
+  // The keys are distributed round-robin over the files.
   for (let round = 0; round < 200; round++)
     for (let turn = 0; turn < 4; turn++) does(turn * buckets, 'write', round, null);
   does(2 * buckets, 'read', null, 7);

@@ -1,14 +1,14 @@
 /**
- * Checks the history in a file. A file that fits into memory is read and checked as a whole. A larger file is first
- * sorted by key into temporary files, which are then checked one after the other, so the memory needed depends on the
- * number of keys and not on the number of operations.
+ * Checks the history in a file. A file that fits in memory is checked as a whole. A larger file is first partitioned by
+ * key into temporary files, which are checked one at a time, so memory use depends on the number of keys rather than
+ * the number of operations.
  */
 import { statSync } from 'node:fs';
 import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { analysisOf } from '../check/summary.ts';
-import { count } from '../explain/words.ts';
 import { renamer } from '../data-types/usual-name.ts';
+import { count } from '../text/format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {
   initialProblem,
@@ -20,66 +20,72 @@ import {
 } from '../invariants/catalogue.ts';
 import { InvariantCheck } from '../invariants/invariant-check.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
+import { confirmAnalysis, unlessUntested } from './downgrade.ts';
+import { ObservationTracker } from './observations.ts';
 import { withTime, type CheckFileOptions, type FileAnalysis, type FileOptions } from './file-options.ts';
-import { confirmed } from './confirmed.ts';
-import { EvidenceSeen } from './evidence-seen.ts';
-import { judgeInOrder } from './judge-in-order.ts';
-import { haveRoomForColumns, heapLimit } from './memory.ts';
+import { judgeInOrder } from './check-in-order.ts';
 import { ModelChoice, type Judged } from './model-choice.ts';
-import { unlessUntested } from './nothing-judged.ts';
 import type { Reading } from './ordered-file.ts';
-import { judgeParts, sortByKey } from './parted-file.ts';
+import { columnsFitInMemory, heapLimit, readEvents, type ReadLimits, type ReadCounts } from './read-events.ts';
+import { checkParts, partitionByKey } from './partitioned-file.ts';
 import { withPlainFile } from './plain-file.ts';
-import { take, type Pace, type Taken } from './paced-reading.ts';
+import { withCopy } from './temporary-file.ts';
 
 /**
- * Accepts every format; see `CheckFileOptions`. The path may also be a folder that contains a history, a pipe, or a file
- * compressed with gzip. An explicit time budget counts from the start; the default budget counts from when the file has
- * been read.
- * @throws HistoryError with the line of what is malformed, and file system errors.
+ * Checks the history at `path`, in any format. The path may also be a folder that contains a history, a pipe, or a gzip
+ * file. An explicit time budget includes reading the file; the default budget starts afterward.
+ * @throws HistoryError with the line number if the history is malformed. File system errors are passed on.
  */
 export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<FileAnalysis> {
-  const begun = performance.now();
-  return withPlainFile(path, (file) => checkPlain(file, options, begun), options);
+  const startedAt = performance.now();
+  return withPlainFile(path, (file) => checkPlain(file, options, startedAt), options);
 }
 
-async function checkPlain(path: string, options: CheckFileOptions, begun: number): Promise<FileAnalysis> {
+async function checkPlain(path: string, options: CheckFileOptions, startedAt: number): Promise<FileAnalysis> {
   const choice = new ModelChoice(options.model);
   const limit = options.bytesAtOnce ?? heapLimit() / 8;
   const { size } = statSync(path);
-  const deadline = begun + (options.budget?.milliseconds ?? Infinity);
-  const pace: Pace = { deadline, signal: options.signal };
-  const room = { pace, limit: limit / 4, temporaryFolder: options.temporaryFolder };
-  const analysis = await judgeInOrder<Judged>(path, options, room, {
-    judge: (open, most = Infinity, initial = null) => {
-      const task = { choice, pace: { ...pace, deadline: Math.min(deadline, performance.now() + most) }, begun };
+  const deadline = startedAt + (options.budget?.milliseconds ?? Infinity);
+  const pace: ReadLimits = { deadline, signal: options.signal };
+  const limits = { pace, limit: limit / 4, temporaryFolder: options.temporaryFolder };
+  const analysis = await judgeInOrder<Judged>(path, options, limits, {
+    judge: (open, timeLimit = Infinity, initial = null) => {
+      const task = {
+        choice,
+        pace: { ...pace, deadline: Math.min(deadline, performance.now() + timeLimit) },
+        startedAt,
+      };
       return choice.settle(async (model) => {
         if (isInvariant(model)) return checkInvariant(open(), options, task);
-        // A later operation may rule out a guess that the initial value does not fit.
+        // Read the whole file before rejecting the initial value, because a later operation may change the detected
+        // model.
         if (options.model === undefined && initialProblem(model, options.initial ?? null) !== undefined)
-          await take(open(), task.pace, choice.watcher());
-        refuseInitial(model, options);
+          await readEvents(open(), task.pace, choice.watcher());
+        validateInitial(model, options);
         return checkLinearizable(open, { ...task, options: { initial, ...options, model }, limit, size });
       });
     },
-    unread: (reading, taken, reason) =>
-      described(unread(taken, reason), reading, taken, { begun, read: performance.now(), parts: 0 }),
+    unread: (reading, counts, reason) =>
+      withFileFacts(unreadAnalysis(counts, reason), reading, counts, { startedAt, read: performance.now(), parts: 0 }),
     isViolated: ({ verdict }) => verdict.valid === false,
-    confirmed: (one, other, doubt) => ({ ...one, ...confirmed(one, other, doubt) }),
+    confirmed: (one, other, doubt) => ({ ...one, ...confirmAnalysis(one, other, doubt) }),
   });
-  return unlessUntested(choice.conclude({ ...analysis, milliseconds: performance.now() - begun }));
+  return unlessUntested(choice.conclude({ ...analysis, milliseconds: performance.now() - startedAt }));
 }
 
-function refuseInitial(model: FileModel, { initial = null }: CheckFileOptions): void {
+function validateInitial(model: FileModel, { initial = null }: CheckFileOptions): void {
   const problem = initialProblem(model, initial);
   if (problem !== undefined) throw new HistoryError(`invalid --init for the model ${model}: ${problem}`);
 }
 
-/** An invariant is checked while the file is read. Without a named model all are, since the last read may tell which. */
+/**
+ * Checks an invariant while reading the file. If the model is being detected, it checks all invariants at once, because
+ * only the last read may show which one applies.
+ */
 async function checkInvariant(
   reading: Reading,
   options: CheckFileOptions,
-  { choice, pace, begun }: Omit<Task, 'options'>,
+  { choice, pace, startedAt }: Omit<Task, 'options'>,
 ): Promise<Judged> {
   const guess = choice.model as InvariantName;
   const isDetected = options.model === undefined;
@@ -88,68 +94,69 @@ async function checkInvariant(
     name,
     check: new InvariantCheck(name, lenient),
   }));
-  const seen = new EvidenceSeen(guess);
+  const seen = new ObservationTracker(guess);
   const rename = renamer(vocabularyOf(guess));
   const watch = choice.watcher();
-  const taken = await take(reading, { ...pace, mostHeap: heapLimit() * 0.7 }, (recorded) => {
+  const counts = await readEvents(reading, { ...pace, maxHeap: heapLimit() * 0.7 }, (recorded) => {
     const event = watch(recorded);
     seen.add(rename(event));
     for (const { check } of checks) check.add(event);
   });
-  const times = { begun, read: performance.now(), parts: 1 };
-  if (taken.stopped !== undefined) return described(unread(taken, taken.stopped), reading, taken, times);
-  refuseInitial(choice.model, options);
+  const times = { startedAt, read: performance.now(), parts: 1 };
+  if (counts.stopped !== undefined)
+    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, times);
+  validateInitial(choice.model, options);
   const { check } = checks.find(({ name }) => name === choice.model) as (typeof checks)[number];
-  return { ...described(check.judge(), reading, taken, times), ...seen.summary() };
+  return { ...withFileFacts(check.judge(), reading, counts, times), ...seen.summary() };
 }
 
 async function checkLinearizable(open: () => Reading, task: LargeTask): Promise<Judged> {
   const { options, limit, size } = task;
-  // Operations of these data types are judged without an object for each.
-  const mayFit = options.bytesAtOnce === undefined && hasColumns(options.model) && haveRoomForColumns(size);
+  // These data types are stored in columns, without an object per operation, so a larger file may still fit.
+  const mayFit = options.bytesAtOnce === undefined && hasColumns(options.model) && columnsFitInMemory(size);
   const whole =
     size <= limit
       ? await checkWhole(open(), task)
-      : mayFit && (await checkWhole(open(), { ...task, mostSearched: limit / bytesPerOperation }));
-  return whole || checkParted(open, task);
+      : mayFit && (await checkWhole(open(), { ...task, maxSearched: limit / bytesPerOperation }));
+  return whole || checkPartitioned(open, task);
 }
 
 interface Task {
   readonly choice: ModelChoice;
   readonly options: FileOptions;
-  readonly pace: Pace;
-  readonly begun: number;
+  readonly pace: ReadLimits;
+  readonly startedAt: number;
 }
 
-/** Approximate length of the two events of an operation in a file. */
+/** Approximate size of an operation's two events in a file. */
 const bytesPerOperation = 200;
 
 interface WholeTask extends Task {
-  /** Maximum number of operations that may become objects, which lie in the heap. Default: no limit. */
-  readonly mostSearched?: number;
+  /** Maximum number of operations to materialize as heap objects. Default: no limit. */
+  readonly maxSearched?: number;
 }
 
-/** Returns undefined if the history does not fit into memory. */
+/** Checks the file as a whole. Returns undefined if the history does not fit in memory. */
 async function checkWhole(
   reading: Reading,
-  { choice, options, pace, begun, mostSearched = Infinity }: WholeTask,
+  { choice, options, pace, startedAt, maxSearched: mostSearched = Infinity }: WholeTask,
 ): Promise<Judged | undefined> {
   const check = new StreamCheck(options);
-  const seen = new EvidenceSeen(options.model);
-  const room = mostSearched === Infinity ? pace : { ...pace, mostHeap: heapLimit() / 3 };
+  const seen = new ObservationTracker(options.model);
+  const limits = mostSearched === Infinity ? pace : { ...pace, mostHeap: heapLimit() / 3 };
   const watch = choice.watcher();
-  const taken = await take(reading, room, (recorded) => {
+  const counts = await readEvents(reading, limits, (recorded) => {
     const event = watch(recorded);
     seen.add(event);
     check.add(event);
   });
-  if (taken.stopped === 'memory') return undefined;
+  if (counts.stopped === 'memory') return undefined;
   const read = performance.now();
-  if (taken.stopped !== undefined)
-    return described(unread(taken, taken.stopped), reading, taken, { begun, read, parts: 1 });
+  if (counts.stopped !== undefined)
+    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 1 });
   const analysis = await check.judgeWithin(withTime(options, pace.deadline - read), mostSearched);
   if (analysis === undefined) return undefined;
-  return { ...described(analysis, reading, taken, { begun, read, parts: 1 }), ...seen.summary() };
+  return { ...withFileFacts(analysis, reading, counts, { startedAt, read, parts: 1 }), ...seen.summary() };
 }
 
 interface LargeTask extends Task {
@@ -157,40 +164,49 @@ interface LargeTask extends Task {
   readonly size: number;
 }
 
-async function checkParted(open: () => Reading, task: LargeTask): Promise<Judged> {
-  const { choice, options, pace, begun, limit, size } = task;
+async function checkPartitioned(open: () => Reading, task: LargeTask): Promise<Judged> {
+  const { choice, options, pace, startedAt, limit, size } = task;
   const reading = open();
-  using sorted = await sortByKey(reading, open, { watch: choice.watcher(), options, pace, limit, size });
+  using sorted = await partitionByKey(reading, open, { watch: choice.watcher(), options, pace, limit, size });
   const read = performance.now();
-  const { taken } = sorted;
-  if (taken.stopped !== undefined)
-    return described(unread(taken, taken.stopped), reading, taken, { begun, read, parts: 0 });
-  const keys = await judgeParts(sorted, { options, pace, limit });
+  const { counts } = sorted;
+  if (counts.stopped !== undefined)
+    return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 0 });
+  const keys = await checkParts(sorted, { options, pace, limit });
   const analysis = analysisOf(keys, sorted.tied, 0);
-  const times = { begun, read, parts: sorted.parts.length };
-  return { ...described(analysis, reading, taken, times), ...sorted.seen.summary() };
+  const times = { startedAt, read, parts: sorted.parts.length };
+  return { ...withFileFacts(analysis, reading, counts, times), ...sorted.seen.summary() };
 }
 
-function unread({ events }: Taken, reason: UnknownReason): Analysis {
+function unreadAnalysis({ events }: ReadCounts, reason: UnknownReason): Analysis {
   const summary = `undecided: stopped while reading the file, after ${count(events)} events`;
   return { verdict: { valid: 'unknown', reason, detail: summary }, keys: [], summary, tied: 0, milliseconds: 0 };
 }
 
-function described(
+function withFileFacts(
   analysis: Analysis,
   { format, independent, torn }: Reading,
-  { events, operations }: Taken,
-  { begun, read, parts }: { readonly begun: number; readonly read: number; readonly parts: number },
+  { events, operations }: ReadCounts,
+  { startedAt, read, parts }: { readonly startedAt: number; readonly read: number; readonly parts: number },
 ): Judged {
   return {
     ...analysis,
-    milliseconds: performance.now() - begun,
+    milliseconds: performance.now() - startedAt,
     format,
     independent,
     events,
     operations,
     parts,
-    readMilliseconds: read - begun,
+    readMilliseconds: read - startedAt,
     ...(torn === undefined ? {} : { torn }),
   };
 }
+
+/**
+ * Like `checkFile`, but reads a stream such as standard input. The stream is first copied to a temporary file, because
+ * a check may have to read the history twice.
+ */
+export const checkStream = (
+  input: AsyncIterable<string | Uint8Array>,
+  options: CheckFileOptions,
+): Promise<FileAnalysis> => withCopy(input, (path) => checkFile(path, options), options);

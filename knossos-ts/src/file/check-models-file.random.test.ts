@@ -1,4 +1,7 @@
-/** Transactions in a file are judged while they are read. The result must be that of the same events in memory. */
+/**
+ * Transactions in a file are checked while they are read. The result must equal the result for the same events in
+ * memory.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,21 +37,24 @@ const resultOf = ({ verdicts, holds, breaks, transactions }: ModelsAnalysis) => 
   transactions: { ...transactions, milliseconds: 0 },
 });
 
-test.each(['list', 'register'] as const)('%s transactions in a file get the result of their events', async (shape) => {
-  const path = join(folder, 'history.jsonl');
-  for (let seed = 1; seed <= sampleSize(100, 400, 20_000); seed++) {
-    const random = seeded(seed);
-    const { events: drawn } = tinyHistory(random, shape);
-    // A file is undecided unless a read succeeds, and for lists that must be after the first append was invoked.
-    const firstAppend = drawn.findIndex(({ value }) => JSON.stringify(value).includes('"append"'));
-    const later = drawn.slice(Math.max(0, firstAppend));
-    if (!later.some(({ type, value }) => type === 'ok' && JSON.stringify(value).includes('"r"'))) continue;
-    const events = pick(random, changes)(drawn);
-    const options = { models: 'all', workers: 0, initial: pick(random, [null, null, null, 0]) } as const;
-    writeFileSync(path, events.map((event) => `${formatJsonLine(event)}\n`).join(''));
+test.each(['list', 'register'] as const)(
+  '%s transactions get the same result from a file as from memory',
+  async (shape) => {
+    const path = join(folder, 'history.jsonl');
+    for (let seed = 1; seed <= sampleSize(100, 400, 20_000); seed++) {
+      const random = seeded(seed);
+      const { events: drawn } = tinyHistory(random, shape);
+      // A file is undecided unless a read succeeds, and for lists that must be after the first append was invoked.
+      const firstAppend = drawn.findIndex(({ value }) => JSON.stringify(value).includes('"append"'));
+      const later = drawn.slice(Math.max(0, firstAppend));
+      if (!later.some(({ type, value }) => type === 'ok' && JSON.stringify(value).includes('"r"'))) continue;
+      const events = pick(random, changes)(drawn);
+      const options = { models: 'all', workers: 0, initial: pick(random, [null, null, null, 0]) } as const;
+      writeFileSync(path, events.map((event) => `${formatJsonLine(event)}\n`).join(''));
 
-    const found = await checkModelsFile(path, options);
+      const found = await checkModelsFile(path, options);
 
-    expect({ seed, ...resultOf(found) }).toEqual({ seed, ...resultOf(checkModelsSync(events, options)) });
-  }
-});
+      expect({ seed, ...resultOf(found) }).toEqual({ seed, ...resultOf(checkModelsSync(events, options)) });
+    }
+  },
+);

@@ -2,26 +2,31 @@
  * Checks which consistency models the history in a file satisfies. The file is read as a whole, because the keys are
  * not independent for these models.
  */
-import { renamer, vocabularies } from '../data-types/usual-name.ts';
-import { count } from '../explain/words.ts';
-import type { ReadOptions } from '../formats/read-history.ts';
-import type { HistoryEvent } from '../history/operation.ts';
-import type { UnknownReason } from '../verdict.ts';
 import { checkModels } from '../consistency/check-models.ts';
 import { levelsWantedBy, wantedBy, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
+import { renamer, vocabularies } from '../data-types/usual-name.ts';
+import { count } from '../text/format.ts';
+import type { ReadOptions } from '../formats/read-history.ts';
+import type { HistoryEvent } from '../history/operation.ts';
 import { doesCompare, doesWrite, kindOf } from '../transactions/kind-of-history.ts';
-import { confirmedModels, isBrokenDirectly } from './confirmed.ts';
-import { confirmedLevels, doubtedLevels, isRuledOutByTime } from './doubted-levels.ts';
-import { EvidenceSeen, type Evidence } from './evidence-seen.ts';
+import type { UnknownReason } from '../verdict.ts';
+import {
+  confirmModels,
+  isBrokenDirectly,
+  confirmLevels,
+  downgradeLevels,
+  isRuledOutByTime,
+  markModelsUntested,
+  whyUntested,
+} from './downgrade.ts';
+import { ObservationTracker, type Observations } from './observations.ts';
 import type { ReadingFacts, FileAnalysis } from './file-options.ts';
-import { InitialValueSeen, type InitialRead } from './initial-value-seen.ts';
-import { judgeInOrder } from './judge-in-order.ts';
-import { heapLimit } from './memory.ts';
-import { nothingJudgedFor, whyNothing } from './nothing-judged.ts';
+import { InitialReadFinder, type InitialRead } from './initial-read.ts';
+import { judgeInOrder } from './check-in-order.ts';
 import type { Reading } from './ordered-file.ts';
-import { take, type Pace, type Taken } from './paced-reading.ts';
+import { heapLimit, readEvents, type ReadLimits, type ReadCounts } from './read-events.ts';
 import { withPlainFile } from './plain-file.ts';
 import { withCopy } from './temporary-file.ts';
 
@@ -31,70 +36,73 @@ export interface ModelsFileAnalysis
   extends
     ReadingFacts,
     ModelsAnalysis,
-    Evidence,
+    Observations,
     Pick<FileAnalysis, 'format' | 'independent' | 'operations' | 'torn' | 'readMilliseconds'> {
-  /** A read that suggests another initial value than that of the options. */
+  /** A read that suggests a different initial value than the one in the options. */
   readonly initialRead?: InitialRead;
   /** The number of events that were read. */
   readonly events?: number;
 }
 
 /**
- * Accepts every path and format that `checkFile` accepts; see `ModelsFileOptions`. An explicit time budget counts from
- * the start; the default budget counts from when the file has been read.
- * @throws HistoryError with the line of what is malformed, and file system errors.
+ * Checks consistency models for any path and format that `checkFile` accepts. An explicit time budget includes reading
+ * the file; the default budget starts afterward.
+ * @throws HistoryError with the line number if the history is malformed. File system errors are passed on.
  */
 export async function checkModelsFile(path: string, options: ModelsFileOptions): Promise<ModelsFileAnalysis> {
-  const begun = performance.now();
-  return withPlainFile(path, (file) => checkPlain(file, options, begun));
+  const startedAt = performance.now();
+  return withPlainFile(path, (file) => checkPlain(file, options, startedAt));
 }
 
-async function checkPlain(path: string, options: ModelsFileOptions, begun: number): Promise<ModelsFileAnalysis> {
-  const deadline = begun + (options.budget?.milliseconds ?? Infinity);
-  const pace: Pace = { deadline, signal: options.signal };
+async function checkPlain(path: string, options: ModelsFileOptions, startedAt: number): Promise<ModelsFileAnalysis> {
+  const deadline = startedAt + (options.budget?.milliseconds ?? Infinity);
+  const pace: ReadLimits = { deadline, signal: options.signal };
   const limit = heapLimit() / 32;
   const analysis = await judgeInOrder<ModelsFileAnalysis>(
     path,
     options,
     { pace, limit },
     {
-      judge: (open, most = Infinity, initial = null) =>
-        judged(
+      judge: (open, timeLimit = Infinity, initial = null) =>
+        readAndCheck(
           open,
           { initial, ...options },
-          { ...pace, deadline: Math.min(deadline, performance.now() + most) },
-          begun,
+          { ...pace, deadline: Math.min(deadline, performance.now() + timeLimit) },
+          startedAt,
         ),
-      unread: (reading, taken, reason) => ({
-        ...unread(options, taken, reason),
-        ...described(reading, taken, performance.now() - begun),
+      unread: (reading, counts, reason) => ({
+        ...unreadAnalysis(options, counts, reason),
+        ...describeFile(reading, counts, performance.now() - startedAt),
       }),
       isViolated: (found) => isBrokenDirectly(found.verdicts.get('linearizable')) || isRuledOutByTime(found),
-      confirmed: (found, other, doubt) => confirmedLevels(confirmedModels(found, other, doubt), other, doubt),
+      confirmed: (found, other, doubt) => confirmLevels(confirmModels(found, other, doubt), other, doubt),
     },
   );
-  const whole = { ...analysis, milliseconds: performance.now() - begun };
-  const why = whyNothing(whole);
+  const whole = { ...analysis, milliseconds: performance.now() - startedAt };
+  const why = whyUntested(whole);
   if (why === undefined) return whole;
-  return doubtedLevels(nothingJudgedFor(whole, why), why, (_level, valid) => valid);
+  return downgradeLevels(markModelsUntested(whole, why), why, (_level, valid) => valid);
 }
 
-/** `mayStream`: whether transactions are judged without keeping their events. If that fails, the file is read again. */
-async function judged(
+/**
+ * Reads and checks the events. With `mayStream`, transactions are checked without keeping their events; if that is
+ * inconclusive, the file is read again.
+ */
+async function readAndCheck(
   open: () => Reading,
   options: ModelsFileOptions,
-  pace: Pace,
-  begun: number,
+  pace: ReadLimits,
+  startedAt: number,
   mayStream = true,
 ): Promise<ModelsFileAnalysis> {
   const reading = open();
   const events: HistoryEvent[] = [];
-  const seen = new EvidenceSeen();
-  const initial = new InitialValueSeen(options.initial);
+  const seen = new ObservationTracker();
+  const initial = new InitialReadFinder(options.initial);
   const rename = renamer(vocabularies['key-value']);
   let stream: TransactionStream | undefined;
   let isBeforeWrites = mayStream;
-  const taken = await take(reading, pace, (recorded) => {
+  const counts = await readEvents(reading, pace, (recorded) => {
     const event = recorded.process === 'nemesis' ? recorded : rename(recorded);
     seen.add(event);
     initial.add(event);
@@ -106,8 +114,8 @@ async function judged(
     stream = new TransactionStream(kindOf(event), options);
     for (const earlier of events.splice(0)) stream.add(earlier);
   });
-  const description = described(reading, taken, performance.now() - begun);
-  if (taken.stopped !== undefined) return { ...unread(options, taken, taken.stopped), ...description };
+  const description = describeFile(reading, counts, performance.now() - startedAt);
+  if (counts.stopped !== undefined) return { ...unreadAnalysis(options, counts, counts.stopped), ...description };
   const left = pace.deadline - performance.now();
   const limited =
     left === Infinity ? options : { ...options, budget: { ...options.budget, milliseconds: Math.max(left, 0) } };
@@ -119,21 +127,21 @@ async function judged(
   });
   if (stream === undefined) return whole(await checkModels(events, limited));
   const streamed = stream.judge(limited);
-  if (streamed === undefined) return judged(open, options, pace, begun, false);
+  if (streamed === undefined) return readAndCheck(open, options, pace, startedAt, false);
   if (streamed.isFinal) return whole(streamed.analysis);
-  const again = await judged(open, options, { ...pace, mostHeap: heapLimit() / 3 }, begun, false);
-  const isBetter = again.transactions !== undefined && decidedIn(again) >= decidedIn(streamed.analysis);
+  const again = await readAndCheck(open, options, { ...pace, maxHeap: heapLimit() / 3 }, startedAt, false);
+  const isBetter = again.transactions !== undefined && countDecided(again) >= countDecided(streamed.analysis);
   return isBetter ? again : whole(streamed.analysis);
 }
 
-const decidedIn = ({ verdicts, levels }: ModelsAnalysis): number =>
+const countDecided = ({ verdicts, levels }: ModelsAnalysis): number =>
   [...verdicts.values(), ...(levels?.values() ?? [])].filter(({ valid }) => valid !== 'unknown').length;
 
 type Description = Omit<ModelsFileAnalysis, keyof ModelsAnalysis>;
 
-const described = (
+const describeFile = (
   { format, independent, torn }: Reading,
-  { events, operations }: Taken,
+  { events, operations }: ReadCounts,
   readMilliseconds: number,
 ): Description => ({
   format,
@@ -144,13 +152,13 @@ const described = (
   readMilliseconds,
 });
 
-/** Does the same as `checkModelsFile`, after the stream has ended. */
+/** Like `checkModelsFile`, but reads a stream. The check starts when the stream has ended. */
 export const checkModelsStream = (
   input: AsyncIterable<string | Uint8Array>,
   options: ModelsFileOptions,
 ): Promise<ModelsFileAnalysis> => withCopy(input, (path) => checkModelsFile(path, options));
 
-function unread(options: ModelsOptions, { events }: Taken, reason: UnknownReason): ModelsAnalysis {
+function unreadAnalysis(options: ModelsOptions, { events }: ReadCounts, reason: UnknownReason): ModelsAnalysis {
   const detail = `stopped while reading the file, after ${count(events)} events`;
   const verdict = { valid: 'unknown', reason, detail } as const;
   const verdicts = new Map([...wantedBy(options)].map((model) => [model, verdict] as const));

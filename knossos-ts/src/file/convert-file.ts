@@ -6,27 +6,29 @@ import { readHistory, type ReadOptions } from '../formats/read-history.ts';
 import { BrokenRule } from '../formats/well-formed.ts';
 import { formatHistory } from '../formats/write-history.ts';
 import { HistoryError } from '../history/history-error.ts';
-import { orderFile, type OrderedFile, type Reading } from './ordered-file.ts';
-import { inLineOrder } from './in-line-order.ts';
+import { orderFile, type OrderedFile, type Reading, inLineOrder } from './ordered-file.ts';
 
 /** Number of characters to write at a time. */
-const page = 2 ** 16;
+const chunkLength = 2 ** 16;
 export interface ConvertOptions extends ReadOptions {
   /**
-   * Number of characters to buffer before the first is written. A line that is out of order usually comes early, and
-   * output that was written cannot be taken back. Default 33,554,432.
+   * Number of characters to buffer before writing any. Output cannot be taken back, and an out-of-order line usually
+   * appears early. Default: 33,554,432.
    */
   readonly held?: number;
 }
 
 export interface Converted {
-  /** Set when the file ends in the middle of an event, which was dropped: a description of the error. */
+  /** The parse error, if the last event is truncated and was ignored. */
   readonly torn: string | undefined;
-  /** Set when the events were ordered by time: the first line that contradicts the times. */
+  /** The first line that is out of timestamp order, if the events had to be sorted by time. */
   readonly disorder: string | undefined;
 }
 
-/** @throws HistoryError with the line of what is malformed. */
+/**
+ * Converts the file and passes the output to `print` in chunks.
+ * @throws HistoryError with the line number if the history is malformed.
+ */
 export async function convertFile(
   path: string,
   { held = 2 ** 25, ...options }: ConvertOptions,
@@ -35,19 +37,19 @@ export async function convertFile(
 ): Promise<Converted> {
   const lines = readHistory(filePieces(path), options);
   const reading = inLineOrder(lines);
-  let hasBegun = false;
+  let hasWritten = false;
   try {
     write(reading, to, held, (text) => {
-      hasBegun = true;
+      hasWritten = true;
       print(text);
     });
     return { torn: reading.torn, disorder: undefined };
   } catch (error) {
     if (!(error instanceof BrokenRule) || lines.order === undefined) throw error;
-    if (hasBegun) throw tooLate(error);
+    if (hasWritten) throw tooLate(error);
     const limit = getHeapStatistics().heap_size_limit / 32;
     using file = await orderFile(path, options, { pace: { deadline: Infinity }, limit });
-    const sorted = inSomeOrder(file, () => readHistory(filePieces(path), options), error);
+    const sorted = openSorted(file, () => readHistory(filePieces(path), options), error);
     write(sorted, to, 0, print);
     return { torn: sorted.torn, disorder: file.disorder };
   }
@@ -58,7 +60,7 @@ function write(reading: Reading, to: FormatName, held: number, print: (text: str
   let [text, length] = ['', 0];
   for (const line of formatHistory(reading, to)) {
     text += `${line}\n`;
-    if (text.length < page) continue;
+    if (text.length < chunkLength) continue;
     length += text.length;
     waiting.push(text);
     text = '';
@@ -67,8 +69,8 @@ function write(reading: Reading, to: FormatName, held: number, print: (text: str
   for (const one of [...waiting, text]) if (one !== '') print(one);
 }
 
-/** Orders the events by index or time, or keeps the order of the lines if the times of a process go back. */
-function inSomeOrder({ by, disorder, open }: OrderedFile, lines: () => Reading, broken: BrokenRule): Reading {
+/** Returns the events sorted by index or time, or in line order if the timestamps of a process go backward. */
+function openSorted({ by, disorder, open }: OrderedFile, lines: () => Reading, broken: BrokenRule): Reading {
   if (by === undefined) throw broken;
   try {
     for (const _ of open());

@@ -1,4 +1,4 @@
-/** A history has the same verdict in every form in which people, editors and machines save it. */
+/** A history gets the same verdict regardless of encoding, line endings, layout and compression. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,17 +38,17 @@ const forms: { readonly [name: string]: (text: string) => Uint8Array | string } 
   'CR LF': (text) => text.replaceAll('\n', '\r\n'),
   'a byte order mark': (text) => `\uFEFF${text}`,
   'UTF-16 as PowerShell writes it': (text) => utf16(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
-  'UTF-16 without a mark': utf16,
-  'UTF-16, big end first': (text) => utf16(`\uFEFF${text}`).swap16(),
-  'UTF-16, big end first, without a mark': (text) => utf16(text).swap16(),
+  'UTF-16 without a byte order mark': utf16,
+  'big-endian UTF-16': (text) => utf16(`\uFEFF${text}`).swap16(),
+  'big-endian UTF-16 without a byte order mark': (text) => utf16(text).swap16(),
   gzip: (text) => gzipSync(text),
   'gzip of UTF-16': (text) => gzipSync(utf16(`\uFEFF${text}`)),
 };
 const lists: typeof forms = {
   'a list on one line': (text) => `[${text.trim().split('\n').join(',')}]`,
   'a list of lines': (text) => `[\n${text.replaceAll('\n', ',\n')}]\n`,
-  'a printed list': (text) => JSON.stringify(objectsOf(text), undefined, 2),
-  'printed objects': (text) =>
+  'a pretty-printed list': (text) => JSON.stringify(objectsOf(text), undefined, 2),
+  'pretty-printed objects': (text) =>
     objectsOf(text)
       .map((event) => JSON.stringify(event, undefined, 4))
       .join('\n'),
@@ -64,7 +64,7 @@ const objectsOf = (text: string): object[] =>
 describe.each(Object.entries(histories))('a %s history', (_, events) => {
   const valid = events === histories['good'];
 
-  test.each(Object.entries({ ...forms, ...lists }))('of our own events with %s', async (_form, save) => {
+  test.each(Object.entries({ ...forms, ...lists }))('in JSON Lines with %s', async (_form, save) => {
     const path = fileOf(save([...formatHistory(events, 'jsonl')].map((line) => `${line}\n`).join('')));
     const analysis = await checkFile(path, { model: 'cas-register', workers: 0 });
     expect([analysis.verdict.valid, analysis.events, analysis.format]).toEqual([valid, 6, 'jsonl']);
@@ -110,12 +110,12 @@ describe('a file that is not a history is identified, with advice', () => {
       'Line 1: expected text in UTF-8, found other bytes; save the file as UTF-8, or convert it (iconv -f WINDOWS-1252 -t UTF-8)',
     ],
     [
-      'gzip that breaks off',
+      'truncated gzip',
       gzipSync(lines).subarray(0, -20),
       'the gzip file is truncated; copy it again, or check the readable part with: gunzip -c FILE | knossos-ts check - ...',
     ],
     [
-      'gzip of nothing but zeros',
+      'gzip that expands too much',
       gzipSync(Buffer.alloc(2 ** 26 + 1)),
       'this gzip file expands to more than 64 MiB (the limit is 250 times its size); decompress it with gunzip and check the result',
     ],
@@ -149,7 +149,7 @@ describe('a file that is not a history is identified, with advice', () => {
   });
 });
 
-test('a character that is split between two pieces of a file is joined, and an incomplete one is rejected', () => {
+test('a character split across two chunks is decoded, and an incomplete character is rejected', () => {
   const line = (index: number, text: string): string =>
     `${JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'write', key: 'k', value: text })}\n`;
   const before = line(0, '').length - 3;

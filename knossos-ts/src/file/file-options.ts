@@ -1,4 +1,4 @@
-/** Options and result of the check of a file. */
+/** The options and result types of `checkFile`. */
 import type { CheckOptions } from '../check/options.ts';
 import type { FormatName } from '../formats/format.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
@@ -12,14 +12,14 @@ export interface FileOptions extends CheckOptions, ReadOptions {
    * Default: one eighth of Node's heap (`--max-old-space-size`); more for registers and lists if there is free memory.
    */
   readonly bytesAtOnce?: number;
-  /** Folder for the parts of a large file during the check. Default: the system's folder for temporary files. */
+  /** Folder for the parts of a large file. Default: the system's temporary folder. */
   readonly temporaryFolder?: string;
 }
 
 export interface CheckFileOptions extends Omit<FileOptions, 'model'> {
   /** Default: detected from the operations. */
   readonly model?: FileModel;
-  /** Whether accounts of a bank may be overdrawn. Default: only if the model is detected. */
+  /** Whether bank accounts may be overdrawn. Default: true if the model is detected, false if it is given. */
   readonly allowNegativeBalances?: boolean;
 }
 
@@ -28,31 +28,31 @@ export interface Detection {
   /** The functions of the history, in the order of their first invocation. */
   readonly functions: readonly string[];
   /**
-   * `exact`: the model fits all operations. `partial`: it is only the closest one. `strict`: it fits, but demands
-   * linearizability of a type that is often only eventually consistent.
+   * `exact`: the model supports all operations. `partial`: it is only the closest match. `strict`: it matches, but
+   * requires linearizability of a type that is often only eventually consistent.
    */
   readonly fit: 'exact' | 'partial' | 'strict';
 }
 
-/** Properties of a file that its reader should know about. */
+/** Properties of a file that affect how its verdict should be interpreted. */
 export interface ReadingFacts {
   /**
-   * The first line that contradicts the times, if no index gives the order. The verdict then follows the order of the
-   * times, and a violation that occurs only in that order is `unknown`.
+   * The first line that is out of timestamp order, if the events have no indices. The check then uses timestamp order,
+   * and a violation that occurs only in that order is `unknown`.
    */
   readonly disorder?: string;
   /** Set if the file records only the order within each process. */
   readonly realTime?: false;
-  /** The names of the fields of operations that were not understood. */
+  /** The names of unknown operation fields, which were ignored. */
   readonly ignoredFields?: readonly string[];
 }
 
 export interface FileAnalysis extends ReadingFacts, Analysis {
   /** The model that the history was checked against. */
   readonly model: FileModel;
-  /** Set if the options named no model. */
+  /** The detected model, if the options specified none. */
   readonly detected?: Detection;
-  /** Set if the named model lacks functions of the history, and this one has them all. */
+  /** A model that supports all functions in the history, if the specified model does not. */
   readonly suggested?: FileModel;
   readonly format: FormatName;
   /** Whether values were read as `[key value]`. */
@@ -60,26 +60,26 @@ export interface FileAnalysis extends ReadingFacts, Analysis {
   /** Number of events, including those of the nemesis. */
   readonly events: number;
   readonly operations: number;
-  /** Number of operations that succeeded. If there are none, nothing was judged and the verdict is `unknown`. */
+  /** Number of operations that succeeded. If it is 0, the verdict is `unknown`. */
   readonly succeeded?: number;
-  /** Whether some operation saw what another process had written. Undefined if that is not known. */
+  /** Whether any operation observed another process's write. Undefined if unknown. */
   readonly observed?: boolean;
   /** Whether some operation returned a result that could have been wrong. If not, the verdict is `unknown`. */
   readonly hasObservation?: boolean;
-  /** Set if writes returned values, such as the previous one, which the check does not judge. */
+  /** Set if updates returned values that the check ignores, such as the previous value. */
   readonly ignoredResults?: {
     readonly count: number;
     readonly first: { readonly operation: number; readonly f: string; readonly result: Value };
   };
-  /** Set when the file ends in the middle of an event, which was dropped: a description of the error. */
+  /** The parse error, if the last event is truncated and was ignored. */
   readonly torn?: string;
-  /** Number of parts in which the file was judged; 1 if it fits into memory. */
+  /** Number of parts in which the file was checked; 1 if it fits in memory. */
   readonly parts: number;
-  /** Part of `milliseconds`: time to read the file, and to sort it by key if it does not fit into memory. */
+  /** The portion of `milliseconds` spent reading the file and, if necessary, partitioning it by key. */
   readonly readMilliseconds: number;
 }
 
-/** Sets the remaining time budget; Infinity means that none was given. */
+/** Returns the options with the remaining time as their budget. Infinity leaves the budget unchanged. */
 export const withTime = (options: FileOptions, milliseconds: number): FileOptions =>
   milliseconds === Infinity
     ? options

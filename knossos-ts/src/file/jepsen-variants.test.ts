@@ -1,7 +1,7 @@
-/** Histories as versions and bindings of Jepsen write them. */
+/** Histories in the variants that different versions and bindings of Jepsen write. */
 import { writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { fileOf, run } from '../cli/testing/run-command.ts';
+import { writeFile, run } from '../cli/testing/run-command.ts';
 import { checkSync } from '../check-history.ts';
 import { readHistory } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
@@ -10,7 +10,7 @@ import { convertFile } from './convert-file.ts';
 
 const lines = (all: readonly string[]): string => `${all.join('\n')}\n`;
 const codeOf = async (text: string, ...flags: readonly string[]): Promise<number> =>
-  (await run(['check', fileOf('history', text), ...flags])).code;
+  (await run(['check', writeFile('history', text), ...flags])).code;
 
 const staleRead = [
   [0, 'invoke', 'write', 3],
@@ -49,9 +49,9 @@ describe('the time -1 means that an event has no time', () => {
   test.each(Object.entries(notations))('%s', async (_, written) => {
     for (const times of allTimes) {
       const text = lines(written(times));
-      const inParts = await checkFile(fileOf('parts', text), { model: 'register', bytesAtOnce: text.length - 1 });
+      const inParts = await checkFile(writeFile('parts', text), { model: 'register', bytesAtOnce: text.length - 1 });
       const converted: string[] = [];
-      await convertFile(fileOf('converted', text), {}, 'jsonl', (page) => converted.push(page));
+      await convertFile(writeFile('converted', text), {}, 'jsonl', (page) => converted.push(page));
 
       expect([times, await codeOf(text, '--model', 'register')]).toEqual([times, 1]);
       expect([times, inParts.verdict.valid]).toEqual([times, false]);
@@ -74,7 +74,7 @@ describe('the time -1 means that an event has no time', () => {
   });
 });
 
-test('times with more and more decimal places keep their order', () => {
+test('timestamps with different numbers of decimal places keep their order', () => {
   const times = ['1700000000.5', '1700000000.6', '1700000000.723456789', '1700000000.823456789'];
   const text = staleRead.map(([process, type, f, value], at) =>
     JSON.stringify({ time: times[at], process, type, f, value }),
@@ -83,7 +83,7 @@ test('times with more and more decimal places keep their order', () => {
   expect([...readHistory(lines(text))].map(({ time }) => time)).toEqual(times.map(Number));
 });
 
-test('a violation of transactions counts if the lines and the times both show it, whichever key is used first', async () => {
+test('a transaction violation counts if line order and timestamp order both show it, whichever key is used first', async () => {
   const text = lines([
     '{:time 12, :process 0, :type :invoke, :f :txn, :value [[:append :x 1]]}',
     '{:time 10, :process 1, :type :invoke, :f :txn, :value [[:append :y 1]]}',
@@ -148,7 +148,7 @@ test.each([
   expect([...readHistory(`${line}\n`)].map(({ process, f }) => [process, f])).toEqual([['nemesis', 'compact']]);
 });
 
-test('a process with a name that writes is refused, so that its write is not skipped', () => {
+test('a write by a named process is rejected rather than skipped', () => {
   expect(() => [...readHistory('{:process :alice, :type :invoke, :f :write, :value 1}\n')]).toThrow(
     'give each client a number',
   );
@@ -158,8 +158,8 @@ test.each([
   ['results.edn', Buffer.from('{:stats {:valid? true},\n :valid? false}\n')],
   ['results.json', Buffer.from('{"stats": {"valid?": true}, "valid?": false}\n')],
   ['test.fressian', Buffer.from('c0edcaf7cdde6e616d65de64656d6ffd', 'hex')],
-])('%s is refused with the name of the right file', async (name, bytes) => {
-  const path = fileOf(name, '');
+])('%s is rejected with a pointer to the history file', async (name, bytes) => {
+  const path = writeFile(name, '');
   writeFileSync(path, bytes);
 
   const { code, err } = await run(['check', path, '--model', 'register']);

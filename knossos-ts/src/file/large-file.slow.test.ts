@@ -1,4 +1,4 @@
-/** Files that are larger than an eighth of Node's heap. A separate process with a small heap runs the compiled library. */
+/** Tests files larger than an eighth of Node's heap, by running the compiled library in a process with a small heap. */
 import { execFile } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ function fileOf(name: string, operations: number, valueOf: (number: number) => u
   return path;
 }
 
-/** Node with a heap of 128 MB reads files of up to 22 MB without further conditions. */
+/** Checks the file with a 128 MB heap, where files of up to 22 MB are always read as a whole. */
 async function check(path: string): Promise<{ readonly valid: unknown; readonly parts: number }> {
   const script = `
     const { checkFile } = await import(${JSON.stringify(library)});
@@ -46,13 +46,13 @@ async function check(path: string): Promise<{ readonly valid: unknown; readonly 
   return JSON.parse(stdout) as { valid: unknown; parts: number };
 }
 
-test('a history of registers is judged as a whole, because its columns lie outside of the heap', async () => {
+test('a register history is checked as a whole, because its columns are stored outside the heap', async () => {
   const path = fileOf('registers.jsonl', 140_000, (number) => number);
 
   expect(await check(path)).toEqual({ valid: true, parts: 1 });
 });
 
-test('long values fill the heap, and the history is judged in parts after all', async () => {
+test('a history whose long values fill the heap is checked in parts', async () => {
   const path = fileOf('long-values.jsonl', 40_000, (number) => `${number} ${'x'.repeat(2_000)}`);
 
   const { valid, parts } = await check(path);

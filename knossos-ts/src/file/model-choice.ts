@@ -1,18 +1,19 @@
 /**
- * The model that a file is checked against: the one that the user named, or the detected one. Detection runs during the
- * check. The check starts with a guess, and starts over when an operation rules that guess out, which is usually within
- * the first few events.
+ * Chooses the model to check a file against: the specified one, or else a detected one. Detection runs during the
+ * check. The check starts with a guess and restarts when an operation rules that guess out, usually within the first
+ * few events.
  */
 import { analysisOf } from '../check/summary.ts';
-import { renamer } from '../data-types/usual-name.ts';
-import type { HistoryEvent } from '../history/operation.ts';
+import { partFunction } from '../data-types/cells.ts';
+import { renamer, usualName } from '../data-types/usual-name.ts';
+import { partsIn } from '../history/answers.ts';
+import type { HistoryEvent, Value, Operation } from '../history/operation.ts';
+import { isList, sameValue } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';
 import type { Counterexample, KeyVerdict } from '../verdict.ts';
-import { ModelDetector } from './detect-model.ts';
-import { detectionDoubt } from './detection-doubt.ts';
-import type { FileAnalysis } from './file-options.ts';
+import type { FileAnalysis, Detection } from './file-options.ts';
 
-/** An analysis that does not yet say which model it is about. */
+/** An analysis without its model. */
 export type Judged = Omit<FileAnalysis, 'model'>;
 
 class GuessRuledOut extends Error {}
@@ -30,8 +31,8 @@ export class ModelChoice {
   }
 
   /**
-   * Runs `check` until it has seen the whole history with the right model. This ends, because the detector forgets
-   * nothing and distinguishes only finitely many histories.
+   * Reruns `check` until it gets through the whole history with the right model. This terminates, because the
+   * detector's state only grows and is finite.
    */
   async settle(check: (model: FileModel) => Promise<Judged>): Promise<Judged> {
     for (;;) {
@@ -44,9 +45,9 @@ export class ModelChoice {
   }
 
   /**
-   * Returns the function that a check within `settle` passes each event through. It feeds the detector, and gives the
-   * event the function name of the data type. Invariants are checked side by side and rename for themselves, so a set
-   * and a counter need not be told apart before their final read.
+   * Returns a function through which a check inside `settle` must pass every event. It feeds the detector, and renames
+   * the event's function to the data type's name for it. Invariants are checked side by side and do their own renaming,
+   * so a set and a counter need not be distinguished before the final read.
    */
   watcher(): (event: HistoryEvent) => HistoryEvent {
     const guess = this.model;
@@ -61,28 +62,34 @@ export class ModelChoice {
     };
   }
 
-  /** Adds the model, and makes a violation `unknown` if it may only come from the choice of the model. */
+  /** Adds the model to the analysis, and makes a violation `unknown` if it may be caused by a wrong choice of model. */
   conclude(analysis: Judged): FileAnalysis {
     const { model } = this;
     const detected = this.#detector.detection;
     const isRelated = this.#detector.sharesUpdatesWith(model);
     if (this.#named === undefined) {
-      // Writes and cas make it a register. The check itself judges nothing after an operation that it does not know.
+      // Writes or cas operations identify a register. The check ignores everything after an unknown operation anyway.
       const isRegister = model === 'cas-register' && isRelated && this.#detector.unknownTo(model).length > 0;
       const isCertain = detected.fit === 'exact' || isRegister;
       const why = `The model was detected automatically; if the store should satisfy it, use --model ${model}`;
       const facts = { model, hasInsertResults: this.#detector.hasInsertResults };
-      return { ...doubted(analysis, (found) => (isCertain ? detectionDoubt(found, facts) : why)), model, detected };
+      return {
+        ...downgradeViolations(analysis, (found) => (isCertain ? detectionDoubt(found, facts) : why)),
+        model,
+        detected,
+      };
     }
     if (this.#detector.unknownTo(model).length === 0) return { ...analysis, model };
-    const judged = isRelated ? analysis : doubted(analysis, () => `The operations do not match the model ${model}`);
+    const judged = isRelated
+      ? analysis
+      : downgradeViolations(analysis, () => `The operations do not match the model ${model}`);
     const hasAdvice = judged.verdict.valid === 'unknown' && detected.fit !== 'partial';
     return { ...judged, model, ...(hasAdvice ? { suggested: detected.model } : {}) };
   }
 }
 
-/** `doubt`: why a violation may not count; undefined if it does. */
-function doubted(analysis: Judged, doubt: (found: Counterexample) => string | undefined): Judged {
+/** Makes each violation `unknown` for which `doubt` returns a reason. */
+function downgradeViolations(analysis: Judged, doubt: (found: Counterexample) => string | undefined): Judged {
   if (analysis.verdict.valid !== false) return analysis;
   const keys = analysis.keys.map((one): KeyVerdict => {
     if (one.verdict.valid !== false) return one;
@@ -92,4 +99,242 @@ function doubted(analysis: Judged, doubt: (found: Counterexample) => string | un
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
   return { ...analysis, ...analysisOf(keys, analysis.tied, analysis.milliseconds) };
+}
+
+/** Kinds of values, as bits of a set. */
+const kind = { null: 1, boolean: 2, number: 4, text: 8, emptyText: 16, list: 32, map: 64 } as const;
+const collection = kind.list | kind.map;
+const anyText = kind.text | kind.emptyText;
+
+function kindOf(value: Value): number {
+  if (typeof value === 'object') return value === null ? kind.null : isList(value) ? kind.list : kind.map;
+  if (typeof value === 'string') return value === '' ? kind.emptyText : kind.text;
+  return typeof value === 'boolean' ? kind.boolean : kind.number;
+}
+
+/** The kinds of values that a function received and returned, as bit sets. */
+interface Usage {
+  inputs: number;
+  results: number;
+}
+
+/** The usages in a history, under one model's function names. */
+interface View {
+  /** Returns the usage of a function, including its aliases. */
+  readonly of: (f: string) => Usage;
+  /** Returns the usage of `r`, `w` or `append` within transactions. */
+  readonly part: (f: string) => Usage;
+}
+
+const only = (kinds: number, allowed: number): boolean => (kinds & ~(allowed | kind.null)) === 0;
+
+/** If reads return only collections although none was written, the object is a set or a bank, not a register. */
+function fitsRegister({ of, part }: View): boolean {
+  const read = (of('read').results | part('r').results) & ~kind.null;
+  const written = of('write').inputs | of('insert').inputs | of('cas').inputs | part('w').inputs;
+  return part('append').inputs === 0 && (read === 0 || !only(read, collection) || (written & collection) !== 0);
+}
+
+/** A string without appends is a register, unless a missing key is read as the empty string. */
+const fitsText = ({ of }: View): boolean =>
+  only(of('get').results | of('put').inputs | of('append').inputs, anyText) &&
+  (of('append').inputs !== 0 || (of('get').results & ~of('put').inputs & kind.emptyText) !== 0);
+
+/** The candidate models, in order of preference. */
+const candidates: readonly (readonly [FileModel, (view: View) => boolean])[] = [
+  ['append-string', fitsText],
+  ['cas-register', fitsRegister],
+  ['key-value', fitsRegister],
+  ['list-append', ({ of, part }) => part('w').inputs === 0 && (of('append').inputs | of('txn').inputs) !== 0],
+  ['bank', ({ of }) => of('transfer').inputs !== 0],
+  ['eventual-set', ({ of }) => of('add').inputs !== 0 && only(of('read').results, kind.list)],
+  ['eventual-counter', ({ of }) => of('add').inputs !== 0 && only(of('read').results, kind.number)],
+  ['unordered-queue', ({ of }) => (of('enqueue').inputs | of('dequeue').inputs | of('drain').inputs) !== 0],
+  // Only an owned lock supports fencing tokens.
+  ['owned-lock', ({ of }) => (of('acquire').results & kind.number) !== 0 && (of('acquire').inputs & kind.null) === 0],
+  ['mutex', ({ of }) => (of('acquire').inputs | of('release').inputs) !== 0],
+  ['set', ({ of }) => (of('remove').inputs | of('contains').inputs) !== 0],
+];
+
+/** No model has this many functions, so further names are ignored. */
+const maxFunctions = 100;
+
+/** Usages by name. Every event is looked up here, and with so few names a linear search is faster than a map. */
+class Usages<Name> {
+  readonly all: (Usage & { readonly name: Name })[] = [];
+
+  /** Returns whether the kind of the value is new for this name. */
+  add(name: Name, isResult: boolean, value: Value): boolean {
+    const usage = this.#of(name);
+    const bit = kindOf(value);
+    if (usage === undefined || ((isResult ? usage.results : usage.inputs) & bit) !== 0) return false;
+    if (isResult) usage.results |= bit;
+    else usage.inputs |= bit;
+    return true;
+  }
+
+  /** Returns the combined usage of all matching names. */
+  merged(matches: (name: Name) => boolean): Usage {
+    const usages = this.all.filter(({ name }) => matches(name));
+    return {
+      inputs: usages.reduce((kinds, { inputs }) => kinds | inputs, 0),
+      results: usages.reduce((kinds, { results }) => kinds | results, 0),
+    };
+  }
+
+  #of(name: Name): Usage | undefined {
+    const { all } = this;
+    for (let at = 0; at < all.length; at++) if (all[at]!.name === name) return all[at];
+    if (all.length >= maxFunctions) return undefined;
+    all.push({ name, inputs: 0, results: 0 });
+    return all.at(-1);
+  }
+}
+
+/**
+ * Detects the model of a history from its function names and the kinds of their values. It chooses the weakest model that
+ * fits, because a history does not say what the store guarantees. Registers are the exception: they are checked for
+ * linearizability, as in Knossos.
+ */
+export class ModelDetector {
+  readonly #functions = new Usages<string>();
+  readonly #parts = new Usages<Value>();
+  #detection: Detection | undefined;
+
+  /** The detection for the events added so far. Adding an event twice has no effect. */
+  get detection(): Detection {
+    return (this.#detection ??= this.#detect());
+  }
+
+  /** Whether some insert returned whether the key was new. */
+  get hasInsertResults(): boolean {
+    return (this.#view('key-value').of('insert').results & (kind.boolean | kind.map)) !== 0;
+  }
+
+  /** Adds a client event. Returns whether the detection may have changed. */
+  add({ type, f, value }: HistoryEvent): boolean {
+    const isResult = type === 'ok';
+    if (!isResult && type !== 'invoke') return false;
+    let isNew = this.#functions.add(f, isResult, value);
+    if (f === 'txn' && this.#addParts(partsIn(value) ?? [], isResult)) isNew = true;
+    if (isNew) this.#detection = undefined;
+    return isNew;
+  }
+
+  /** Returns the functions in the history that the model does not support. */
+  unknownTo(model: FileModel): readonly string[] {
+    return this.#names().filter((f) => usualName(f, vocabularyOf(model)) === undefined);
+  }
+
+  /** Whether the model supports at least one update function in the history. */
+  sharesUpdatesWith(model: FileModel): boolean {
+    const names = this.#names().map((f) => usualName(f, vocabularyOf(model)));
+    return names.some((f) => f !== undefined && f !== 'read' && f !== 'get');
+  }
+
+  #addParts(parts: readonly Value[], isResult: boolean): boolean {
+    let isNew = false;
+    for (const part of parts)
+      if (isList(part) && this.#parts.add(part[0] ?? null, isResult, part[2] ?? null)) isNew = true;
+    return isNew;
+  }
+
+  #names(): readonly string[] {
+    return this.#functions.all.map(({ name }) => name);
+  }
+
+  #detect(): Detection {
+    const functions = this.#names();
+    const [best] = candidates
+      .filter(([model, fits]) => fits(this.#view(model)))
+      .map(([model]) => ({ model, unknown: this.unknownTo(model).length }))
+      .toSorted((one, other) => one.unknown - other.unknown);
+    if (best === undefined) return { model: 'cas-register', functions, fit: 'partial' };
+    const { model, unknown } = best;
+    const isStrict = model === 'set' || (model === 'list-append' && !functions.includes('txn'));
+    return { model, functions, fit: unknown > 0 ? 'partial' : isStrict ? 'strict' : 'exact' };
+  }
+
+  #view(model: FileModel): View {
+    const vocabulary = vocabularyOf(model);
+    return {
+      of: (f) => this.#functions.merged((name) => usualName(name, vocabulary) === f),
+      part: (f) => this.#parts.merged((name) => partFunction(name) === f),
+    };
+  }
+}
+
+export interface Detected {
+  readonly model: FileModel;
+  /** Whether some insert returned whether the key was new. */
+  readonly hasInsertResults: boolean;
+}
+
+/**
+ * Returns why a violation of a detected model may be a false positive, with advice on enforcing the model, or undefined
+ * if the violation is certain. A history does not say what the store guarantees, and objects with different semantics
+ * use the same function names.
+ */
+function detectionDoubt(found: Counterexample, detected: Detected): string | undefined {
+  const { model } = detected;
+  const { operations, impossible } = found;
+  if (operations.some(({ f }) => f === 'txn')) return levelDoubt(found, model);
+  const offending = operations.find(({ id }) => id === impossible);
+  const others = operations.filter((one) => one !== offending && one.type !== 'fail');
+  const why = offending && otherSemantics(offending, others, detected);
+  return why && `${why}. The model was detected automatically; to enforce it, use --model ${model}`;
+}
+
+/** Only a violation of the weakest isolation level is certain. */
+function levelDoubt({ anomaly, initial }: Counterexample, model: FileModel): string | undefined {
+  // If values repeat, a read of an unwritten value has no anomaly name, but it sets `initial`.
+  if (anomaly?.level === 'read-uncommitted' || initial !== undefined) return undefined;
+  const what =
+    anomaly === undefined
+      ? 'That rules out strict-serializable'
+      : `That is ${anomaly.name}, which rules out ${anomaly.level}`;
+  return `${what}, but the store may guarantee only a weaker level. Use --model ${model} to require strict serializability, --models LEVEL for another isolation level, or --models all to see which ones hold`;
+}
+
+function otherSemantics(offending: Operation, others: readonly Operation[], detected: Detected): string | undefined {
+  switch (offending.f) {
+    case 'read':
+    case 'get':
+      if (detected.model === 'cas-register' && offending.output === '' && others.every(({ input }) => input !== ''))
+        return 'If an empty string means that the key is missing, record it as null';
+      return hasArgument(offending)
+        ? 'The read has an argument; if that is a key, record it in the field "key"'
+        : undefined;
+    case 'insert':
+      return detected.hasInsertResults ? undefined : 'If an insert may overwrite a value, record it as a write';
+    case 'acquire':
+    case 'release':
+      return detected.model === 'mutex' ? lockDoubt(offending, others) : undefined;
+    case 'dequeue':
+      return queueDoubt(offending, others);
+    default:
+      return undefined;
+  }
+}
+
+/** Some clients invoke a read with a zero value as a placeholder, or copy its result into the invocation. */
+const hasArgument = ({ input, output }: Operation): boolean =>
+  input !== null && input !== '' && input !== 0 && !sameValue(input, output);
+
+function lockDoubt(offending: Operation, others: readonly Operation[]): string | undefined {
+  const { f, process, input, called } = offending;
+  if (input !== null && others.some((one) => one.input !== null && !sameValue(one.input, input)))
+    return 'If the arguments name different locks, record them in the field "key"';
+  const holder = others.findLast((one) => one.f === 'acquire' && one.output !== false && one.called < called);
+  return f === 'acquire' && holder?.process === process ? 'A reentrant lock allows that' : undefined;
+}
+
+function queueDoubt({ output, returned }: Operation, others: readonly Operation[]): string | undefined {
+  if (isList(output)) return 'If a dequeue returns a batch, record one dequeue for each value';
+  const deliveries = others.filter((one) => one.f === 'dequeue' && one.type === 'ok' && one.output !== null);
+  if (output === null)
+    return deliveries.some((one) => one.called > returned) ? 'A queue that may deliver late allows that' : undefined;
+  return deliveries.some((one) => sameValue(one.output, output))
+    ? 'A queue with at-least-once delivery allows that'
+    : undefined;
 }

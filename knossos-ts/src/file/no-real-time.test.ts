@@ -1,12 +1,12 @@
-/** Transactions as completions only, and in Plume's format. */
+/** Tests histories without real time: transactions recorded only as completions, and Plume's format. */
 import { describe, expect, test } from 'vitest';
-import { fileOf, run } from '../cli/testing/run-command.ts';
+import { writeFile, run } from '../cli/testing/run-command.ts';
 import { readHistory } from '../formats/read-history.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { checkFile } from './check-file.ts';
 
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`;
-const check = (text: string, ...flags: readonly string[]) => run(['check', fileOf('history', text), ...flags]);
+const check = (text: string, ...flags: readonly string[]) => run(['check', writeFile('history', text), ...flags]);
 
 describe.each([
   ['plume', lines('r(1,5,0,0)', 'r(2,0,0,0)', 'w(1,5,1,1)')],
@@ -46,7 +46,7 @@ describe.each([
   test.each(['concurrent', 'ordered'] as const)(
     'is neither proven nor refuted by real time, with %s ties',
     async (ties) => {
-      const inParts = await checkFile(fileOf('parts', text), { model, ties, bytesAtOnce: text.length - 1 });
+      const inParts = await checkFile(writeFile('parts', text), { model, ties, bytesAtOnce: text.length - 1 });
 
       expect((await check(text, '--models', 'strict-serializable', '--ties', ties)).code).toBe(2);
       expect((await check(text, '--models', 'linearizable', '--ties', ties)).code).toBe(2);
@@ -101,13 +101,13 @@ test.each([
     'Line 1: process 0 completes txn without',
   ],
   ['a single operation', lines(completion, '{:process 1, :type :ok, :f :read, :value 1}'), 'Line 2: process 1'],
-  ['a torn end', `${completion}\n{:process 1, :ty`, 'the file is cut off'],
-  ['a torn end in Plume', 'w(1,1,0,0)\nw(1,2', 'the file is cut off'],
+  ['a truncated last event', `${completion}\n{:process 1, :ty`, 'the file is cut off'],
+  ['a truncated last event in Plume', 'w(1,1,0,0)\nw(1,2', 'the file is cut off'],
   [
-    'indices that go back',
+    'decreasing indices',
     lines(completion.replace('{', '{:index 5, '), completion.replace('{', '{:index 4, ')),
     'Line 2: the index of process 0 goes back',
   ],
-])('a file with %s is refused', (_, text, message) => {
+])('a file with %s is rejected', (_, text, message) => {
   expect(() => [...readHistory(text.match(/[^]{1,5000}/g) ?? [])]).toThrow(message);
 });

@@ -1,18 +1,18 @@
 /**
- * Sorts a file whose lines are not in the order of its events, by index or, if there is none, by time. The events are
- * interpreted only after sorting, since a completion depends on its invocation.
+ * Sorts a file whose lines are out of order, by index or else by time. Events are interpreted only after sorting,
+ * because a completion depends on its invocation.
  */
 import { formats } from '../formats/catalogue.ts';
 import { isNoTime } from '../formats/exact-times.ts';
 import type { EventFields, FormatName } from '../formats/format.ts';
 import { filePieces } from '../formats/history-file.ts';
+import { readJson, writeJson } from '../formats/json-text.ts';
 import { readAsWritten, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
 import { WellFormed } from '../formats/well-formed.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { EventSorter, fieldsOf, type Entry } from './event-sorter.ts';
-import { JoinedLogs } from './joined-logs.ts';
-import { take, type Pace, type Taken } from './paced-reading.ts';
+import { readEvents, type ReadLimits, type ReadCounts } from './read-events.ts';
+import { Spill } from './spill.ts';
 
 /** One pass over the events of a file. */
 export interface Reading extends Iterable<HistoryEvent> {
@@ -22,48 +22,51 @@ export interface Reading extends Iterable<HistoryEvent> {
 }
 
 export interface OrderedFile extends Disposable {
-  readonly taken: Taken;
-  /** Undefined if only the lines give an order. */
+  readonly counts: ReadCounts;
+  /** The sort key. Undefined if the file has neither indices nor timestamps. */
   readonly by: 'index' | 'time' | undefined;
-  /** The first line that contradicts the times, if any. */
+  /** The first line that is out of timestamp order, if any. */
   readonly disorder: string | undefined;
   /** Whether the file consists of the concatenated logs of several clients. */
-  readonly isJoined: boolean;
+  readonly isConcatenated: boolean;
   readonly open: () => Reading;
 }
 
-export interface Room {
-  readonly pace: Pace;
+export interface SortLimits {
+  readonly pace: ReadLimits;
   /** Maximum number of characters in memory. */
   readonly limit: number;
   readonly temporaryFolder?: string | undefined;
 }
 
-/** @throws HistoryError with the line of what is malformed. */
-export async function orderFile(path: string, options: ReadOptions, room: Room): Promise<OrderedFile> {
+/**
+ * Reads and sorts the file. Disposing of the result deletes its temporary files.
+ * @throws HistoryError with the line number if the history is malformed.
+ */
+export async function orderFile(path: string, options: ReadOptions, limits: SortLimits): Promise<OrderedFile> {
   const reading = readAsWritten(filePieces(path), options);
   const { order } = reading;
-  const sorter = new EventSorter(room.limit, room.temporaryFolder);
+  const sorter = new EventSorter(limits.limit, limits.temporaryFolder);
   try {
-    const logs = new JoinedLogs();
+    const logs = new ConcatenationDetector();
     let last = -Infinity;
-    const taken = await take(reading, room.pace, (event) => {
+    const counts = await readEvents(reading, limits.pace, (event) => {
       const fields = event.value as EventFields;
       const hasIndex = order === 'index' || order?.by === 'index';
-      // A nemesis event without a time keeps its place.
+      // A nemesis event without a timestamp stays behind the previous event.
       last = hasIndex ? event.index : isNoTime(fields['time']) ? last : event.time;
       const process = event.process === 'nemesis' ? -1 : event.process;
       if (process >= 0) logs.add(process, event.time);
-      sorter.add({ place: last, process, isInvocation: event.type === 'invoke' }, fields);
+      sorter.add({ position: last, process, isInvocation: event.type === 'invoke' }, fields);
     });
     sorter.finish();
-    const by = orderOf(reading);
+    const by = chooseSortKey(reading);
     return {
-      taken,
+      counts,
       by,
       disorder: reading.disorder,
-      isJoined: logs.areJoined,
-      open: () => readingOf(reading, by === 'time' ? arranged(sorter) : sorter, options),
+      isConcatenated: logs.isConcatenated,
+      open: () => interpretEntries(reading, by === 'time' ? orderTies(sorter) : sorter, options),
       [Symbol.dispose]: () => sorter[Symbol.dispose](),
     };
   } catch (error) {
@@ -72,15 +75,18 @@ export async function orderFile(path: string, options: ReadOptions, room: Room):
   }
 }
 
-/** @throws HistoryError when times contradict the lines and some event has no time. */
-function orderOf({ order }: HistoryReading): 'index' | 'time' | undefined {
+/**
+ * Returns the sort key of a file.
+ * @throws HistoryError if the lines are out of timestamp order and some event has no timestamp.
+ */
+function chooseSortKey({ order }: HistoryReading): 'index' | 'time' | undefined {
   if (order === undefined || order === 'index') return order;
   const { by, disorder, untimed: line } = order;
   if (by !== undefined || disorder === undefined || line === undefined) return by;
   throw new HistoryError(`${disorder.what}, and line ${line} has none; give all events a time or an index`, { line });
 }
 
-function readingOf(
+function interpretEntries(
   { format, independent, versioned, torn }: HistoryReading,
   entries: Iterable<Entry>,
   options: ReadOptions,
@@ -93,7 +99,7 @@ function readingOf(
       const understand = formats[format].understand({ ...options, independent, versioned });
       const rules = new WellFormed(format);
       for (const entry of entries) {
-        const fields = fieldsOf(entry);
+        const fields = parseFields(entry);
         yield rules.checked(understand(fields), fields.line);
       }
     },
@@ -101,18 +107,18 @@ function readingOf(
 }
 
 /**
- * Reorders events with the same time, which may be in any order in the file, so that each process invokes before it
+ * Reorders events with equal timestamps, which may be in any order in the file, so that each process invokes before it
  * completes.
  */
-function* arranged(entries: Iterable<Entry>): Generator<Entry> {
+function* orderTies(entries: Iterable<Entry>): Generator<Entry> {
   const busy = new Set<number>();
   const fits = ({ process, isInvocation }: Entry): boolean => process < 0 || busy.has(process) !== isInvocation;
-  const begin = ({ process, isInvocation }: Entry): unknown =>
+  const apply = ({ process, isInvocation }: Entry): unknown =>
     isInvocation ? busy.add(process) : busy.delete(process);
   let waiting: Entry[] = [];
   for (const entry of entries) {
-    if (waiting.length > 0 && waiting[0]?.place !== entry.place) {
-      // `WellFormed` reports what is wrong with them.
+    if (waiting.length > 0 && waiting[0]?.position !== entry.position) {
+      // No order fits these events. Pass them on, so that `WellFormed` reports the error.
       yield* waiting;
       waiting = [];
     }
@@ -121,11 +127,150 @@ function* arranged(entries: Iterable<Entry>): Generator<Entry> {
       continue;
     }
     for (let next: Entry | undefined = entry; next !== undefined;) {
-      begin(next);
+      apply(next);
       yield next;
       const at = waiting.findIndex((one) => one.process === entry.process && fits(one));
       next = at < 0 ? undefined : waiting.splice(at, 1)[0];
     }
   }
   yield* waiting;
+}
+
+/** Reads events in line order, and throws a BrokenRule at the first line that is out of order. */
+export const inLineOrder = (reading: HistoryReading): Reading => ({
+  format: reading.format,
+  independent: reading.independent,
+  get torn() {
+    return reading.torn;
+  },
+  [Symbol.iterator]: () => reading.inOrder(),
+});
+
+export interface Entry {
+  /** The index or the time of the event. */
+  readonly position: number;
+  /** The process number, or -1 for the nemesis. */
+  readonly process: number;
+  readonly isInvocation: boolean;
+  /** The fields of the event as JSON, which takes less memory than objects. */
+  readonly text: string;
+}
+
+const parseFields = ({ text }: Entry): EventFields => readJson(text)?.value as EventFields;
+
+/**
+ * An external merge sort for events. Sorted runs are written to temporary files and merged when they are read. The sort
+ * is stable.
+ */
+export class EventSorter implements Disposable {
+  readonly #limit: number;
+  readonly #folder: string | undefined;
+  readonly #runs: Spill[] = [];
+  #run: Entry[] = [];
+  #length = 0;
+
+  /** `limit` is the maximum number of characters to keep in memory. Temporary files are created in `folder`. */
+  constructor(limit: number, folder: string | undefined) {
+    this.#limit = limit;
+    this.#folder = folder;
+  }
+
+  add(entry: Omit<Entry, 'text'>, fields: EventFields): void {
+    const text = writeJson(fields);
+    this.#run.push({ ...entry, text });
+    this.#length += text.length;
+    if (this.#length > this.#limit) this.#spillRun();
+  }
+
+  /** Must be called after the last event has been added. */
+  finish(): void {
+    this.#run.sort(byPosition);
+  }
+
+  *[Symbol.iterator](): Generator<Entry> {
+    const sources = [...this.#runs.map(readRun), this.#run.values()].map((source) => ({
+      source,
+      next: source.next(),
+    }));
+    for (;;) {
+      let first: (typeof sources)[number] | undefined;
+      for (const one of sources) {
+        if (one.next.done === true) continue;
+        if (first === undefined || one.next.value.position < (first.next.value as Entry).position) first = one;
+      }
+      if (first === undefined) return;
+      yield first.next.value as Entry;
+      first.next = first.source.next();
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const run of this.#runs) run[Symbol.dispose]();
+  }
+
+  #spillRun(): void {
+    const run = new Spill(1, this.#folder);
+    this.#runs.push(run);
+    for (const { position, process, isInvocation, text } of this.#run.toSorted(byPosition)) {
+      run.writeLine(0, `${position} ${process} ${isInvocation ? 1 : 0} ${text}`);
+    }
+    run.finish();
+    this.#run = [];
+    this.#length = 0;
+  }
+}
+
+const byPosition = (one: Entry, other: Entry): number => one.position - other.position;
+
+function* readRun(run: Spill): Generator<Entry> {
+  for (const line of run.lines(0)) {
+    const [position = '', process, isInvocation] = line.split(' ', 3);
+    const text = line.slice(line.indexOf('{'));
+    yield { position: Number(position), process: Number(process), isInvocation: isInvocation === '1', text };
+  }
+}
+
+interface Span {
+  /** Positions of the first and last event, from 0. */
+  readonly first: number;
+  last: number;
+  from: number;
+  to: number;
+}
+
+/**
+ * Detects a file that concatenates the logs of several clients. Such a file consists of blocks of lines that share no
+ * process, and some block starts before an earlier one ends. Its line order says nothing about the order of events.
+ */
+export class ConcatenationDetector {
+  readonly #spans = new Map<number, Span>();
+  #events = 0;
+
+  add(process: number, time: number): void {
+    const number = this.#events++;
+    const span = this.#spans.get(process);
+    if (span === undefined) {
+      this.#spans.set(process, { first: number, last: number, from: time, to: time });
+      return;
+    }
+    span.last = number;
+    if (time < span.from) span.from = time;
+    if (time > span.to) span.to = time;
+  }
+
+  get isConcatenated(): boolean {
+    // The map is ordered by first event. `before` is the latest time in the complete blocks.
+    let [last, from, to, before] = [-1, Infinity, -Infinity, -Infinity];
+    for (const span of this.#spans.values()) {
+      if (span.first > last) {
+        if (from < before) return true;
+        before = Math.max(before, to);
+        [from, to] = [Infinity, -Infinity];
+      }
+      last = Math.max(last, span.last);
+      from = Math.min(from, span.from);
+      to = Math.max(to, span.to);
+    }
+    return from < before;
+  }
 }

@@ -1,36 +1,54 @@
 /**
- * Resolves a path to a plain history file that can be read twice: in a folder it finds the history file, a pipe is
- * copied, and a compressed file is unpacked.
+ * Resolves a path to a plain history file that can be read twice. It finds the history file in a folder, copies a pipe,
+ * and decompresses a gzip file.
  */
-import { createReadStream, existsSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, statSync, closeSync, openSync, readSync, statfsSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { Transform } from 'node:stream';
+import { createGunzip } from 'node:zlib';
 import { HistoryError } from '../history/history-error.ts';
-import { isGzip, withUnpacked } from './gzip.ts';
-import { withTemporaryFiles } from './temporary-file-error.ts';
-import { withCopy, type Place } from './temporary-file.ts';
+import { withTemporaryFiles, noSpaceLeft } from './temporary-file-error.ts';
+import { withCopy, type TemporaryLocation } from './temporary-file.ts';
 
 /** File names that Jepsen and harness use, the most precise format first. */
-const names = ['history.edn', 'history.jsonl', 'history.json', 'history.txt'].flatMap((name) => [name, `${name}.gz`]);
+const historyNames = ['history.edn', 'history.jsonl', 'history.json', 'history.txt'].flatMap((name) => [
+  name,
+  `${name}.gz`,
+]);
 
 /**
- * @throws HistoryError when there is no history, TemporaryFileError when there is no room for a temporary file that
- * this function or `work` needs, and other file system errors.
+ * Calls `work` with the path of the plain file.
+ * @throws HistoryError if there is no history at `path`.
+ * @throws TemporaryFileError if this function or `work` cannot write a temporary file. Other file system errors are
+ * passed on.
  */
-export const withPlainFile = <T>(path: string, work: (path: string) => T | Promise<T>, place: Place = {}): Promise<T> =>
-  withTemporaryFiles(place.temporaryFolder, () => plainFile(path, work, place));
+export const withPlainFile = <T>(
+  path: string,
+  work: (path: string) => T | Promise<T>,
+  location: TemporaryLocation = {},
+): Promise<T> => withTemporaryFiles(location.temporaryFolder, () => plainFile(path, work, location));
 
-async function plainFile<T>(path: string, work: (path: string) => T | Promise<T>, place: Place): Promise<T> {
+async function plainFile<T>(
+  path: string,
+  work: (path: string) => T | Promise<T>,
+  location: TemporaryLocation,
+): Promise<T> {
   const found = statSync(path);
-  if (found.isDirectory()) return inFolder(historyIn(path), (file) => plainFile(file, work, place));
+  if (found.isDirectory()) return inFolder(findHistory(path), (file) => plainFile(file, work, location));
   const unpacked = async (file: string): Promise<T> =>
-    isGzip(file) ? withUnpacked(file, async (plain) => work(plain), place) : work(file);
+    isGzip(file) ? withDecompressed(file, async (plain) => work(plain), location) : work(file);
   if (found.isFile()) return unpacked(path);
-  return withCopy(found.isSocket() ? new Socket({ fd: descriptorOf(path) }) : createReadStream(path), unpacked, place);
+  return withCopy(
+    found.isSocket() ? new Socket({ fd: descriptorOf(path) }) : createReadStream(path),
+    unpacked,
+    location,
+  );
 }
 
-function historyIn(folder: string): string {
-  const name = names.find((one) => existsSync(join(folder, one)));
+function findHistory(folder: string): string {
+  const name = historyNames.find((one) => existsSync(join(folder, one)));
   if (name !== undefined) return join(folder, name);
   const hint = existsSync(join(folder, 'latest'))
     ? `specify ${join(folder, 'latest')}`
@@ -47,10 +65,88 @@ async function inFolder<T>(file: string, work: (file: string) => Promise<T>): Pr
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const { line, index, message } = error;
-    const place = { ...(line === undefined ? {} : { line }), ...(index === undefined ? {} : { index }) };
-    throw new HistoryError(`${basename(file)}: ${message}`, place);
+    const location = { ...(line === undefined ? {} : { line }), ...(index === undefined ? {} : { index }) };
+    throw new HistoryError(`${basename(file)}: ${message}`, location);
   }
 }
 
 /** Standard input may be a socket, which cannot be opened by its path. */
 const descriptorOf = (path: string): number => Number(/\/fd\/(\d+)$/.exec(path)?.[1] ?? 0);
+
+/**
+ * Maximum ratio of decompressed to compressed size. Histories compress by a factor of 10 to 30, so a file that expands
+ * more than this is not a history.
+ */
+const maxExpansion = 250;
+/** Decompressed size in bytes that is always allowed, because a small file of repeated lines is harmless. */
+const alwaysAllowed = 2 ** 26;
+
+/** Whether the file starts with the gzip magic number. Its name is irrelevant. */
+function isGzip(path: string): boolean {
+  const file = openSync(path, 'r');
+  try {
+    const head = Buffer.alloc(2);
+    return readSync(file, head) === 2 && head.readUInt16BE() === 0x1f8b;
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Decompresses the file to a temporary file and calls `work` with its path.
+ * @throws HistoryError if the file is corrupt or exceeds the size limit.
+ */
+async function withDecompressed<T>(
+  path: string,
+  work: (path: string) => Promise<T>,
+  location: TemporaryLocation,
+): Promise<T> {
+  const folder = location.temporaryFolder ?? tmpdir();
+  const { bavail, bsize } = statfsSync(folder);
+  const limit = Math.max(statSync(path).size * maxExpansion, alwaysAllowed);
+  const free = (bavail * bsize) / 2;
+  let isWorking = false;
+  try {
+    return await withCopy(
+      createReadStream(path),
+      (unpacked) => {
+        isWorking = true;
+        return work(unpacked);
+      },
+      location,
+      [
+        createGunzip(),
+        limitBytes(limit, () => new HistoryError(tooLarge(limit))),
+        limitBytes(free, () => noSpaceLeft(folder)),
+      ],
+    );
+  } catch (error) {
+    throw isWorking ? error : toHistoryError(error);
+  }
+}
+
+function limitBytes(limit: number, excess: () => Error): Transform {
+  let bytes = 0;
+  return new Transform({
+    transform(piece: Buffer, _, done) {
+      bytes += piece.length;
+      if (bytes <= limit) done(null, piece);
+      else done(excess());
+    },
+  });
+}
+
+const tooLarge = (limit: number): string =>
+  `this gzip file expands to more than ${Math.floor(limit / 2 ** 20)} MiB ` +
+  `(the limit is ${maxExpansion} times its size); decompress it with gunzip and check the result`;
+
+function toHistoryError(error: unknown): unknown {
+  const code = error instanceof Error && 'code' in error ? error.code : undefined;
+  if (code === 'Z_BUF_ERROR') {
+    return new HistoryError(
+      'the gzip file is truncated; copy it again, or check the readable part with: gunzip -c FILE | knossos-ts check - ...',
+    );
+  }
+  if (code !== 'Z_DATA_ERROR') return error;
+  return new HistoryError('the gzip file is corrupt; copy it again');
+}

@@ -1,4 +1,4 @@
-/** A file with shuffled lines gets the verdict of its events, or none. */
+/** A file with shuffled lines gets the same verdict as its ordered events, or `unknown`. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const tried: readonly DataTypeName[] = ['cas-register', 'set', 'fifo-queue', 'counter', 'list-append'];
 
-/** Uses as few clients as possible. Each goes on until an operation has an unknown outcome. */
+/**
+ * Converts operations to events with as few processes as possible. A process is reused until one of its operations is
+ * indeterminate.
+ */
 function eventsOf(operations: readonly Operation[]): HistoryEvent[] {
   const ends = operations.flatMap((operation, number) => [
     { at: operation.called, isInvocation: true, operation, number },
@@ -50,12 +53,12 @@ const shuffled = <T>(random: Random, from: readonly T[]): T[] =>
 
 /** The orders in which lines may be written. */
 const writers: { readonly [how: string]: (random: Random, events: readonly HistoryEvent[]) => number[] } = {
-  'in no order': (random, events) => shuffled(random, [...events.keys()]),
+  'in random order': (random, events) => shuffled(random, [...events.keys()]),
   'when operations return': (_, events) =>
     events.flatMap(({ process, type }, at) => {
-      const begun = events.findLastIndex((event, place) => place < at && event.process === process);
-      if (type !== 'invoke') return [begun, at];
-      return events.some((event, place) => place > at && event.process === process) ? [] : [at];
+      const invoked = events.findLastIndex((event, index) => index < at && event.process === process);
+      if (type !== 'invoke') return [invoked, at];
+      return events.some((event, index) => index > at && event.process === process) ? [] : [at];
     }),
   'client by client': (_, events) =>
     [...events.keys()].toSorted((a, b) => Number(events[a]?.process) - Number(events[b]?.process) || a - b),
@@ -72,7 +75,7 @@ async function verdictOf(lines: readonly string[], options: FileOptions): Promis
   return String(verdict.valid);
 }
 
-/** The verdict of the file with and without its indices. */
+/** Checks the reordered file with and without indices, and returns the verdicts. */
 async function tryLines(how: string, seed: number): Promise<string> {
   const random = seeded(seed);
   const dataType = pick(random, tried);
@@ -80,7 +83,7 @@ async function tryLines(how: string, seed: number): Promise<string> {
   const events = eventsOf(operations);
   const format = pick(random, ['edn', 'json', 'jsonl'] as const);
   const lines = linesOf(events, format);
-  const moved = writers[how]?.(random, events).map((place) => lines[place] ?? '') ?? [];
+  const moved = writers[how]?.(random, events).map((index) => lines[index] ?? '') ?? [];
   const judge = (some: readonly string[]): Promise<string> =>
     verdictOf(some, { model: dataType, initial, bytesAtOnce });
   const bytesAtOnce = pick(random, [2 ** 26, 600]);

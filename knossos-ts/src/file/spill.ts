@@ -17,7 +17,7 @@ const pageBytes = 2 ** 16;
 interface Bucket {
   readonly path: string;
   readonly file: number;
-  /** A buffer and not strings: millions of them would live just long enough to slow down the garbage collector. */
+  /** A buffer rather than strings, because millions of short-lived strings would slow down the garbage collector. */
   page: Buffer;
   used: number;
 }
@@ -26,7 +26,7 @@ export class Spill implements Disposable {
   readonly #folder: string;
   readonly #buckets: Bucket[] = [];
 
-  /** `count`: number of files. `folder`: where the temporary folder is created. */
+  /** Creates `count` files in a new temporary folder inside `folder`. */
   constructor(count: number, folder: string = tmpdir()) {
     this.#folder = mkdtempSync(join(folder, temporaryPrefix));
     for (let number = 0; number < count; number++) {
@@ -40,20 +40,20 @@ export class Spill implements Disposable {
     return this.writeLine(number, formatPlainLine(event));
   }
 
-  /** Writes a line; `text` has no line end. Returns the number of bytes written. */
+  /** Writes `text` and a newline. Returns the number of bytes written. */
   writeLine(number: number, text: string): number {
     const bucket = this.#bucket(number);
     const line = `${text}\n`;
     // In UTF-8, no UTF-16 code unit takes more than three bytes.
-    const most = line.length * 3;
-    if (bucket.used + most > bucket.page.length) flush(bucket);
-    if (most > bucket.page.length) bucket.page = Buffer.allocUnsafeSlow(most);
+    const maxBytes = line.length * 3;
+    if (bucket.used + maxBytes > bucket.page.length) flush(bucket);
+    if (maxBytes > bucket.page.length) bucket.page = Buffer.allocUnsafeSlow(maxBytes);
     const written = bucket.page.write(line, bucket.used);
     bucket.used += written;
     return written;
   }
 
-  /** Call it after the last write and before the first read. */
+  /** Must be called after the last write and before the first read. */
   finish(): void {
     for (const bucket of this.#buckets) {
       flush(bucket);

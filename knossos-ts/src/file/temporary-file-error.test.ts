@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { checkFile } from './check-file.ts';
-import { checkStream } from './check-stream.ts';
+import { checkFile, checkStream } from './check-file.ts';
 import { TemporaryFileError, withTemporaryFiles } from './temporary-file-error.ts';
 
 let folder = '';

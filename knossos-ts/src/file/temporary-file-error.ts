@@ -1,6 +1,6 @@
 /**
- * The machine has no room for temporary files: a full disk, a missing folder, no permission. That says nothing about the
- * history, so the message names the folder and the fix.
+ * Reports failures to write temporary files, such as a full disk, a missing folder or a denied permission. These say
+ * nothing about the history, so each message names the folder and the fix.
  */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -48,7 +48,7 @@ export async function withTemporaryFiles<T>(
   try {
     return await work(parent);
   } catch (error) {
-    if (error instanceof TemporaryFileError || !isOfTemporaryFiles(error, parent)) throw error;
+    if (error instanceof TemporaryFileError || !concernsTemporaryFile(error, parent)) throw error;
     const { code = '' } = error;
     const sentence = sentences[code];
     throw sentence === undefined ? error : new TemporaryFileError(code, sentence(parent), { cause: error });
@@ -56,10 +56,10 @@ export async function withTemporaryFiles<T>(
 }
 
 /**
- * Only temporary files are ever written. Other files, perhaps in the same folder, are only read, and may be missing
- * too.
+ * Whether the error concerns a temporary file. Every failed write does, because no other files are written. A missing
+ * file in the same folder may be the history.
  */
-function isOfTemporaryFiles(error: unknown, parent: string): error is NodeJS.ErrnoException {
+function concernsTemporaryFile(error: unknown, parent: string): error is NodeJS.ErrnoException {
   if (!(error instanceof Error)) return false;
   const { code, path, syscall } = error as NodeJS.ErrnoException;
   if (code === 'EMFILE' || code === 'ENFILE') return true;

@@ -5,19 +5,20 @@ import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { temporaryPrefix, withTemporaryFiles } from './temporary-file-error.ts';
 
-/** Where to create the temporary folder. Default: the system's folder for temporary files. */
-export interface Place {
+export interface TemporaryLocation {
+  /** The parent of the temporary folder. Default: the system's temporary folder. */
   readonly temporaryFolder?: string | undefined;
 }
 
 /**
- * The file is deleted once `work` is done. `through`: transforms that the stream passes first.
- * @throws TemporaryFileError when there is no room for the file.
+ * Copies `input` to a temporary file, calls `work` with its path, and then deletes the file. The stream first passes
+ * through the transforms in `through`.
+ * @throws TemporaryFileError if the file cannot be written.
  */
 export async function withCopy<T>(
   input: AsyncIterable<string | Uint8Array>,
   work: (path: string) => T | Promise<T>,
-  { temporaryFolder }: Place = {},
+  { temporaryFolder }: TemporaryLocation = {},
   through: readonly Duplex[] = [],
 ): Promise<T> {
   return withTemporaryFiles(temporaryFolder, async (parent) => {

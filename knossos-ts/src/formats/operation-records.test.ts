@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fileOf, run } from '../cli/testing/run-command.ts';
+import { writeFile, run } from '../cli/testing/run-command.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { readHistory } from './read-history.ts';
 import { formatHistory } from './write-history.ts';
@@ -106,7 +106,7 @@ test.each([
 });
 
 test('a column that is not understood is named, since it may hold the outcome', async () => {
-  const path = fileOf('operations.csv', table.replace('status', 'phase'));
+  const path = writeFile('operations.csv', table.replace('status', 'phase'));
 
   const { code, err } = await run(['check', path, '--model', 'register']);
 

@@ -5,8 +5,8 @@
  */
 import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { malformed } from '../data-types/malformed.ts';
-import { place } from '../explain/phrases.ts';
-import { count } from '../explain/words.ts';
+import { describeLocation } from '../explain/phrases.ts';
+import { count } from '../text/format.ts';
 import { saysUndone } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
@@ -119,7 +119,8 @@ class Bank implements KeyChecker {
 
 const namesAccounts = ({ input, output }: Operation): boolean => isList(input) && !sameValue(input, output);
 
-const shown = (read: Operation): string => `Process ${read.process} read ${showValue(read.output)}${place(read)}`;
+const shown = (read: Operation): string =>
+  `Process ${read.process} read ${showValue(read.output)}${describeLocation(read)}`;
 
 /** Reads a map by account, a list of `[account, balance]`, or a list of balances. Undefined for other values. */
 function balancesIn(value: Value): Balances | undefined {

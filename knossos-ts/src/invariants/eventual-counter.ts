@@ -5,7 +5,7 @@
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/usual-name.ts';
-import { place } from '../explain/phrases.ts';
+import { describeLocation } from '../explain/phrases.ts';
 import { saysUndone } from '../history/answers.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Verdict } from '../verdict.ts';
@@ -66,7 +66,7 @@ class EventualCounter implements KeyChecker {
       for (let add = adds[invoked]; add !== undefined && !this.#precedes(read, add.operation); add = adds[++invoked])
         bounds = widened(bounds, add.value);
       if (isWithin(value, bounds)) continue;
-      const sentence = `Process ${read.process} read ${value}${place(read)}, but the adds that had been invoked and did not fail allow only ${showBounds(bounds)}.`;
+      const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds that had been invoked and did not fail allow only ${showBounds(bounds)}.`;
       const isFirst = invoked === 0 && read === this.#reads[0]?.operation;
       return violation(sentence, read, [], isFirst ? { initial: value } : {});
     }
@@ -91,7 +91,7 @@ class EventualCounter implements KeyChecker {
       return undecided(
         'the last read misses adds, which may be late or lost; end the history with a read after all adds',
       );
-    const sentence = `Process ${read.process}'s final read${place(read)} returned ${value}, but with all acknowledged adds the count is ${showBounds(bounds)}, so an add was lost.`;
+    const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${showBounds(bounds)}, so an add was lost.`;
     return violation(sentence, read, [acknowledged]);
   }
 }

@@ -5,8 +5,8 @@
  */
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/usual-name.ts';
-import { place } from '../explain/phrases.ts';
-import { counted } from '../explain/words.ts';
+import { describeLocation } from '../explain/phrases.ts';
+import { counted } from '../text/format.ts';
 import { saysUndone } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
@@ -97,7 +97,7 @@ class EventualSet implements KeyChecker {
 function inventedText({ value, adds, firstRead }: Element, precedes: InvariantOptions['precedes']): Verdict {
   const read = firstRead as Operation;
   const failed = adds.find((add) => !precedes(read, add));
-  const start = `Process ${read.process} read a set with ${showValue(value)}${place(read)}, but`;
+  const start = `Process ${read.process} read a set with ${showValue(value)}${describeLocation(read)}, but`;
   if (failed !== undefined)
     return violation(`${start} process ${failed.process}'s add of it failed.`, read, [failed], { failed: failed.id });
   return violation(`${start} no add of it ${adds.length === 0 ? 'was ever invoked' : 'had been invoked yet'}.`, read);
@@ -111,6 +111,6 @@ function lostText({ value }: Element, last: Operation, proof: Operation | undefi
         ? `process ${proof.process}'s add of it had been acknowledged`
         : `process ${proof.process} had read it`;
   const total = lost > 1 ? ` In all, ${counted(lost, 'element')} were lost.` : '';
-  const sentence = `Element ${showValue(value)} was lost: ${known}, but process ${last.process}'s final read${place(last)} misses it.${total}`;
+  const sentence = `Element ${showValue(value)} was lost: ${known}, but process ${last.process}'s final read${describeLocation(last)} misses it.${total}`;
   return violation(sentence, last, proof === undefined ? [] : [proof]);
 }

@@ -2,7 +2,7 @@
 import { analysisOf } from '../check/summary.ts';
 import { unknownFunction } from '../data-types/malformed.ts';
 import { renamer } from '../data-types/usual-name.ts';
-import { listed } from '../explain/words.ts';
+import { listed } from '../text/format.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { operationOf } from '../intake/operation-of.ts';

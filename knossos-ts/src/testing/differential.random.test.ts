@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { searchFor } from '../engines/search.ts';
-import { accuse } from '../explain/accuse.ts';
+import { explainViolation } from '../explain/explain.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
-import { Evidence } from '../explain/evidence.ts';
-import { explanationOf, type ExplanationKind } from '../explain/explanation.ts';
+import { ValueIndex } from '../explain/value-index.ts';
+import { explainRegister, type ExplanationKind } from '../explain/register-sentences.ts';
 import type { Bounds } from '../explain/first-impossible.ts';
-import { ValueBlocks } from '../explain/value-blocks.ts';
+import { ValueBlocks } from '../explain/shrink.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { dataTypes } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
@@ -69,9 +69,9 @@ for (const name of Object.keys(kinds) as (keyof typeof kinds)[]) {
     const property = fc.property(smallHistory(name), fc.nat(), (history, draw) => {
       if (searchFor(dataType, history).advance(1_000_000)?.legal !== true) return;
       const certain = history.filter(({ type }) => type !== 'fail');
-      const evidence = new Evidence(dataType.init as Value, history);
+      const evidence = new ValueIndex(dataType.init as Value, history);
       for (const at of certain.filter(({ type }) => type === 'ok')) {
-        const explanation = explanationOf(evidence, certain, at);
+        const explanation = explainRegister(evidence, certain, at);
         must(explanation === undefined, () => `explanation for a legal history: ${explanation?.sentence}`);
       }
       if (certain.some(seesAbsence)) return;
@@ -102,15 +102,15 @@ function kindOf(
   history: readonly Operation[],
   counterexample: Counterexample,
 ): ExplanationKind | 'other' {
-  const evidence = new Evidence(dataType.init as Value, history);
+  const evidence = new ValueIndex(dataType.init as Value, history);
   return (
-    explanationOf(evidence, counterexample.operations, operationOf(counterexample, counterexample.impossible))?.kind ??
-    'other'
+    explainRegister(evidence, counterexample.operations, operationOf(counterexample, counterexample.impossible))
+      ?.kind ?? 'other'
   );
 }
 
 function explainNow(dataType: DataType<unknown>, history: readonly Operation[], bounds: Bounds): Counterexample {
-  const work = accuse(dataType, 'k', history, bounds);
+  const work = explainViolation(dataType, 'k', history, bounds);
   for (;;) {
     const step = work.next();
     if (step.done === true) return step.value;

@@ -1,9 +1,9 @@
 /** Compares every data type with brute force. KNOSSOS_SEED reproduces a run. */
 import { expect, test } from 'vitest';
 import { searchFor } from '../engines/search.ts';
-import { accuse } from '../explain/accuse.ts';
+import { explainViolation } from '../explain/explain.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
-import { findFlaw } from '../explain/flaws/find-flaw.ts';
+import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import type { Operation } from '../history/operation.ts';
 import { dataTypeNames, dataTypes, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
@@ -32,13 +32,13 @@ test.each(dataTypeNames)(`%s: search and brute force agree on ${runs} small hist
         `Seed ${seed + run}: the search says ${result?.legal}, brute force ${legal}: ${JSON.stringify({ initial, operations })}`,
       );
     }
-    const flaw = findFlaw(dataType, operations);
+    const flaw = findDirectViolation(dataType, operations);
     if (result.legal) {
       mustBeLegalOrder(dataType, operations, search.order() ?? []);
       if (flaw !== undefined) throw new Error(`Seed ${seed + run}: explained a legal history: ${flaw.sentence}`);
     } else {
       const bounds = flaw === undefined ? { from: search.reached?.next, to: result.at } : {};
-      const story = ended(accuse(dataType, 'k', operations, bounds));
+      const story = ended(explainViolation(dataType, 'k', operations, bounds));
       mustBeProof(dataType, operations, story, seed + run);
       const kind = flaw === undefined ? 'searched' : story.sentence.replaceAll(/\d+|\{[^}]*\}|"[^"]*"/g, '_');
       explained.set(kind, (explained.get(kind) ?? 0) + 1);

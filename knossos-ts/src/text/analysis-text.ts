@@ -1,16 +1,16 @@
 /**
- * Formats the result of a check for people: the verdict, the counterexample as a sentence and as lanes, and the engines
- * that decided it.
+ * Formats the result of a check as JSON, or as text with the verdict, the counterexample and the engines that decided
+ * it.
  */
-import { count, counted, listed } from '../explain/words.ts';
+import type { ModelsAnalysis } from '../consistency/verdict.ts';
+import { count, counted, duration, listed } from './format.ts';
 import type { FileAnalysis } from '../file/file-options.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { printable } from '../history/printable.ts';
+import { printable, printableLines } from '../history/printable.ts';
 import { showKey, showValue } from '../history/value.ts';
 import { isInvariant } from '../invariants/catalogue.ts';
 import type { Analysis, Counterexample, KeyVerdict } from '../verdict.ts';
-import { lanes } from './lanes.ts';
-import { operationLabel } from './operation-label.ts';
+import { drawLanes, operationLabel } from './lanes.ts';
 
 export interface TextOptions {
   /** The name of the data type or the invariant. */
@@ -19,13 +19,13 @@ export interface TextOptions {
   readonly width?: number;
 }
 
-/** Returns several lines without a final line end. The first one is the verdict. */
+/** Formats an analysis as several lines, without a final newline. The first line is the verdict. */
 export function analysisText(analysis: Analysis | FileAnalysis, { model, width = 100 }: TextOptions): string {
   const { verdict, summary, keys } = analysis;
   return [
     `${isInvariant(model) ? 'valid' : 'linearizable'} as ${model}: ${verdict.valid} (${summary})`,
     ...(verdict.valid === false
-      ? (isInvariant(model) ? picturedText : counterexampleText)(verdict.counterexample, width)
+      ? (isInvariant(model) ? timelineText : counterexampleText)(verdict.counterexample, width)
       : []),
     ...(verdict.valid === 'unknown' && verdict.detail !== summary ? [withoutSummary(verdict.detail, summary)] : []),
     ...keyLines(keys),
@@ -36,13 +36,13 @@ export function analysisText(analysis: Analysis | FileAnalysis, { model, width =
     .join('\n');
 }
 
-/** The first line already has the summary, with which the detail of a merged verdict starts. */
+/** Strips the summary from the detail of a merged verdict, because the first line already shows it. */
 const withoutSummary = (detail: string, summary: string): string =>
   detail.startsWith(`${summary} (`) ? detail.slice(summary.length + 2, -1) : detail;
 
 function counterexampleText(counterexample: Counterexample, width: number): string[] {
   const { sentence, operations, order, rejected, forced, alternatives, verified } = counterexample;
-  if (operations.length > mostDrawn) {
+  if (operations.length > maxDrawn) {
     return [
       sentence,
       ...anomalyText(counterexample),
@@ -58,23 +58,23 @@ function counterexampleText(counterexample: Counterexample, width: number): stri
   };
   const legal = order.map(({ operation, state }) => `${label(operation)} (${state})`);
   const reasons = [
-    ...(haveTimes(operations) ? some(forced.map(({ why }) => why)) : []),
-    ...some(alternatives.map(({ title, why }) => `${title}? ${why}`)),
+    ...(haveTimes(operations) ? lastReasons(forced.map(({ why }) => why)) : []),
+    ...lastReasons(alternatives.map(({ title, why }) => `${title}? ${why}`)),
     `Longest legal order: ${legal.length === 0 ? 'none' : listed(legal)}. Then ${label(rejected.operation)} is impossible: ${rejected.why}.`,
     verified
       ? 'An independent check confirms that there is no legal order.'
       : 'The counterexample is too large for an independent check.',
   ];
-  return [...picturedText(counterexample, width), ...reasons.map((reason) => `- ${reason}`), ''];
+  return [...timelineText(counterexample, width), ...reasons.map((reason) => `- ${reason}`), ''];
 }
 
-/** The sentence and the lanes, which is all there is to say about a violated invariant. */
-const picturedText = (counterexample: Counterexample, width: number): string[] => [
+/** Formats the sentence, the hints and the timeline. A violated invariant has no further details. */
+const timelineText = (counterexample: Counterexample, width: number): string[] => [
   counterexample.sentence,
   ...anomalyText(counterexample),
   ...recordingHints(counterexample),
   '',
-  ...lanes(counterexample.operations, counterexample.impossible, width - 2).map((line) => `  ${line}`.trimEnd()),
+  ...drawLanes(counterexample.operations, counterexample.impossible, width - 2).map((line) => `  ${line}`.trimEnd()),
   '',
 ];
 
@@ -83,9 +83,9 @@ const anomalyText = ({ anomaly }: Counterexample): string[] =>
     ? []
     : [`Anomaly: ${anomaly.name}, which rules out ${anomaly.level}. Use --models all to see which levels hold.`];
 
-/** Hints at recording errors that would explain the violation. */
+/** Returns hints about recording mistakes that would explain the violation. */
 const recordingHints = ({ initial, failed }: Counterexample): string[] => [
-  ...(initial === undefined ? [] : [beginning(initial)]),
+  ...(initial === undefined ? [] : [initialValueHint(initial)]),
   ...(failed === undefined
     ? []
     : [
@@ -93,10 +93,10 @@ const recordingHints = ({ initial, failed }: Counterexample): string[] => [
       ]),
 ];
 
-const beginning = (initial: Value): string =>
+const initialValueHint = (initial: Value): string =>
   `If the initial value was ${showValue(initial)}, nothing is wrong here: specify it with ${initFlag(initial)}.`;
 
-/** The option of the command line, with its value if that is short enough to type. */
+/** Returns the `--init` flag, with its value if that is short enough to type. */
 export function initFlag(initial: Value): string {
   const json = JSON.stringify(initial, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
   const flag = /^[\w.]+$/.test(json) ? json : `'${json.replaceAll("'", String.raw`'\''`)}'`;
@@ -104,24 +104,26 @@ export function initFlag(initial: Value): string {
 }
 
 /** Keeps the last reasons, which are closest to the impossible operation. */
-const some = (reasons: readonly string[]): readonly string[] =>
-  reasons.length <= mostReasons
+const lastReasons = (reasons: readonly string[]): readonly string[] =>
+  reasons.length <= maxReasons
     ? reasons
-    : [`${count(reasons.length - mostReasons)} more (--output json lists them)`, ...reasons.slice(-mostReasons)];
+    : [`${count(reasons.length - maxReasons)} more (--output json lists them)`, ...reasons.slice(-maxReasons)];
 
-/** Some formats have no times. Positions then replace nanoseconds, and say no more than the lanes do. */
+/**
+ * Whether the operations have real timestamps. Formats without them use positions, which add nothing to the timeline.
+ */
 const haveTimes = (operations: readonly Operation[]): boolean =>
   operations.some(({ invokedAt, called }) => Math.abs(invokedAt - called) > 1_000);
 
-const mostDrawn = 60;
-const mostReasons = 6;
-const mostKeys = 20;
+const maxDrawn = 60;
+const maxReasons = 6;
+const maxKeys = 20;
 
-/** Lists the keys that are not proven, if there are several. */
+/** Lists the violated and undecided keys, if there are several. */
 function keyLines(keys: readonly KeyVerdict[]): string[] {
   const open = keys.filter(({ verdict }) => verdict.valid !== true);
   if (keys.length < 2 || open.length < 2) return [];
-  const shown = open.slice(0, mostKeys).map(({ key, operations, verdict }) => {
+  const shown = open.slice(0, maxKeys).map(({ key, operations, verdict }) => {
     const what =
       verdict.valid === false ? `violated: ${verdict.counterexample.sentence}` : `undecided: ${detail(verdict)}`;
     return `key ${showKey(key)} (${counted(operations, 'operation')}) ${what}`;
@@ -146,13 +148,25 @@ function decidedBy(analysis: Analysis | FileAnalysis): string {
   for (const { engine } of keys) if (engine !== undefined) engines.set(engine, (engines.get(engine) ?? 0) + 1);
   const names = [...engines].map(([name, times]) => (keys.length > 1 ? `${name} (${counted(times, 'key')})` : name));
   const by = names.length === 0 ? '' : `Decided by ${listed(names)}. `;
-  if (!('readMilliseconds' in analysis)) return `${by}Total time: ${seconds(milliseconds)}.`;
+  if (!('readMilliseconds' in analysis)) return `${by}Total time: ${formatElapsed(milliseconds)}.`;
   const { operations, succeeded = operations, format, readMilliseconds, parts } = analysis;
   const ok = succeeded === operations ? '' : `, ${count(succeeded)} of them ok`;
   const inParts = parts > 1 ? ` in ${parts} parts` : '';
-  const judging = seconds(milliseconds - readMilliseconds);
-  return `${by}${counted(operations, 'operation')}${ok} (${format}) read in ${seconds(readMilliseconds)} and checked${inParts} in ${judging}.`;
+  const judging = formatElapsed(milliseconds - readMilliseconds);
+  return `${by}${counted(operations, 'operation')}${ok} (${format}) read in ${formatElapsed(readMilliseconds)} and checked${inParts} in ${judging}.`;
 }
 
-export const seconds = (milliseconds: number): string =>
-  milliseconds < 1_000 ? `${Math.round(milliseconds)} ms` : `${(milliseconds / 1_000).toFixed(1)} s`;
+/** Formats the time that a check took, to the nearest millisecond. */
+export const formatElapsed = (milliseconds: number): string => duration(Math.round(milliseconds) * 1e6);
+
+/**
+ * Returns indented JSON with invisible characters escaped. Large integers become strings, and Infinity (the end of an
+ * operation that never returned) becomes null.
+ */
+export const analysisJson = (analysis: Analysis | ModelsAnalysis): string =>
+  printableLines(JSON.stringify(analysis, jsonReplacer, 2));
+
+function jsonReplacer(_name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  return value instanceof Map ? Object.fromEntries(value) : value;
+}

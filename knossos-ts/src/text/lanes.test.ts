@@ -1,17 +1,16 @@
 import { expect, test } from 'vitest';
 import { joined, pairOperations } from '../history/pair-operations.ts';
 import { Script } from '../testing/script.ts';
-import { lanes } from './lanes.ts';
-import { operationLabel } from './operation-label.ts';
+import { drawLanes, operationLabel } from './lanes.ts';
 
-test('overlapping operations overlap, one with an unknown outcome extends to the end, and the impossible one is marked', () => {
+test('the timeline shows overlaps, extends indeterminate operations to the end, and marks the impossible operation', () => {
   const { events } = new Script()
     .invoke(1, 'write', 1)
     .invoke(2, 'cas', [1, 2])
     .ok(1, 'write')
     .info(2, 'cas')
     .does(1, 'read', null, 7);
-  expect(lanes(pairOperations(events), 4)).toEqual([
+  expect(drawLanes(pairOperations(events), 4)).toEqual([
     'process 1  ├ write 1 ┤ ├ read → 7 ┤  ✗',
     'process 2    ├ cas 1→2 ? ╌╌╌╌╌╌╌╌╌╌╌',
   ]);
@@ -19,7 +18,7 @@ test('overlapping operations overlap, one with an unknown outcome extends to the
 
 test('a drawing that is wider than the screen uses numbers and a legend', () => {
   const { events } = new Script().does(1, 'enqueue', 'a text of some length', null).does(2, 'dequeue', null, 'another');
-  expect(lanes(pairOperations(events), undefined, 40)).toMatchInlineSnapshot(`
+  expect(drawLanes(pairOperations(events), undefined, 40)).toMatchInlineSnapshot(`
     [
       "process 1  ├ 1 ┤",
       "process 2        ├ 2 ┤",
@@ -34,7 +33,7 @@ test('operations of one process that touch in time are drawn in separate rows', 
   const { events } = new Script().does(1, 'write', 1, null).does(1, 'read', null, null).does(2, 'read', null, null);
   const tied = events.map((event) => (event.index === 2 ? { ...event, time: 2e6 } : event));
   const { operations } = joined(tied, 'concurrent');
-  expect(lanes(operations, 4)).toEqual([
+  expect(drawLanes(operations, 4)).toEqual([
     'process 1  ├ write 1 ──┤',
     'process 1              ├ read → null ┤',
     'process 2                              ├ read → null ┤  ✗',
@@ -42,7 +41,7 @@ test('operations of one process that touch in time are drawn in separate rows', 
 });
 
 test('without operations there are no lanes', () => {
-  expect(lanes([], undefined)).toEqual([]);
+  expect(drawLanes([], undefined)).toEqual([]);
 });
 
 test.each([

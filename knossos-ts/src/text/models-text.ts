@@ -1,35 +1,40 @@
 /**
- * Formats the result of a check of consistency models for people: one line per model, and the violations of the weakest
- * broken models.
+ * Formats the result of checking consistency models and isolation levels: one line per model, followed by the
+ * violations of the weakest broken models.
  */
-import { counted, listed } from '../explain/words.ts';
-import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
-import { printable } from '../history/printable.ts';
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
-import type { ModelVerdict } from '../consistency/verdict.ts';
-import { seconds } from './analysis-text.ts';
-import { isolationText, levelsText, reasonsIn } from './isolation-text.ts';
+import type { ModelVerdict, IsolationVerdict, LevelCounterexample } from '../consistency/verdict.ts';
+import { counted, listed } from './format.ts';
+import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
+import { printable } from '../history/printable.ts';
+import type { TransactionEdge } from '../transactions/anomalies.ts';
+import type { IsolationAnalysis, IsolationAnomaly } from '../transactions/isolation/isolation-analysis.ts';
+import type { IsolationLevel } from '../transactions/isolation/levels.ts';
+import { formatElapsed } from './analysis-text.ts';
 
-const mostEdges = 12;
+const maxEdges = 12;
 
-/** Returns several lines without a final line end. The first one lists what holds and what is broken; for transactions, the isolation levels. */
+/**
+ * Formats an analysis as several lines, without a final newline. The first line summarizes the models, or the isolation
+ * levels for transactions.
+ */
 export function modelsText(analysis: ModelsFileAnalysis): string {
   const { verdicts, levels, transactions, operations, format, readMilliseconds, milliseconds } = analysis;
   const isolation = transactions?.isolation;
   const whyUndecided = [...(transactions?.verdicts.values() ?? [])].find((one) => one.valid === 'unknown')?.detail;
   const ofLevels = levels === undefined ? isolation && isolationText(isolation, whyUndecided) : levelsText(levels);
-  const shown = levels === undefined && isolation !== undefined ? reasonsIn(isolation) : [];
+  const shown = levels === undefined && isolation !== undefined ? weakestAnomalies(isolation) : [];
   return [
     ...(ofLevels === undefined ? [] : [...ofLevels, '']),
     ...(verdicts.size === 0 ? [] : [...verdictsText(analysis, new Set(shown.map(({ sentence }) => sentence))), '']),
-    `${counted(operations, 'operation')} (${format}) read in ${seconds(readMilliseconds)} and checked in ${seconds(milliseconds - readMilliseconds)}.`,
+    `${counted(operations, 'operation')} (${format}) read in ${formatElapsed(readMilliseconds)} and checked in ${formatElapsed(milliseconds - readMilliseconds)}.`,
   ]
     .map(printable)
     .join('\n');
 }
 
-/** `shown`: the sentences of the violations that were already printed. */
+/** Formats the table of models and their violations, except those whose sentences are already in `shown`. */
 function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: ReadonlySet<string>): string[] {
   const width = Math.max(...[...verdicts.keys()].map((model) => model.length));
   const broken = breaks.flatMap((model) => {
@@ -42,7 +47,7 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
   return [
     `Strongest models that hold: ${listedOrNone(holds)}. Weakest broken models: ${listedOrNone(breaks)}.`,
     '',
-    ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${said(verdict)}`),
+    ...rows.map(([model, verdict]) => `  ${model.padEnd(width)}  ${verdictText(verdict)}`),
     ...(skipped > 0 ? [`  unknown: ${counted(skipped, 'model')} that cannot be applied to transactions`] : []),
     ...broken,
   ];
@@ -50,7 +55,7 @@ function verdictsText({ verdicts, holds, breaks }: ModelsFileAnalysis, shown: Re
 
 const listedOrNone = (models: readonly string[]): string => (models.length === 0 ? 'none' : listed(models));
 
-function said(verdict: ModelVerdict): string {
+function verdictText(verdict: ModelVerdict): string {
   if (verdict.valid === 'unknown') return `unknown: ${verdict.detail}`;
   const { valid, impliedBy } = verdict;
   if (impliedBy === undefined) return valid ? 'holds' : 'broken';
@@ -58,7 +63,7 @@ function said(verdict: ModelVerdict): string {
 }
 
 function counterexampleText({ model, sentence, cycle, verified }: ModelCounterexample): string[] {
-  const steps = cycle.slice(0, mostEdges).map(stepText);
+  const steps = cycle.slice(0, maxEdges).map(stepText);
   const left = cycle.length - steps.length;
   return [
     `${model}: ${sentence}`,
@@ -70,6 +75,62 @@ function counterexampleText({ model, sentence, cycle, verified }: ModelCounterex
   ];
 }
 
-const stepText = ({ from, to, why }: Edge): string => `- ${named(from)} comes before ${named(to)}: ${why}.`;
+const stepText = ({ from, to, why }: Edge): string =>
+  `- ${endpointName(from)} comes before ${endpointName(to)}: ${why}.`;
 
-const named = (end: number | 'initial'): string => (end === 'initial' ? 'the initial value' : `operation ${end}`);
+const endpointName = (end: number | 'initial'): string =>
+  end === 'initial' ? 'the initial value' : `operation ${end}`;
+
+const maxSteps = 12;
+
+/** Returns the anomalies that rule out the weakest levels. */
+const weakestAnomalies = ({ breaks, anomalies }: IsolationAnalysis): readonly IsolationAnomaly[] =>
+  breaks.flatMap((level) => anomalies.find((one) => one.level === level) ?? []);
+
+/**
+ * Formats the strongest levels that hold, the undecided levels, and the weakest levels ruled out with their anomalies.
+ */
+function isolationText(analysis: IsolationAnalysis, whyUndecided: string | undefined): string[] {
+  const { holds, breaks, undecided } = analysis;
+  const why = whyUndecided === undefined ? '' : `: ${whyUndecided}`;
+  if (holds.length + breaks.length === 0) return [`Isolation: no level could be decided${why}.`];
+  return [
+    `Isolation: ${holds.length === 0 ? 'no level is known to hold' : `the strongest levels that hold are ${listed(holds)}`}. Weakest levels ruled out: ${listedOrNone(breaks)}.`,
+    ...(undecided === undefined ? [] : [`- Undecided: ${listed(undecided)}${why === '' ? '' : ` (${whyUndecided})`}.`]),
+    ...weakestAnomalies(analysis).flatMap(anomalyText),
+  ];
+}
+
+/** Formats the verdicts of the levels requested by name, with a reason for each level that does not hold. */
+function levelsText(levels: ReadonlyMap<IsolationLevel, IsolationVerdict>): string[] {
+  const verdicts = [...levels].map(
+    ([level, { valid }]) => `${level} ${valid === 'unknown' ? 'is undecided' : valid ? 'holds' : 'is ruled out'}`,
+  );
+  const reasons = [...levels].map(([level, verdict]) => {
+    if (verdict.valid === 'unknown') return [`- ${level} is undecided: ${verdict.detail}.`];
+    return verdict.valid ? [] : anomalyText(verdict.counterexample);
+  });
+  // One anomaly often rules out several levels.
+  const distinct = new Map(reasons.map((lines) => [lines.join('\n'), lines]));
+  return [`Isolation: ${verdicts.join('; ')}.`, ...[...distinct.values()].flat()];
+}
+
+function anomalyText({ anomaly, level, sentence, cycle, otherwise }: LevelCounterexample): string[] {
+  if (anomaly === undefined) return [`- ${level} is ruled out: ${sentence}`];
+  // For `no-order`, the sentence is more informative than the steps.
+  if (cycle.length === 0 || anomaly === 'no-order') return [`- ${anomaly} rules out ${level}: ${sentence}`];
+  const transactions = 'transactions (numbered by invocation index) form a cycle';
+  if (otherwise === undefined) return [`- ${anomaly} rules out ${level}. These ${transactions}:`, ...stepsText(cycle)];
+  return [
+    `- ${anomaly} rules out ${level}. Whichever of two writers comes first, these ${transactions}:`,
+    ...stepsText(cycle),
+    '  In the other order:',
+    ...stepsText(otherwise),
+  ];
+}
+
+function stepsText(cycle: readonly TransactionEdge[]): string[] {
+  const steps = cycle.slice(0, maxSteps).map(({ from, to, why }) => `  - #${from} comes before #${to}: ${why}.`);
+  const left = cycle.length - steps.length;
+  return [...steps, ...(left > 0 ? [`  - and ${left} more (--output json lists them)`] : [])];
+}

@@ -1,15 +1,15 @@
-/** Warnings about a history file that the reader of a verdict should know. */
-import { counted, listed } from '../explain/words.ts';
+/** Builds the notes and warnings that accompany the verdict on a history file. */
+import type { ModelsAnalysis } from '../consistency/verdict.ts';
+import { counted, listed, count } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import type { Detection, FileAnalysis } from '../file/file-options.ts';
 import { abridged, showKey, showValue } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import { invariants, isInvariant, type FileModel } from '../invariants/catalogue.ts';
+import { usesRealTime } from '../transactions/isolation/levels.ts';
 import { initFlag } from './analysis-text.ts';
-import { ignoredFieldsWarning, orderWarning, realTimeNote, type Requested } from './file-warnings.ts';
-import { tieWarning } from './tie-warning.ts';
 
-type Known = Pick<
+type FileFacts = Pick<
   FileAnalysis,
   'operations' | 'observed' | 'torn' | 'disorder' | 'detected' | 'suggested' | 'ignoredResults'
 > &
@@ -18,9 +18,10 @@ type Known = Pick<
   Partial<Pick<FileAnalysis, 'tied' | 'events' | 'realTime' | 'ignoredFields'>>;
 
 /**
- * Returns one line per warning. `holds`: whether something was found to hold, which means little if little was tested.
+ * Returns one line per note. `holds` is whether any model was found to hold, which enables the warnings that little was
+ * tested.
  */
-export function readingNotes(analysis: Known, holds: boolean, ties?: TieRule): readonly string[] {
+export function readingNotes(analysis: FileFacts, holds: boolean, ties?: TieRule): readonly string[] {
   const { operations, observed, torn, disorder, tied = 0, events = 0 } = analysis;
   const { detected, suggested, ignoredResults, initialRead } = analysis;
   return [
@@ -43,26 +44,70 @@ function detectionNote({ model, functions, fit }: Detection): string {
   if (fit === 'partial')
     return `No model matches the operations (${names}); the closest is ${model}. Choose one with --model.`;
   const rule = isInvariant(model) ? `: ${invariants[model].rule}` : '';
-  const other = functions.includes('txn') ? 'To require an isolation level, use --models LEVEL.' : otherChoices[model];
+  const other = functions.includes('txn')
+    ? 'To require an isolation level, use --models LEVEL.'
+    : stricterModels[model];
   return `Detected --model ${model} from the operations (${names})${rule}.${other === undefined ? '' : ` ${other}`}`;
 }
 
-/** How to ask for more than detection assumes. */
-const otherChoices: { readonly [model in FileModel]?: string } = {
+/** Advice on checking a stricter model than the detected one. */
+const stricterModels: { readonly [model in FileModel]?: string } = {
   'unordered-queue': 'To check the order as well, use --model fifo-queue.',
   'eventual-set': 'To check linearizability, use --model set.',
   'eventual-counter': 'To check linearizability, use --model counter.',
   bank: 'To rule out negative balances as well, use --model bank.',
 };
 
-function initialNote({ process, key, value }: NonNullable<Known['initialRead']>): string {
+function initialNote({ process, key, value }: NonNullable<FileFacts['initialRead']>): string {
   const [from, what] = key === null ? ['', 'the object'] : [` from key ${showKey(key)}`, 'every key'];
   return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, specify it with ${initFlag(value)}.`;
 }
 
-function ignoredNote({ count, first: { operation, f, result } }: NonNullable<Known['ignoredResults']>): string {
+function ignoredNote({ count, first: { operation, f, result } }: NonNullable<FileFacts['ignoredResults']>): string {
   const advice = f === 'write' ? ' If a write returns the previous value, record it as a cas from that value.' : '';
   return `Warning: ${counted(count, 'update result')} ${count === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
 }
 
 export const tornWarning = (torn: string): string => `Warning: the last event is truncated and was ignored. ${torn}.`;
+
+/**
+ * Warns about the first line that is out of timestamp order. Returns undefined if there is none, or if the events have
+ * indices.
+ */
+const orderWarning = ({ disorder }: Pick<FileAnalysis, 'disorder'>): string | undefined =>
+  disorder === undefined
+    ? undefined
+    : `Warning: the lines are not sorted by timestamp. ${disorder}. The events have no index, so they were checked in timestamp order. A violation that appears only in that order is reported as unknown, because client clocks may differ.`;
+
+const ignoredFieldsWarning = (names: readonly string[]): string =>
+  `Warning: unknown fields were ignored: ${abridged(names, showValue)}. If one of them holds the outcome or the result of an operation, rename it to "status" or "result".`;
+
+/** The requested models and levels. Both are absent after a check of linearizability alone. */
+export type Requested = Partial<Pick<ModelsAnalysis, 'verdicts' | 'levels'>>;
+
+/**
+ * Notes that the history has no real-time order. Suggests another level only if everything requested needs that order.
+ */
+function realTimeNote({ verdicts, levels }: Requested): string {
+  const needsAdvice =
+    levels === undefined ? (verdicts?.has('linearizable') ?? true) : [...levels.keys()].every(usesRealTime);
+  const advice = needsAdvice
+    ? ' Choose a level that does not need it, such as --models strong-session-serializable.'
+    : '';
+  return `Note: this history has no real-time order, so linearizability and strict serializability cannot be proven.${advice} Transaction #2 is the first in the file, #4 the second, and so on.`;
+}
+
+/** Up to this fraction of events, ties are treated as coincidences and cause no warning. */
+const maxTieFraction = 0.01;
+
+/**
+ * Warns if many events share a timestamp. Tied events are concurrent, so they leave little order to check. Returns
+ * undefined if there are few ties, or if ties are ordered.
+ */
+export function tieWarning(
+  { tied, events }: Pick<FileAnalysis, 'tied' | 'events'>,
+  ties: TieRule = 'concurrent',
+): string | undefined {
+  if (ties === 'ordered' || tied <= events * maxTieFraction) return undefined;
+  return `Warning: ${count(tied)} of ${count(events)} events share a timestamp with another event and are treated as concurrent, so some violations may be missed. If the events are listed in the order in which they happened, use --ties ordered; otherwise record more precise timestamps.`;
+}

@@ -5,7 +5,7 @@
  * process, and strict serializability adds real time. Without a cycle, every order that follows the edges is legal, so
  * the verdict is exact.
  */
-import { firstRefuted, type Refuted } from '../explain/first-refuted.ts';
+import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import { marksNoRealTime } from '../history/no-real-time.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { joined } from '../history/pair-operations.ts';

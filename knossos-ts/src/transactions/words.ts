@@ -1,16 +1,13 @@
 /** Names for transactions, keys and versions in sentences. */
 import type { Operation } from '../history/operation.ts';
 import { showValue, type ValueKey } from '../history/value.ts';
+import { capital, listed } from '../text/format.ts';
 import type { Version } from './sources.ts';
 import type { Observation, Transaction } from './transaction.ts';
 
 /** Keys are names, so strings are shown without quotes. */
 export const nameOfKey = (key: ValueKey): string =>
   typeof key === 'string' && key.startsWith('"') ? key.slice(1) : `${key}`;
-
-/** `alice and bob`, `alice, bob and carol`. */
-export const listed = (names: readonly string[]): string =>
-  names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
 /** `process 3's transaction #12, which wrote alice and bob`. The id distinguishes transactions of one process. */
 export function nameOf({ operation, writes, observed }: Transaction): string {
@@ -39,4 +36,4 @@ export function between(first: Operation, second: Operation): string {
 }
 
 /** Adds a capital letter and a full stop. */
-export const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+export const sentence = (text: string): string => `${capital(text)}.`;

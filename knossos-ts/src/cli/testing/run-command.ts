@@ -1,4 +1,4 @@
-/** Runs the command line as a user does, with a temporary folder for files. */
+/** Runs the command line in this process, with a temporary folder for files. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,14 +11,14 @@ import { main } from '../main.ts';
 const folder = mkdtempSync(join(tmpdir(), 'knossos-cli-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-export interface Answer {
+export interface CommandResult {
   readonly code: number;
-  /** Every duration is replaced with `N ms`, and the path of the folder with `F`. */
+  /** Standard output, with every duration replaced by `N ms` and the temporary folder by `F`. */
   readonly out: string;
   readonly err: string;
 }
 
-export async function run(words: readonly string[], input: string = ''): Promise<Answer> {
+export async function run(args: readonly string[], input: string = ''): Promise<CommandResult> {
   const [out, err]: [string[], string[]] = [[], []];
   const screen = {
     print: (text: string): void => void out.push(text),
@@ -26,7 +26,7 @@ export async function run(words: readonly string[], input: string = ''): Promise
     input: Readable.from([input]),
     width: 100,
   };
-  const code = await main(words, screen);
+  const code = await main(args, screen);
   return {
     code,
     out: out
@@ -37,11 +37,11 @@ export async function run(words: readonly string[], input: string = ''): Promise
   };
 }
 
-export function fileOf(name: string, text: string): string {
+export function writeFile(name: string, text: string): string {
   const path = join(folder, name);
   writeFileSync(path, text);
   return path;
 }
 
-export const textOf = (events: readonly HistoryEvent[], format: FormatName): string =>
+export const serialize = (events: readonly HistoryEvent[], format: FormatName): string =>
   [...formatHistory(events, format)].map((line) => `${line}\n`).join('');

@@ -1,5 +1,5 @@
 /**
- * Writes a history in EDN whose operations run one after the other, each in its own process. `line` separates them with
+ * Builds an EDN history whose operations run one after the other, each in its own process. `line` separates them with
  * semicolons: `write 1; read -> 1; fail read; info add 2`. Without `->`, the completion repeats the input.
  */
 export const sequentialEdn = (line: string): string =>

@@ -1,5 +1,5 @@
 /** Refutes a register at the point where no attempt found a way on, before anything is searched. */
-import { coreProof } from '../../explain/core/core-proof.ts';
+import { coreProof } from '../../explain/core.ts';
 import { explainProof } from '../../explain/explain.ts';
 import type { Operation } from '../../history/operation.ts';
 import { until } from '../../history/prefix.ts';

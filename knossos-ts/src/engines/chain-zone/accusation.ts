@@ -1,6 +1,6 @@
 /** Explains proofs that fit no common explanation, because cas or unknown outcomes connect the observations. */
-import { deed, gap, precedent, whose } from '../../explain/phrases.ts';
-import { count, listed } from '../../explain/words.ts';
+import { describeCall, describeGap, describeResult, nameWithProcess } from '../../explain/phrases.ts';
+import { capital, count, listed } from '../../text/format.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { showKey, showValue } from '../../history/value.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
@@ -22,13 +22,13 @@ export function sentenceOf(accusation: Accusation): string {
   const [one, other, third, fourth] = accusation.pivots;
   switch (accusation.kind) {
     case 'contradiction':
-      return `Process ${accusation.accused.process} ${deed(accusation.accused)}, which is what it expected.`;
+      return `Process ${accusation.accused.process} ${describeCall(accusation.accused)}, which is what it expected.`;
     case 'thin-air':
       return thinAir(accusation, one as Operation);
     case 'lost-update':
-      return `${capital(whose(one as Operation))} and ${whose(other as Operation)} both replaced ${shown(observedValue(one as Operation))}${on(accusation)}, which was there only once.`;
+      return `${capital(nameWithProcess(one as Operation))} and ${nameWithProcess(other as Operation)} both replaced ${shown(observedValue(one as Operation))}${on(accusation)}, which was there only once.`;
     case 'cas-cycle':
-      return `${capital(listed(accusation.pivots.map((cas) => whose(cas as Operation))))}${on(accusation)} would each have to come after the other, because each replaced what only the other made.`;
+      return `${capital(listed(accusation.pivots.map((cas) => nameWithProcess(cas as Operation))))}${on(accusation)} would each have to come after the other, because each replaced what only the other made.`;
     case 'order':
       return outOfOrder(accusation, one as Operation, other as Operation);
     case 'two-forward':
@@ -53,17 +53,19 @@ const blockOf = (operation: Operation | undefined): string =>
 
 const obstacle = (early: Operation | undefined, late: Operation): string =>
   early === undefined
-    ? `The value at the beginning was there before ${whose(late)} began.`
-    : `${capital(whose(early))} was over ${gap(early.completedAt, late.invokedAt, 'before')} ${whose(late)} began.`;
+    ? `The value at the beginning was there before ${nameWithProcess(late)} began.`
+    : `${capital(nameWithProcess(early))} was over ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late)} began.`;
 
 function thinAir({ accused, operations }: Accusation, first: Operation): string {
   const value = shown(observedValue(first));
   if (first === accused)
-    return `Process ${accused.process} ${deed(accused)}, but nothing that can have made ${value} took effect.`;
+    return `Process ${accused.process} ${describeCall(accused)}, but nothing that can have made ${value} took effect.`;
   const between = operations.filter((operation) => operation !== accused).length;
   const through =
-    between === 1 ? whose(first) : `${count(between)} operations in a row, ${whose(first)} the first of them,`;
-  return `Process ${accused.process} ${deed(accused)}, which can only come from ${through}, but nothing that can have made ${value} took effect.`;
+    between === 1
+      ? nameWithProcess(first)
+      : `${count(between)} operations in a row, ${nameWithProcess(first)} the first of them,`;
+  return `Process ${accused.process} ${describeCall(accused)}, which can only come from ${through}, but nothing that can have made ${value} took effect.`;
 }
 
 function outOfOrder({ operations }: Accusation, late: Operation, high: Operation): string {
@@ -71,9 +73,9 @@ function outOfOrder({ operations }: Accusation, late: Operation, high: Operation
   const steps =
     chain.length === 0
       ? ''
-      : `, by way of ${listed(chain.slice(0, 3).map((one) => whose(one)))}${chain.length > 3 ? ` and ${count(chain.length - 3)} more` : ''}`;
-  const later = gap(high.completedAt, late.invokedAt, 'after');
-  return `Process ${late.process} ${deed(late)}, ${later} ${precedent(high, late)}, which can only have come later${steps}.`;
+      : `, by way of ${listed(chain.slice(0, 3).map((one) => nameWithProcess(one)))}${chain.length > 3 ? ` and ${count(chain.length - 3)} more` : ''}`;
+  const later = describeGap(high.completedAt, late.invokedAt, 'after');
+  return `Process ${late.process} ${describeCall(late)}, ${later} ${describeResult(high, late)}, which can only have come later${steps}.`;
 }
 
 type Ends = readonly [early: Operation | undefined, late: Operation];
@@ -87,7 +89,8 @@ function overlap(accusation: Accusation, [a, lateA]: Ends, [b, lateB]: Ends): st
   return `${capital(over(a, lateB))}, and ${over(b, lateA)}; so ${both}${on(accusation)}, with what was made from them, would each have to come wholly before the other.`;
 }
 
-const over = (early: Operation, late: Operation): string => `${whose(early)} finished before ${whose(late)} started`;
+const over = (early: Operation, late: Operation): string =>
+  `${nameWithProcess(early)} finished before ${nameWithProcess(late)} started`;
 
 const on = ({ accused: { key } }: Accusation): string => (key === null ? '' : ` on key ${showKey(key)}`);
 
@@ -95,5 +98,3 @@ const on = ({ accused: { key } }: Accusation): string => (key === null ? '' : ` 
 const touched = (operation: Operation): Value | undefined => producedValue(operation) ?? observedValue(operation);
 
 const shown = (value: Value | undefined): string => showValue(value ?? null);
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,9 +1,9 @@
 /** Turns a proof in the log into a readable counterexample. */
 import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
-import { Evidence } from '../../explain/evidence.ts';
-import { forcedOrders } from '../../explain/forced.ts';
-import { explanationOf, withLater } from '../../explain/explanation.ts';
-import { knownTo, storyOf } from '../../explain/story.ts';
+import { ValueIndex } from '../../explain/value-index.ts';
+import { forcedOrders } from '../../explain/forced-orders.ts';
+import { explainRegister, withLater } from '../../explain/register-sentences.ts';
+import { truncateProof, analyzeOrders } from '../../explain/orders.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue } from '../../history/value.ts';
 import { IntTable, none } from '../../intake/int-table.ts';
@@ -54,11 +54,15 @@ function counterexampleOf(place: Place, accusation: Accusation, where: Places): 
   const { dataType, key } = place;
   const { accused, cut } = accusation;
   const codes = codesAt(place, where.places);
-  const evidence = new Evidence(dataType.init, related(place, accusation, codes), accusation.operations);
-  const explained = explanationOf(evidence, accusation.operations, accused);
+  const evidence = new ValueIndex(dataType.init, related(place, accusation, codes), accusation.operations);
+  const explained = explainRegister(evidence, accusation.operations, accused);
   const weak = new Map(accusation.operations.map((one) => [one, cut.has(one) ? asWrite(one) : one]));
-  const proof = knownTo(dataType, [...weak.values()], accused);
-  const { found: _, alternatives = alternativesInWords(accusation), ...story } = storyOf(dataType, proof, accused);
+  const proof = truncateProof(dataType, [...weak.values()], accused);
+  const {
+    found: _,
+    alternatives = alternativesInWords(accusation),
+    ...story
+  } = analyzeOrders(dataType, proof, accused);
   const isProven =
     proof.known.length <= bruteForceLimit
       ? !hasLegalOrder(dataType, proof.known)

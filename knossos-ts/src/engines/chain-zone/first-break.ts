@@ -4,7 +4,7 @@
  */
 import type { Attempt } from '../attempt/attempt.ts';
 import type { DataType } from '../../data-types/data-type.ts';
-import { explainFirst, searchEarlier } from '../../explain/accuse.ts';
+import { explainFirst, searchEarlier } from '../../explain/explain.ts';
 import { firstViolated, type Violated } from '../../explain/first-violated.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import type { Counterexample } from '../../verdict.ts';

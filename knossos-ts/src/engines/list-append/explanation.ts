@@ -1,8 +1,8 @@
 /** Turns a flaw of a list into a readable counterexample. */
 import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
-import { Evidence } from '../../explain/evidence.ts';
-import { forcedOrders } from '../../explain/forced.ts';
-import { excerptOf, isWhole, knownTo, storyOf } from '../../explain/story.ts';
+import { ValueIndex } from '../../explain/value-index.ts';
+import { forcedOrders } from '../../explain/forced-orders.ts';
+import { analyzeExcerpt, isSelfContained, truncateProof, analyzeOrders } from '../../explain/orders.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
 import { accusedRead } from './accused-read.ts';
@@ -22,16 +22,16 @@ export function explainFlaw(place: ListPlace, found: ListFlaw): Counterexample {
   const byNumber = new Map([...numbers].map((number) => [number, place.operation(number)]));
   const operations = [...byNumber.values()].toSorted((one, other) => one.called - other.called || one.id - other.id);
   const subject = byNumber.get(accused) as Operation;
-  const proof = knownTo(place.dataType, operations, subject);
+  const proof = truncateProof(place.dataType, operations, subject);
   const isFew = operations.length <= bruteForceLimit;
   // If appends are left out, another read may look impossible among these operations.
   const {
     found: _,
     alternatives,
     ...story
-  } = isFew && !isWhole(place.dataType, proof.known, subject)
-    ? excerptOf(place.dataType, operations, operations, subject)
-    : storyOf(place.dataType, proof, subject);
+  } = isFew && !isSelfContained(place.dataType, proof.known, subject)
+    ? analyzeExcerpt(place.dataType, operations, operations, subject)
+    : analyzeOrders(place.dataType, proof, subject);
   return {
     key: place.key,
     sentence: sentenceOf(accusation, place.key),
@@ -113,5 +113,5 @@ const codesOf = ({ columns }: ListHistory, operation: number): number[] =>
   (columns.lists[operation] ?? []).map((value) => columns.codes.codeOf(value));
 
 function forcedIn(operations: readonly Operation[]): ForcedOrder[] {
-  return [...forcedOrders(new Evidence(null, [], []), operations), ...readsFrom(operations)];
+  return [...forcedOrders(new ValueIndex(null, [], []), operations), ...readsFrom(operations)];
 }

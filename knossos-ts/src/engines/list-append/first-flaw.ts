@@ -2,7 +2,7 @@
  * Looks for the first impossible operation of a list that is known to be violated. The engine judges one prefix of the
  * history after the other. Where it leaves a prefix undecided, because elements are not unique, a search takes over.
  */
-import { searchEarlier } from '../../explain/accuse.ts';
+import { searchEarlier } from '../../explain/explain.ts';
 import { firstViolated, type Violated } from '../../explain/first-violated.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Counterexample } from '../../verdict.ts';

@@ -70,12 +70,12 @@ const flaws: readonly (readonly [string, Script, string])[] = [
   [
     'a lost append',
     new Script().does(1, 'append', 1, null).does(2, 'read', null, []),
-    'Process 2 read [] from key 17, 1 ms after process 1 had been told that 1 was appended.',
+    "Process 2 read [] from key 17, 1 ms after process 1's append of 1 was acknowledged.",
   ],
   [
     'a long stale read',
     growing(100).does(9, 'read', null, [0, 1, 2, 3, 4, 5, 6, 7, 8]),
-    'Process 9 read a list of 9 elements up to 8 from key 17, 363 ms after process 1 had been told that 9 was appended.',
+    "Process 9 read a list of 9 elements up to 8 from key 17, 363 ms after process 1's append of 9 was acknowledged.",
   ],
 ];
 

@@ -1,6 +1,6 @@
 /** Describes flaws of lists. Lists can be long, so only the place where they differ is shown. */
-import { gap, whose } from '../../explain/phrases.ts';
-import { count, counted, instant } from '../../explain/words.ts';
+import { describeGap, nameWithProcess } from '../../explain/phrases.ts';
+import { capital, count, counted, instant } from '../../text/format.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
 import type { ForcedOrder } from '../../verdict.ts';
@@ -35,17 +35,20 @@ function outOfOrder({ accused, other, longest, words }: ListAccusation, key: Val
   const named = key === null ? '' : ` on key ${showKey(key)}`;
   if (accused.f === 'read' && rival.returned < accused.called) {
     const knower = rival.process === accused.process ? 'it' : `process ${rival.process}`;
-    const knew =
-      rival.f === 'read' ? `had read ${listOf(rival)}` : `had been told that ${showValue(rival.input)} was appended`;
-    return `${who}, ${gap(rival.completedAt, accused.invokedAt, 'after')} ${knower} ${knew}.`;
+    const owner = rival.process === accused.process ? 'its own' : `process ${rival.process}'s`;
+    const earlier =
+      rival.f === 'read'
+        ? `${knower} had read ${listOf(rival)}`
+        : `${owner} append of ${showValue(rival.input)} was acknowledged`;
+    return `${who}, ${describeGap(rival.completedAt, accused.invokedAt, 'after')} ${earlier}.`;
   }
   const [early, late] = rival.returned < accused.called ? [rival, accused] : [accused, rival];
   if (early.f === 'read') {
-    const began = gap(early.completedAt, late.invokedAt, 'before');
-    return `${capital(whoRead(early))}${named}, ${began} ${whose(late, words)} began.`;
+    const began = describeGap(early.completedAt, late.invokedAt, 'before');
+    return `${capital(whoRead(early))}${named}, ${began} ${nameWithProcess(late, words)} began.`;
   }
   const order = longest === undefined ? 'the list' : `the list that process ${longest.process} read`;
-  return `${capital(whose(early, words))}${named} was over ${gap(early.completedAt, late.invokedAt, 'before')} ${whose(late, words)} began, but in ${order} it does not come before it.`;
+  return `${capital(nameWithProcess(early, words))}${named} was over ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late, words)} began, but in ${order} it does not come before it.`;
 }
 
 const whoRead = (read: Operation): string => `process ${read.process} read ${listOf(read)}`;
@@ -70,5 +73,3 @@ function listOf({ output }: Operation): string {
 
 const elementAt = ({ output }: Operation, at: number): string =>
   isList(output) && at < output.length ? showValue(output[at] ?? null) : 'missing';
-
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

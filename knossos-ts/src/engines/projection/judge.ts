@@ -1,11 +1,10 @@
 /** Refutes transactions by looking at single keys, in linear time. */
-import { explainFirst } from '../../explain/accuse.ts';
-import { explainFlaw } from '../../explain/explain.ts';
+import type { DataType } from '../../data-types/data-type.ts';
+import type { Part } from '../../data-types/parts.ts';
+import { explainFirst, explainDirectViolation } from '../../explain/explain.ts';
 import { firstImpossible } from '../../explain/first-impossible.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { knownAt } from '../../history/prefix.ts';
-import type { DataType } from '../../data-types/data-type.ts';
-import type { Part } from '../../data-types/parts.ts';
 import type { Counterexample, EngineName } from '../../verdict.ts';
 import { placeOf } from '../chain-zone/from-operations.ts';
 import { RegisterJudge } from '../chain-zone/judge.ts';
@@ -109,7 +108,12 @@ function inTransactions(
   }
   const subject = parts.get(sources[found.impossible] as Operation) as Operation;
   const operations = [...parts.values()];
-  const counterexample = explainFlaw(dataType, key, { sentence: found.sentence, operations, subject }, operations);
+  const counterexample = explainDirectViolation(
+    dataType,
+    key,
+    { sentence: found.sentence, operations, subject },
+    operations,
+  );
   const cut = found.cut?.map((id) => (sources[id] as Operation).id);
   return { ...counterexample, verified: found.verified, ...(cut === undefined ? {} : { cut }) };
 }

@@ -4,7 +4,7 @@
  * the list of operations and shares no code with the checkers.
  */
 import type { HistoryEvent, Value } from '../../history/operation.ts';
-import { ModelDetector } from '../../file/detect-model.ts';
+import { ModelDetector } from '../../file/model-choice.ts';
 import { must } from '../../testing/legal-order.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';
 import { invariantNames, type InvariantName } from '../catalogue.ts';

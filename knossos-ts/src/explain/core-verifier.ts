@@ -1,0 +1,74 @@
+/**
+ * Verifies a core (see core.ts) using only the data type. It tries every order of the core's operations, with every
+ * value that other operations can write in between. It is deliberately simple, and shares no code with the search that
+ * found the core.
+ */
+import type { Operation } from '../history/operation.ts';
+import type { ValueKey } from '../history/value.ts';
+import type { Core } from './core.ts';
+import { Rejection, type DataType } from '../data-types/data-type.ts';
+
+/** Limit on visited configurations. Beyond it, the core counts as unverified. */
+const maxConfigurations = 20_000;
+
+/**
+ * Whether the core has no legal order, which proves that `history` has none. The data type's updates must overwrite the
+ * state (see `DataType`).
+ */
+export function isRefuted<S>(
+  dataType: DataType<S>,
+  { operations: core, since }: Core,
+  history: readonly Operation[],
+): boolean {
+  const others = mutatorsBeside(dataType, core, history);
+  const near = others.filter(({ returned }) => returned >= since);
+  const failed = new Set<string>();
+  const extend = (placed: readonly boolean[], state: S): boolean => {
+    if (core.every(({ type }, at) => placed[at] === true || type !== 'ok')) return true;
+    const name = `${placed.map(Number).join('')} ${dataType.key(state)}`;
+    if (failed.has(name)) return false;
+    if (failed.size >= maxConfigurations) return true;
+    failed.add(name);
+    const done = core.filter((_, at) => placed[at] === true);
+    const open = core.filter((_, at) => placed[at] !== true);
+    const mayBeNext = (one: Operation): boolean =>
+      done.every((other) => one.returned >= other.called) && open.every((other) => other.returned >= one.called);
+    const inBetween = near.filter(mayBeNext);
+    if (inBetween.some((other) => isLegal(dataType, state, other, (next) => extend(placed, next)))) return true;
+    return core.some(
+      (one, at) =>
+        placed[at] !== true &&
+        mayBeNext(one) &&
+        isLegal(dataType, state, one, (next) => extend(placed.with(at, true), next)),
+    );
+  };
+  const none = core.map(() => false);
+  const before = others.filter(({ returned }) => returned < since).map((other) => dataType.leaves?.(other) as S);
+  return !distinct(dataType, [dataType.init, ...before]).some((state) => extend(none, state));
+}
+
+function isLegal<S>(dataType: DataType<S>, state: S, operation: Operation, goesOn: (next: S) => boolean): boolean {
+  const next = dataType.step(state, operation);
+  return !(next instanceof Rejection) && goesOn(next);
+}
+
+/** Returns the updates outside the core. Of several pending updates with the same effect, it keeps only the first. */
+function mutatorsBeside<S>(
+  dataType: DataType<S>,
+  core: readonly Operation[],
+  history: readonly Operation[],
+): readonly Operation[] {
+  const known = new Set<ValueKey | undefined>();
+  return history.filter((operation) => {
+    if (operation.type === 'fail' || dataType.readOnly?.(operation) === true || core.includes(operation)) return false;
+    if (operation.returned !== Infinity) return true;
+    const effect = dataType.effect?.(operation);
+    if (effect !== undefined && known.has(effect)) return false;
+    known.add(effect);
+    return true;
+  });
+}
+
+function distinct<S>(dataType: DataType<S>, states: readonly S[]): readonly S[] {
+  return [...new Map(states.map((state) => [dataType.key(state), state])).values()];
+}

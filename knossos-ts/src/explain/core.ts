@@ -1,0 +1,325 @@
+/**
+ * Finds a small proof of a violation on a register, regardless of the length of the history and the number of distinct
+ * values.
+ *
+ * The proof is built around a core: a few operations near the offending one that have no legal order, whatever the
+ * other operations did. core-verifier.ts checks the core independently. The writes that the core's operations observed
+ * are then added, so that only the offending operation is impossible.
+ */
+import type { DataType } from '../data-types/data-type.ts';
+import { expectedValue, observedValue, producedValue, seesAbsence } from '../data-types/register-values.ts';
+import type { Operation, Value } from '../history/operation.ts';
+import { valueKey, type ValueKey, sameValue } from '../history/value.ts';
+import { findOrder, isSelfContained } from './orders.ts';
+import { isRefuted } from './core-verifier.ts';
+
+/**
+ * Returns a few operations that have no legal order, but have one if the result of `offending` is ignored. Returns
+ * undefined if there is no small proof. `known` is the violated history as of the return of `offending`, sorted by
+ * invocation.
+ */
+export function* coreProof(
+  dataType: DataType<unknown>,
+  known: readonly Operation[],
+  offending: Operation,
+): Generator<void, readonly Operation[] | undefined> {
+  const history = known.filter(({ type }) => type !== 'fail');
+  yield;
+  const core = findCore(history, offending, dataType.init as Value);
+  yield;
+  if (core === undefined || !isRefuted(dataType, core, history)) return undefined;
+  return withSources(dataType, core.operations, history, offending);
+}
+
+export interface Core {
+  /** A minimal set: without any one of these operations, the rest has an order. */
+  readonly operations: readonly Operation[];
+  /**
+   * The position at which the core starts. Operations that returned earlier matter only through the value they left.
+   */
+  readonly since: number;
+}
+
+/** Candidate sizes to try, in order: the number of earlier operations, concurrent operations and writers. */
+const candidateSizes = [
+  [1, 0, 0],
+  [2, 0, 0],
+  [4, 1, 2],
+  [8, 3, 3],
+  [14, 5, 5],
+] as const;
+
+/** Returns a core of the violated `history`, which is sorted by invocation, or undefined if there is no small core. */
+export function findCore(history: readonly Operation[], offending: Operation, initial: Value): Core | undefined {
+  const around = new Surroundings(history, offending, initial);
+  for (const [earlier, concurrent, writers] of candidateSizes) {
+    const members = new Set([
+      around.offending,
+      ...around.earlier.slice(0, earlier),
+      ...around.concurrent.slice(0, concurrent),
+      ...around.writers.slice(-writers || around.writers.length),
+    ]);
+    if (hasOrder([...members], around)) continue;
+    const operations = minimize([...members], around).map(({ operation }) => operation);
+    return { operations, since: around.since };
+  }
+  return undefined;
+}
+
+function minimize(members: readonly Step[], around: Surroundings): readonly Step[] {
+  let kept = members;
+  for (const one of members.toReversed().toSorted((some, other) => removalRank(some) - removalRank(other))) {
+    if (one === around.offending) continue;
+    const rest = kept.filter((other) => other !== one);
+    if (!hasOrder(rest, around)) kept = rest;
+  }
+  return kept;
+}
+
+/** Orders operations for removal. Plain writes are removed last, because they observe no value that needs a source. */
+const removalRank = ({ observed: met, written: left }: Step): number =>
+  met === noValue ? 2 : left === noValue ? 1 : 0;
+
+/** The value number that means "no value". */
+const noValue = -1;
+
+/** An operation whose values have been replaced by numbers. */
+export interface Step {
+  readonly operation: Operation;
+  /** The value that the operation observed, or `noValue` if it observed none. */
+  readonly observed: number;
+  /** A value that the register did not hold, if the operation reveals only that. Otherwise `noValue`. */
+  readonly excluded: number;
+  /** The value that the operation wrote, or `noValue` if it changed nothing. */
+  readonly written: number;
+}
+
+/** Maximum number of core candidates of each kind. */
+const maxCandidates = { earlier: 14, concurrent: 5, makers: 5 };
+
+/** The operations near the offending one. Only these can be members of a core. */
+export class Surroundings {
+  readonly offending: Step;
+  /** Successful operations that returned before the offending one was called, latest call first. */
+  readonly earlier: readonly Step[];
+  /** Successful operations that overlap the offending one, latest call first. */
+  readonly concurrent: readonly Step[];
+  /** The latest operations that may have written the value that the offending one observed, sorted by invocation. */
+  readonly writers: readonly Step[];
+  /** The earliest call among the offending, earlier and concurrent operations. */
+  readonly since: number;
+  /** All operations that may have changed the value after `since`, sorted by invocation. */
+  readonly mutators: readonly Step[];
+  /** The value at `since`, or `noValue` if it is unknown. */
+  readonly initial: number;
+  readonly #numbers = new Map<ValueKey, number>();
+
+  /**
+   * `history` is the history as of the offending operation's return, sorted by invocation, without failed operations.
+   */
+  constructor(history: readonly Operation[], offending: Operation, initial: Value) {
+    this.offending = this.#step(offending);
+    const [earlier, concurrent]: [Operation[], Operation[]] = [[], []];
+    for (let at = history.length - 1; at >= 0 && earlier.length < maxCandidates.earlier; at--) {
+      const operation = history[at] as Operation;
+      if (operation.type !== 'ok' || operation === offending) continue;
+      if (operation.returned < offending.called) earlier.push(operation);
+      else if (concurrent.length < maxCandidates.concurrent) concurrent.push(operation);
+    }
+    this.since = [offending, ...earlier, ...concurrent].reduce(
+      (first, { called }) => Math.min(first, called),
+      Infinity,
+    );
+    const mutators: Step[] = [];
+    let isInitial = true;
+    for (const operation of history) {
+      if (operation.returned < this.since) isInitial &&= producedValue(operation) === undefined;
+      else if (operation !== offending && producedValue(operation) !== undefined) mutators.push(this.#step(operation));
+    }
+    const steps = new Map(mutators.map((step) => [step.operation, step]));
+    const stepOf = (operation: Operation): Step => steps.get(operation) ?? this.#step(operation);
+    this.earlier = earlier.map(stepOf);
+    this.concurrent = concurrent.map(stepOf);
+    this.writers = mutators
+      .filter(({ written: left }) => left === this.offending.observed)
+      .slice(-maxCandidates.makers);
+    this.mutators = mutators;
+    this.initial = isInitial ? this.#numberOf(initial) : noValue;
+  }
+
+  get values(): number {
+    return this.#numbers.size;
+  }
+
+  #step(operation: Operation): Step {
+    return {
+      operation,
+      observed: this.#numberOf(observedValue(operation)),
+      excluded: seesAbsence(operation) ? this.#numberOf(expectedValue(operation)) : noValue,
+      written: this.#numberOf(producedValue(operation)),
+    };
+  }
+
+  #numberOf(value: Value | undefined): number {
+    if (value === undefined) return noValue;
+    const key = valueKey(value);
+    const number = this.#numbers.get(key) ?? this.#numbers.size;
+    this.#numbers.set(key, number);
+    return number;
+  }
+}
+
+/** Limit on visited configurations. Beyond it, the search assumes that an order exists. */
+const maxConfigurations = 5_000;
+
+/**
+ * Whether `members` have an order consistent with real time, assuming that every other operation may take effect any
+ * number of times between its call and its return. Every legal order of the whole history yields such an order, so if
+ * there is none, the history is violated. Accepts at most 30 members, because sets of them are stored as bit masks.
+ */
+function hasOrder(members: readonly Step[], around: Surroundings): boolean {
+  return new CoreSearch(members, around).extend(0, around.initial);
+}
+
+class CoreSearch {
+  readonly #members: readonly Step[];
+  readonly #others: readonly Step[];
+  readonly #values: number;
+  readonly #failed = new Set<number>();
+  /** Bit mask of the members that definitely took effect. */
+  readonly #needed: number;
+
+  constructor(members: readonly Step[], { mutators, values }: Surroundings) {
+    this.#members = members;
+    this.#values = values;
+    this.#others = distinct(mutators.filter((step) => !members.includes(step)));
+    this.#needed = members.reduce((bits, { operation }, at) => bits | (Number(operation.type === 'ok') << at), 0);
+  }
+
+  /**
+   * Whether the partial order can be completed. `placed` is the bit mask of its members, and `value` is the register's
+   * value after them, or `noValue` if it is unknown.
+   */
+  extend(placed: number, value: number): boolean {
+    if ((placed & this.#needed) === this.#needed) return true;
+    const configuration = placed * (this.#values + 1) + value + 1;
+    if (this.#failed.has(configuration)) return false;
+    if (this.#failed.size >= maxConfigurations) return true;
+    this.#failed.add(configuration);
+    const { since, until } = this.#gapAfter(placed);
+    const possible = value === noValue ? undefined : this.#reachable(value, since, until);
+    for (const [at, { operation, observed: met, excluded: missed, written: left }] of this.#members.entries()) {
+      if ((placed & (1 << at)) !== 0 || operation.called > until) continue;
+      const next = placed | (1 << at);
+      if (met !== noValue && possible?.has(met) === false) continue;
+      if (left !== noValue || met !== noValue) {
+        if (this.extend(next, left === noValue ? met : left)) return true;
+      } else {
+        for (const one of possible ?? [noValue]) if (one !== missed && this.extend(next, one)) return true;
+      }
+    }
+    return false;
+  }
+
+  /** Bounds the next operation: it must have returned after `since` and been called before `until`. */
+  #gapAfter(placed: number): { readonly since: number; readonly until: number } {
+    let [since, until] = [-Infinity, Infinity];
+    for (const [at, { operation }] of this.#members.entries()) {
+      if ((placed & (1 << at)) !== 0) since = Math.max(since, operation.called);
+      else until = Math.min(until, operation.returned);
+    }
+    return { since, until };
+  }
+
+  /** Returns the values that non-members can derive from `value` between `since` and `until`. */
+  #reachable(value: number, since: number, until: number): ReadonlySet<number> {
+    const reached = new Set([value]);
+    for (let size = 0; size < reached.size;) {
+      size = reached.size;
+      for (const { operation, observed: met, written: left } of this.#others) {
+        if (operation.called > until || operation.returned < since) continue;
+        if (met === noValue || reached.has(met)) reached.add(left);
+      }
+    }
+    return reached;
+  }
+}
+
+/** Deduplicates pending operations with the same effect. The earliest can take effect whenever a later one can. */
+function distinct(mutators: readonly Step[]): readonly Step[] {
+  const known = new Set<string>();
+  return mutators.filter(({ operation, observed: met, written: left }) => {
+    if (operation.returned !== Infinity) return true;
+    const effect = `${met} ${left}`;
+    return !known.has(effect) && known.add(effect);
+  });
+}
+
+/**
+ * Adds the writes whose values the core's operations observed; without them, those operations would be impossible too.
+ * Like `history`, the result has a legal order if the result of `offending` is ignored. `history` is sorted by
+ * invocation.
+ */
+function withSources(
+  dataType: DataType<unknown>,
+  core: readonly Operation[],
+  history: readonly Operation[],
+  offending: Operation,
+): readonly Operation[] {
+  // The source is almost always the latest write of the value. If not, take the sources from a legal order.
+  for (const mustPrecede of [true, false]) {
+    const whole = closeUnderSources(core, (member) => latestSource(history, member, mustPrecede));
+    if (isSelfContained(dataType, whole, offending)) return whole;
+  }
+  const sources = findSources(findOrder(dataType, history, offending), offending);
+  return closeUnderSources(core, (member) => sources.get(member));
+}
+
+function closeUnderSources(
+  core: readonly Operation[],
+  sourceOf: (member: Operation) => Operation | undefined,
+): readonly Operation[] {
+  const whole = new Set(core);
+  // Iterating over a Set also visits the members added during the loop.
+  for (const member of whole) {
+    const source = sourceOf(member);
+    if (source !== undefined) whole.add(source);
+  }
+  return [...whole];
+}
+
+/**
+ * Returns the latest operation that can have written the value that `operation` observed. With `mustPrecede`, it must
+ * have returned before `operation` was called.
+ */
+function latestSource(
+  history: readonly Operation[],
+  operation: Operation,
+  mustPrecede: boolean,
+): Operation | undefined {
+  const met = observedValue(operation);
+  if (met === undefined) return undefined;
+  return history.findLast((other) => {
+    if (other === operation || (mustPrecede ? other.returned >= operation.called : other.called > operation.returned)) {
+      return false;
+    }
+    const left = producedValue(other);
+    return left !== undefined && sameValue(left, met);
+  });
+}
+
+function findSources(order: readonly Operation[], offending: Operation): ReadonlyMap<Operation, Operation> {
+  const sources = new Map<Operation, Operation>();
+  const seen = observedValue(offending);
+  let last: Operation | undefined;
+  for (const operation of order) {
+    if (last !== undefined && (seesAbsence(operation) || observedValue(operation) !== undefined)) {
+      sources.set(operation, last);
+    }
+    const left = producedValue(operation);
+    if (left === undefined) continue;
+    last = operation;
+    if (seen !== undefined && sameValue(left, seen)) sources.set(offending, operation);
+  }
+  return sources;
+}

@@ -1,0 +1,87 @@
+/** Detects a counter value that no subset of the adds can have produced by then. */
+import type { Operation } from '../../history/operation.ts';
+import { amountOf, countSeen, sum, type Count } from '../../data-types/counter.ts';
+import type { Words } from '../../data-types/data-type.ts';
+import { describeCall } from '../phrases.ts';
+import { mayHaveHappened, type DirectViolation, type Suspected } from './violation.ts';
+
+interface Change {
+  /** The position from which the change may count, or by which it must count. */
+  readonly at: number;
+  readonly amount: Count;
+}
+
+/**
+ * Checks each observed count against its bounds. The upper bound includes all positive adds that had started, but only
+ * the negative adds that had finished. The lower bound is the reverse.
+ */
+export function findCounterViolation(
+  history: readonly Operation[],
+  initial: Count,
+  words: Words,
+  suspected: Suspected,
+): DirectViolation | undefined {
+  const adds = history.filter((one) => one.f === 'add' && mayHaveHappened(one));
+  const called = prefixSums(
+    adds.map((one) => ({ at: one.called, amount: amountOf(one) })),
+    true,
+  );
+  const finished = prefixSums(
+    adds.map((one) => ({ at: one.returned, amount: amountOf(one) })),
+    false,
+  );
+  for (const subject of history.filter(suspected)) {
+    const seen = mayHaveHappened(subject) ? countSeen(subject) : undefined;
+    if (seen === undefined) continue;
+    const max = sum(initial, sum(called.up(subject.returned), finished.down(subject.called)));
+    const min = sum(initial, sum(called.down(subject.returned), finished.up(subject.called)));
+    if (seen <= max && seen >= min) continue;
+    const bound = seen > max ? `cannot have been more than ${max}` : `cannot have been less than ${min}`;
+    const sentence = `Process ${subject.process} ${describeCall(subject, words)}, although the count ${bound} at that time.`;
+    const others = adds.filter((one) => one !== subject && one.called <= subject.returned);
+    return { sentence, operations: [...needed(others, subject, seen > max), subject], subject };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the adds that the proof needs. Without negative amounts, a count that is too high needs no adds, and a count
+ * that is too low needs only the finished adds.
+ */
+function needed(adds: readonly Operation[], subject: Operation, isTooHigh: boolean): readonly Operation[] {
+  if (adds.length <= maxUnreduced || adds.some((one) => amountOf(one) < 0)) return adds;
+  return isTooHigh ? [] : adds.filter(({ returned }) => returned < subject.called);
+}
+
+const maxUnreduced = 11;
+
+interface PrefixSums {
+  readonly up: (position: number) => Count;
+  readonly down: (position: number) => Count;
+}
+
+/**
+ * Builds prefix sums of the positive and the negative changes. `isInclusive`: whether a sum includes changes at the
+ * queried position.
+ */
+function prefixSums(changes: readonly Change[], isInclusive: boolean): PrefixSums {
+  const sorted = changes.toSorted((one, other) => one.at - other.at);
+  const sums: { readonly at: number; readonly up: Count; readonly down: Count }[] = [];
+  let [up, down]: [Count, Count] = [0, 0];
+  for (const { at, amount } of sorted) {
+    if (amount > 0) up = sum(up, amount);
+    else down = sum(down, amount);
+    sums.push({ at, up, down });
+  }
+  const before = (position: number): (typeof sums)[number] | undefined => {
+    let [low, high] = [0, sums.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const { at } = sums[middle] as { readonly at: number };
+      if (at < position || (at === position && isInclusive)) low = middle + 1;
+      else high = middle;
+    }
+    return sums[low - 1];
+  };
+  return { up: (position) => before(position)?.up ?? 0, down: (position) => before(position)?.down ?? 0 };
+}

@@ -1,0 +1,180 @@
+/**
+ * Detects direct violations on locks: a mutex that was acquired or released twice in a row, acquire and release counts
+ * that do not match, and an owned lock with two owners at once.
+ */
+import type { Words } from '../../data-types/data-type.ts';
+import { wasTurnedAway, type Lock } from '../../data-types/mutex.ts';
+import { wasRefused } from '../../data-types/owned-lock.ts';
+import type { Operation } from '../../history/operation.ts';
+import { type ValueKey, valueKey } from '../../history/value.ts';
+import { describeCall, describeGap } from '../phrases.ts';
+import { counted } from '../../text/format.ts';
+import { isOk, mayComeBetween, mayHaveHappened, type DirectViolation, type Suspected, groupBy } from './violation.ts';
+
+export function findMutexViolation(
+  history: readonly Operation[],
+  initial: Lock,
+  words: Words,
+  suspected: Suspected,
+): DirectViolation | undefined {
+  const acquires = history.filter((one) => one.f === 'acquire' && mayHaveHappened(one) && !wasTurnedAway(one));
+  const releases = history.filter((one) => one.f === 'release' && mayHaveHappened(one));
+  return (
+    findPremature(
+      (initial === 'held' ? acquires : releases).filter(suspected),
+      initial === 'held' ? releases : acquires,
+      initial,
+      words,
+    ) ??
+    findRepeated(acquires, releases, 'acquired it', 'release', words, suspected) ??
+    findRepeated(releases, acquires, 'released it', 'acquire', words, suspected) ??
+    findSurplus(history, 'acquire', initial === 'free' ? 1 : 0, words, suspected) ??
+    findSurplus(history, 'release', initial === 'held' ? 1 : 0, words, suspected)
+  );
+}
+
+/** Detects an acquire or release that succeeded before any call that could enable it had started. */
+function findPremature(
+  some: readonly Operation[],
+  others: readonly Operation[],
+  initial: Lock,
+  words: Words,
+): DirectViolation | undefined {
+  const firstCall = others.reduce((earliest, { called }) => Math.min(earliest, called), Infinity);
+  const subject = some.find((one) => isOk(one) && one.returned < firstCall);
+  if (subject === undefined) return undefined;
+  const why = initial === 'held' ? 'it was held and no release had started by then' : 'no acquire had started by then';
+  return {
+    sentence: `Process ${subject.process} ${describeCall(subject, words)}, although ${why}.`,
+    operations: [subject],
+    subject,
+  };
+}
+
+/** Detects two operations in `some` that ran one after the other, with no operation of `others` in between. */
+function findRepeated(
+  some: readonly Operation[],
+  others: readonly Operation[],
+  did: string,
+  needed: string,
+  words: Words,
+  suspected: Suspected,
+): DirectViolation | undefined {
+  const succeeded = some.filter(isOk);
+  const byReturn = succeeded.toSorted((one, other) => one.returned - other.returned);
+  let last = 0;
+  for (const subject of succeeded.toSorted((one, other) => one.called - other.called)) {
+    while (last < byReturn.length && (byReturn[last] as Operation).returned < subject.called) last++;
+    const before = byReturn[last - 1];
+    if (before === undefined || !suspected(subject) || others.some((one) => mayComeBetween(one, before, subject)))
+      continue;
+    const later = describeGap(before.completedAt, subject.invokedAt, 'after');
+    const who = before.process === subject.process ? 'it' : `process ${before.process}`;
+    const sentence = `Process ${subject.process} ${describeCall(subject, words)}, ${later} ${who} had ${did}, and no ${needed} can have taken effect in between.`;
+    return { sentence, operations: [before, subject], subject };
+  }
+  return undefined;
+}
+
+/**
+ * Compares counts. Acquires and releases alternate, so successful calls of `f` may outnumber invocations of the
+ * opposite function by at most `lead`. This rule also works under contention, where calls overlap.
+ */
+function findSurplus(
+  history: readonly Operation[],
+  f: 'acquire' | 'release',
+  lead: number,
+  words: Words,
+  suspected: Suspected,
+): DirectViolation | undefined {
+  const done = history
+    .filter((one) => one.f === f && isOk(one) && !wasTurnedAway(one))
+    .toSorted((one, other) => one.returned - other.returned);
+  const others = history.filter((one) => one.f !== f).toSorted((one, other) => one.called - other.called);
+  // An operation without effect still counts while it is pending.
+  const idle = others
+    .filter((one) => !mayHaveHappened(one) || wasTurnedAway(one))
+    .toSorted((one, other) => one.returned - other.returned);
+  let [invoked, dropped] = [0, 0];
+  for (const [index, subject] of done.entries()) {
+    while ((others[invoked]?.called ?? Infinity) <= subject.returned) invoked++;
+    while ((idle[dropped]?.returned ?? Infinity) < subject.returned) dropped++;
+    const possible = invoked - dropped;
+    if (index + 1 - possible <= lead) continue;
+    if (index === 0 || !suspected(subject)) return undefined;
+    const holder = f === 'acquire' ? findHolder(done.slice(0, index), others.slice(0, invoked), subject) : undefined;
+    const held = holder === undefined ? '' : `, although process ${holder.process} had acquired it and not released it`;
+    const opposite = f === 'acquire' ? 'release' : 'acquire';
+    const sentence = `Process ${subject.process} ${describeCall(subject, words)}${held}: by then ${counted(index + 1, f)} had succeeded, and at most ${counted(possible, opposite)} can have taken effect.`;
+    return { sentence, operations: [holder ?? (done[index - 1] as Operation), subject], subject };
+  }
+  return undefined;
+}
+
+/** Returns the only acquire whose process has not invoked a release since, unless that process is the subject's. */
+function findHolder(
+  acquires: readonly Operation[],
+  releases: readonly Operation[],
+  subject: Operation,
+): Operation | undefined {
+  const released = new Map(releases.filter(mayHaveHappened).map(({ process, called }) => [process, called]));
+  // If processes release the lock for each other, the current holder is unknown.
+  const open = acquires.filter(({ process, called }) => (released.get(process) ?? -1) < called);
+  const [holder] = open;
+  return open.length === 1 && holder?.process !== subject.process ? holder : undefined;
+}
+
+/** An acquire, and the call position of the first release that may end it (Infinity if there is none). */
+interface Hold {
+  readonly acquire: Operation;
+  readonly until: number;
+}
+
+export function findOwnedLockViolation(
+  history: readonly Operation[],
+  words: Words,
+  suspected: Suspected,
+): DirectViolation | undefined {
+  let longest: Hold | undefined;
+  for (const hold of listHolds(history)) {
+    const subject = hold.acquire;
+    const holder = longest?.acquire;
+    const areTogether =
+      longest !== undefined && longest.until > subject.returned && hold.until > longest.acquire.returned;
+    if (holder !== undefined && areTogether && suspected(subject)) {
+      const later = describeGap(holder.completedAt, subject.completedAt, 'after');
+      const who = `process ${holder.process} had ${words.deed(holder, '')}`;
+      const sentence = `Process ${subject.process} ${describeCall(subject, words)}, ${later} ${who}, and no release can have taken effect by then.`;
+      return { sentence, operations: [holder, subject], subject };
+    }
+    if (longest === undefined || hold.until > longest.until) longest = hold;
+  }
+  return undefined;
+}
+
+/** Returns the holds in the order in which their acquires returned. */
+function listHolds(history: readonly Operation[]): readonly Hold[] {
+  const happened = history.filter((one) => mayHaveHappened(one) && !wasRefused(one));
+  const releases = groupBy(
+    happened.filter(({ f }) => f === 'release'),
+    ownerOf,
+  );
+  const holds: Hold[] = [];
+  for (const [owner, acquires] of groupBy(
+    happened.filter((one) => one.f === 'acquire' && isOk(one)),
+    ownerOf,
+  )) {
+    const ends = (releases.get(owner) ?? []).toSorted(byCall);
+    let next = 0;
+    for (const acquire of acquires.toSorted(byCall)) {
+      // A release that returned before this acquire was called cannot end this hold or a later one.
+      while ((ends[next]?.returned ?? Infinity) < acquire.called) next++;
+      holds.push({ acquire, until: ends[next]?.called ?? Infinity });
+    }
+  }
+  return holds.toSorted((one, other) => one.acquire.returned - other.acquire.returned);
+}
+
+const ownerOf = ({ input }: Operation): ValueKey => valueKey(input);
+
+const byCall = (one: Operation, other: Operation): number => one.called - other.called;

@@ -1,0 +1,53 @@
+/**
+ * A direct violation is a pattern of a few operations that no legal history contains, so it can be found without a
+ * search. Each rule applies only if the whole history guarantees that its sentence is true and that its operations have
+ * no legal order.
+ */
+import type { Operation } from '../../history/operation.ts';
+
+export interface DirectViolation {
+  /** One English sentence. */
+  readonly sentence: string;
+  /** A few operations without a legal order. */
+  readonly operations: readonly Operation[];
+  /** The offending operation. */
+  readonly subject: Operation;
+  /** Whether the proof may depend on results that arrived after the subject returned. Default: false. */
+  readonly needsLaterResults?: boolean;
+  /** A later operation whose result made the subject impossible, if any. */
+  readonly since?: Operation;
+}
+
+/** Whether a rule may report the operation as the offending one. */
+export type Suspected = (operation: Operation) => boolean;
+
+export const isOk = ({ type }: Operation): boolean => type === 'ok';
+
+export const mayHaveHappened = ({ type }: Operation): boolean => type !== 'fail';
+
+/** Returns the operation that returned first. */
+export const firstReturned = (operations: readonly Operation[]): Operation | undefined =>
+  operations.reduce<Operation | undefined>(
+    (best, one) => (best === undefined || one.returned < best.returned ? one : best),
+    undefined,
+  );
+
+/** Whether `one` may have taken effect between the call of `since` and the return of `until`. */
+export const mayComeBetween = (one: Operation, since: Operation, until: Operation): boolean =>
+  one.called <= until.returned && one.returned >= since.called;
+
+/** Groups operations by the key that `of` returns, and omits those without a key. */
+export function groupBy<K>(
+  operations: readonly Operation[],
+  of: (operation: Operation) => K | undefined,
+): Map<K, Operation[]> {
+  const groups = new Map<K, Operation[]>();
+  for (const operation of operations) {
+    const name = of(operation);
+    if (name === undefined) continue;
+    const group = groups.get(name);
+    if (group === undefined) groups.set(name, [operation]);
+    else group.push(operation);
+  }
+  return groups;
+}

@@ -1,0 +1,273 @@
+/**
+ * Describes a violation on a register in one sentence. Each kind of explanation applies only if the whole history of
+ * the key guarantees that its sentence is true. Violations that match no kind get a generic sentence (see explain.ts).
+ * A flicker is the overlap of two forward zones in Gibbons & Korach, "Testing shared memories" (1997).
+ */
+import type { Operation, Value } from '../history/operation.ts';
+import { isList, sameValue, showKey, showValue, valueKey } from '../history/value.ts';
+import { attemptedValue, observedValue, producedValue, refusal } from '../data-types/register-values.ts';
+import type { ValueIndex } from './value-index.ts';
+import { capital } from '../text/format.ts';
+import { describeCall, describeGap, describeResult, describeNever, nameWithProcess } from './phrases.ts';
+
+export type ExplanationKind =
+  | 'thin-air'
+  | 'failed-write-seen'
+  | 'read-from-the-future'
+  | 'lost-update'
+  | 'lost-write'
+  | 'stale'
+  | 'flicker'
+  | 'wrongly-refused'
+  | 'seen-though-refused';
+
+export interface Explanation {
+  readonly kind: ExplanationKind;
+  readonly sentence: string;
+  /** An operation that the sentence mentions although it was called after the offending operation returned. */
+  readonly later?: Operation;
+}
+
+/** Returns the operations of a proof, plus the later operation that the explanation mentions, if any. */
+export const withLater = (
+  operations: readonly Operation[],
+  { later }: Partial<Explanation> = {},
+): readonly Operation[] => (later === undefined || operations.includes(later) ? operations : [...operations, later]);
+
+/** Above this number of operations, explanations that compare all pairs are skipped. */
+const maxPairwise = 100;
+
+/**
+ * Explains why `offending`, which returned after the other operations, is impossible. Returns undefined if no kind
+ * matches.
+ */
+export function explainRegister(
+  valueIndex: ValueIndex,
+  operations: readonly Operation[],
+  offending: Operation,
+): Explanation | undefined {
+  const all = [unfounded, lostUpdate, stale, seenThoughRefused, wronglyRefused, flicker];
+  for (const kind of operations.length > maxPairwise ? all.slice(0, 3) : all) {
+    const explanation = kind(valueIndex, operations, offending);
+    if (explanation !== undefined) return explanation;
+  }
+  return undefined;
+}
+
+/** Detects a read of a value that no operation can have written by then. */
+function unfounded(valueIndex: ValueIndex, _: readonly Operation[], subject: Operation): Explanation | undefined {
+  const seen = observedValue(subject);
+  if (seen === undefined || valueIndex.isInitial(seen)) return undefined;
+  const writers = valueIndex.writers(seen).filter((writer) => writer !== subject);
+  if (writers.some(({ called }) => called <= subject.returned)) return undefined;
+  // A cas from the value to itself is not a source of the value.
+  const isOrigin = (writer: Operation): boolean => !sameValue(observedValue(writer) ?? null, seen);
+  const first = writers.find(isOrigin) ?? writers[0];
+  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  const shown = showValue(seen);
+  if (first !== undefined) {
+    const early = describeGap(subject.completedAt, first.invokedAt, 'before');
+    return {
+      kind: 'read-from-the-future',
+      sentence: `${who}, ${early} ${nameWithProcess(first)} started.`,
+      ...(isOrigin(first) ? { later: first } : {}),
+    };
+  }
+  const attempts = valueIndex.failedAttempts(seen).filter((attempt) => attempt !== subject);
+  const failed = attempts.find(({ called }) => called <= subject.returned);
+  if (failed !== undefined) {
+    const fate = failed.type === 'fail' ? `${nameWithProcess(failed)} definitely failed` : describeRefusal(failed);
+    const sentence = `${who}, although ${fate} and nothing else ever wrote ${shown}.`;
+    return { kind: 'failed-write-seen', sentence };
+  }
+  const nothing = attemptsItself(subject, seen) ? 'nothing else' : 'nothing';
+  const sentence = `${who}, but ${nothing} ${describeNever('tried to write', seen, attempts)}.`;
+  return { kind: 'thin-air', sentence };
+}
+
+const describeRefusal = (cas: Operation): string =>
+  nameWithProcess(cas)
+    .replace(/ refused (cas|insert)/, ' $1')
+    .concat(' was refused');
+
+function attemptsItself(subject: Operation, value: Value): boolean {
+  const attempted = attemptedValue(subject);
+  return attempted !== undefined && sameValue(attempted, value);
+}
+
+/** Detects two successful cas operations from the same value, which the register held only once. */
+function lostUpdate(
+  valueIndex: ValueIndex,
+  operations: readonly Operation[],
+  subject: Operation,
+): Explanation | undefined {
+  const from = swappedValue(subject);
+  if (from === undefined || !valueIndex.isUnique(from)) return undefined;
+  const rival = operations.find((other) => {
+    const value = other === subject ? undefined : swappedValue(other);
+    return value !== undefined && sameValue(value, from);
+  });
+  if (rival === undefined) return undefined;
+  const named = subject.key === null ? '' : ` on key ${showKey(subject.key)}`;
+  const shown = showValue(from);
+  const once = valueIndex.isInitial(from) ? `was the initial value and was never written` : `was written only once`;
+  const [one, other] = [showWritten(rival), showWritten(subject)];
+  const who =
+    rival.process === subject.process
+      ? `Process ${rival.process} twice ran a successful cas from`
+      : `Process ${rival.process} and process ${subject.process} both ran a successful cas from`;
+  const sentence = `${who} ${shown}${named} (to ${one} and to ${other}), although ${shown} ${once}.`;
+  return { kind: 'lost-update', sentence };
+}
+
+function swappedValue(operation: Operation): Value | undefined {
+  if (operation.f !== 'cas' || operation.type !== 'ok' || refusal(operation) !== undefined) return undefined;
+  const [from, to] = [observedValue(operation), producedValue(operation)];
+  return from === undefined || to === undefined || sameValue(from, to) ? undefined : from;
+}
+
+const showWritten = (operation: Operation): string => showValue(producedValue(operation) ?? null);
+
+/**
+ * Detects a stale read: an earlier operation had already read or written a newer value, and nothing restored the old
+ * one.
+ */
+function stale(valueIndex: ValueIndex, operations: readonly Operation[], subject: Operation): Explanation | undefined {
+  const seen = observedValue(subject);
+  if (seen === undefined) return undefined;
+  const [witness] = operations
+    .filter(
+      (other) =>
+        other.type === 'ok' && other.returned < subject.called && provesNewer(valueIndex, other, seen, subject),
+    )
+    // Prefer the writer of the newer value, then the operation that returned first.
+    .toSorted((one, other) => rank(one) - rank(other) || one.returned - other.returned);
+  if (witness === undefined) return undefined;
+  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  if (!valueIndex.isInitial(seen) || valueIndex.writers(seen).length > 0) {
+    const later = describeGap(witness.completedAt, subject.invokedAt, 'after');
+    const newer = rank(witness) === 1 ? `, which is newer than ${showValue(seen)}` : '';
+    const sentence = `${who}, ${later} ${describeResult(witness, subject)}${newer}${whyNotRestored(valueIndex, seen, witness, subject)}.`;
+    return { kind: 'stale', sentence };
+  }
+  const earlier = describeGap(witness.completedAt, subject.invokedAt, 'earlier');
+  const shown = showValue(seen);
+  const nothing = valueIndex.failedAttempts(seen).some((attempt) => attempt !== subject)
+    ? `no operation that could restore ${shown} took effect`
+    : `no ${attemptsItself(subject, seen) ? 'other ' : ''}operation that could restore ${shown} was ever invoked`;
+  const sentence = `${who}, although ${describeResult(witness, subject)} ${earlier}, and ${nothing}.`;
+  return { kind: 'lost-write', sentence };
+}
+
+/** Returns a clause that says why the old value cannot have been restored, or '' if that is obvious. */
+function whyNotRestored(valueIndex: ValueIndex, seen: Value, witness: Operation, subject: Operation): string {
+  if (valueIndex.isUnique(seen)) return '';
+  const shown = showValue(seen);
+  if (valueIndex.isAtRest(seen, witness, subject))
+    return `, and no operation that could restore ${shown} was in progress after that`;
+  return valueIndex.isUniqueFor(seen, subject) ? `, and ${shown} had been written only once by then` : '';
+}
+
+function provesNewer(valueIndex: ValueIndex, witness: Operation, value: Value, subject: Operation): boolean {
+  if (valueIndex.replaces(witness, value, subject)) return true;
+  const seen = observedValue(witness);
+  return seen !== undefined && valueIndex.isNewer(seen, value, subject);
+}
+
+const rank = (operation: Operation): number => (producedValue(operation) === undefined ? 1 : 0);
+
+const knownValues = (operation: Operation): readonly Value[] =>
+  [producedValue(operation), observedValue(operation)].filter((value) => value !== undefined);
+
+function produces(operation: Operation, value: Value): boolean {
+  const produced = producedValue(operation);
+  return produced !== undefined && sameValue(produced, value);
+}
+
+/** Detects a cas that was refused although the register held the expected value throughout the call. */
+function wronglyRefused(
+  valueIndex: ValueIndex,
+  operations: readonly Operation[],
+  subject: Operation,
+): Explanation | undefined {
+  const refused = refusal(subject);
+  const [from] = subject.f === 'cas' && isList(subject.input) ? subject.input : [];
+  if (refused === undefined || from === undefined) return undefined;
+  const who = `Process ${subject.process} ${describeCall(subject)}`;
+  if (refused.current !== undefined && sameValue(refused.current, from)) {
+    return { kind: 'wrongly-refused', sentence: `${who}, which is the value that the cas expected.` };
+  }
+  const writer = operations.find(
+    (other) =>
+      other.type === 'ok' &&
+      other.returned < subject.called &&
+      produces(other, from) &&
+      valueIndex.lastsFrom(other, subject),
+  );
+  if (writer === undefined) return undefined;
+  const later = describeGap(writer.completedAt, subject.invokedAt, 'after');
+  const nothing = valueIndex.hasAttemptBetween(writer, subject)
+    ? 'no operation that could change the value took effect after that'
+    : 'no operation that could change the value was invoked after that';
+  const sentence = `${who}, ${later} ${describeResult(writer, subject)}, and ${nothing}.`;
+  return { kind: 'wrongly-refused', sentence };
+}
+
+/** Detects a refused cas whose new value was observed, although no other operation can have written it. */
+function seenThoughRefused(
+  valueIndex: ValueIndex,
+  operations: readonly Operation[],
+  subject: Operation,
+): Explanation | undefined {
+  const value = attemptedValue(subject);
+  if (refusal(subject) === undefined || value === undefined || valueIndex.isInitial(value)) return undefined;
+  const witness = operations.find((other) => {
+    const seen = other === subject || other.type !== 'ok' ? undefined : observedValue(other);
+    return seen !== undefined && sameValue(seen, value) && other.returned <= subject.returned;
+  });
+  if (witness === undefined) return undefined;
+  const others = [...valueIndex.writers(value), ...valueIndex.failedAttempts(value)].filter(
+    (other) => other !== subject,
+  );
+  if (others.some(({ called }) => called <= witness.returned)) return undefined;
+  const sentence = `Process ${subject.process} ${describeCall(subject)}, although ${describeResult(witness)} by then, and no other operation had tried to write ${showValue(value)}.`;
+  return { kind: 'seen-though-refused', sentence };
+}
+
+/** Detects two unique values, each of which was observed both before and after the other. */
+function flicker(
+  valueIndex: ValueIndex,
+  operations: readonly Operation[],
+  subject: Operation,
+): Explanation | undefined {
+  const certain = operations.filter(({ type }) => type === 'ok');
+  const about = (value: Value): Operation[] =>
+    certain.filter((operation) => knownValues(operation).some((known) => sameValue(known, value)));
+  const values = new Map(certain.flatMap(knownValues).map((value) => [valueKey(value), value]));
+  const unique = [...values.values()].filter((value) => valueIndex.isUnique(value));
+  for (const mine of knownValues(subject).filter((value) => valueIndex.isUnique(value))) {
+    for (const other of unique) {
+      if (sameValue(mine, other)) continue;
+      const forth = findOrderedPair(about(mine), about(other));
+      const back = about(other).find((operation) => operation.returned < subject.called);
+      if (forth === undefined || back === undefined) continue;
+      const [a, b] = [showValue(mine), showValue(other)];
+      const first = `${capital(nameWithProcess(forth.before))} finished before ${nameWithProcess(forth.after)} started`;
+      const second = `${nameWithProcess(back)} finished before ${nameWithProcess(subject)} started`;
+      const sentence = `${first}, and ${second}; so ${a} would have to be both older and newer than ${b}.`;
+      return { kind: 'flicker', sentence };
+    }
+  }
+  return undefined;
+}
+
+/** Finds an operation in `ones` that returned before an operation in `others` was called. */
+function findOrderedPair(
+  ones: readonly Operation[],
+  others: readonly Operation[],
+): { readonly before: Operation; readonly after: Operation } | undefined {
+  const before = ones.toSorted((x, y) => x.returned - y.returned)[0];
+  const after = others.toSorted((x, y) => y.called - x.called)[0];
+  if (before === undefined || after === undefined || before.returned >= after.called) return undefined;
+  return { before, after };
+}

@@ -1,0 +1,150 @@
+/**
+ * Checks the events of a file in the order in which they happened. It assumes line order, and rereads and sorts the
+ * file only if a line contradicts that. Indices are authoritative. Timestamps may come from different client clocks, so
+ * a violation in timestamp order counts only if line order shows it too, or if no order at all explains the operations.
+ */
+import { filePieces } from '../formats/history-file.ts';
+import { readHistory, type HistoryReading, type ReadOptions } from '../formats/read-history.ts';
+import { BrokenRule } from '../formats/well-formed.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import type { UnknownReason } from '../verdict.ts';
+import type { ReadingFacts } from './file-options.ts';
+import { orderFile, type OrderedFile, type Reading, type SortLimits, inLineOrder } from './ordered-file.ts';
+import type { ReadCounts } from './read-events.ts';
+
+/** The check to run on the ordered events, and how to combine its results. */
+export interface HistoryCheck<Result> {
+  /**
+   * Runs the check. `open` reads the events from the start, `milliseconds` is the time limit, and `initial` is every
+   * key's initial value if the format defines one.
+   */
+  readonly judge: (open: () => Reading, milliseconds?: number, initial?: Value) => Promise<Result>;
+  /** Returns the result for a file that could not be read completely. */
+  readonly unread: (reading: Reading, counts: ReadCounts, reason: UnknownReason) => Result;
+  readonly isViolated: (result: Result) => boolean;
+  /**
+   * Makes a violation `unknown` if `other` does not confirm it. If `holds` is `doubted`, valid results become `unknown`
+   * as well.
+   */
+  readonly confirmed: (result: Result, other: Result, doubt: Doubt) => Result;
+}
+
+export interface Doubt {
+  readonly detail: string;
+  readonly holds: 'believed' | 'doubted';
+}
+
+const factsOf = ({ hasRealTime, ignoredFields }: HistoryReading): ReadingFacts => ({
+  ...(hasRealTime ? {} : { realTime: false }),
+  ...(ignoredFields.length === 0 ? {} : { ignoredFields }),
+});
+
+export async function judgeInOrder<Result extends object>(
+  path: string,
+  options: ReadOptions,
+  limits: SortLimits,
+  check: HistoryCheck<Result>,
+): Promise<Result & ReadingFacts> {
+  const lines = (): HistoryReading => readHistory(filePieces(path), options);
+  let first = lines();
+  const unread = [first];
+  let broken: BrokenRule;
+  try {
+    const open = (): Reading => inLineOrder((first = unread.pop() ?? lines()));
+    return { ...(await check.judge(open, Infinity, first.initial)), ...factsOf(first) };
+  } catch (error) {
+    if (!(error instanceof BrokenRule) || first.order === undefined) throw error;
+    broken = error;
+  }
+  using file = await orderFile(path, options, limits);
+  const { counts, by, disorder } = file;
+  if (counts.stopped !== undefined) return check.unread(file.open(), counts, counts.stopped);
+  if (by === undefined) throw broken;
+  if (by === 'index') return { ...(await check.judge(file.open)), ...factsOf(first) };
+  // If the lines are in timestamp order, only tied events can have been out of order. If sorting does not fix that,
+  // report the original error.
+  const result = await judgeByTime(file, lines, check, disorder === undefined ? broken : undefined);
+  return disorder === undefined ? result : { ...result, disorder };
+}
+
+async function judgeByTime<Result>(
+  file: OrderedFile,
+  lines: () => Reading,
+  check: HistoryCheck<Result>,
+  firstError: BrokenRule | undefined,
+): Promise<Result> {
+  const byTime = await unlessBroken(() => check.judge(file.open));
+  if (byTime instanceof BrokenRule) {
+    if (firstError !== undefined) throw firstError;
+    return judgeByLines(file, lines, check, byTime);
+  }
+  if (!check.isViolated(byTime) || file.disorder === undefined) return byTime;
+  const byLines = file.isConcatenated ? undefined : await unlessBroken(() => check.judge(lines));
+  const other =
+    byLines === undefined || byLines instanceof BrokenRule ? await judgeUnordered(file.open, check) : byLines;
+  return check.confirmed(byTime, other, { detail: onlyByTime, holds: 'believed' });
+}
+
+/**
+ * Checks in line order. This is the fallback if a process's clock went backward during an operation, so that the
+ * timestamps define no order.
+ */
+async function judgeByLines<Result>(
+  { isConcatenated: isJoined }: OrderedFile,
+  lines: () => Reading,
+  check: HistoryCheck<Result>,
+  broken: BrokenRule,
+): Promise<Result> {
+  const byLines = await unlessBroken(() => check.judge(lines));
+  if (byLines instanceof BrokenRule) throw broken;
+  if (!isJoined && !check.isViolated(byLines)) return byLines;
+  const other = await judgeUnordered(lines, check);
+  return check.confirmed(byLines, other, { detail: onlyByLines, holds: isJoined ? 'doubted' : 'believed' });
+}
+
+const onlyByTime =
+  'violated in timestamp order but not in line order, and client clocks may differ; if all timestamps come from one clock, sort the lines by time or add an index';
+const onlyByLines =
+  'the timestamps of a process go backward, so the order of the events is unknown; add an index to each event';
+
+async function unlessBroken<Result>(judge: () => Promise<Result>): Promise<Result | BrokenRule> {
+  try {
+    return await judge();
+  } catch (error) {
+    if (error instanceof BrokenRule) return error;
+    throw error;
+  }
+}
+
+/** Time limit in milliseconds: without ordering constraints, a legal order may take long to find. */
+const unorderedTimeLimit = 5_000;
+
+const judgeUnordered = <Result>(open: () => Reading, check: HistoryCheck<Result>): Promise<Result> =>
+  check.judge(() => withoutOrder(open), unorderedTimeLimit);
+
+/** Makes all operations concurrent, each in its own process. */
+const withoutOrder = (open: () => Reading): Reading => {
+  const first = open();
+  const { format, independent, torn } = first;
+  return {
+    format,
+    independent,
+    torn,
+    *[Symbol.iterator](): Generator<HistoryEvent> {
+      let index = 0;
+      for (const event of first) {
+        if (event.type !== 'invoke' || event.process === 'nemesis') continue;
+        yield { ...event, index, time: index, process: index };
+        index++;
+      }
+      let invoked = 0;
+      const numbers = new Map<number, number>();
+      for (const event of open()) {
+        const { process, type } = event;
+        if (process === 'nemesis') continue;
+        if (type === 'invoke') numbers.set(process, invoked++);
+        else yield { ...event, index, time: index++, process: numbers.get(process) ?? 0 };
+      }
+    },
+  };
+};

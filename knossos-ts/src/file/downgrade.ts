@@ -1,0 +1,174 @@
+/**
+ * Downgrades verdicts to `unknown` if the file does not justify them: the order of its events is uncertain, or the
+ * history tests nothing.
+ */
+import { analysisOf } from '../check/summary.ts';
+import { maximal, type ConsistencyModel } from '../consistency/models.ts';
+import type { ModelsAnalysis, ModelVerdict, IsolationVerdict } from '../consistency/verdict.ts';
+import type { Value } from '../history/operation.ts';
+import { isList, valueKey, type ValueKey } from '../history/value.ts';
+import { withLevels } from '../transactions/isolation/isolation-analysis.ts';
+import {
+  isolationLevels,
+  levelAt,
+  levelOf,
+  rankOf,
+  usesRealTime,
+  type IsolationLevel,
+  type LevelVerdict,
+} from '../transactions/isolation/levels.ts';
+import type { Analysis, KeyVerdict, Verdict } from '../verdict.ts';
+import type { FileAnalysis } from './file-options.ts';
+import type { Doubt } from './check-in-order.ts';
+
+/**
+ * Combines the analyses of the same events in two different orders. A violation becomes `unknown` unless `other`
+ * confirms it. If `holds` is `doubted`, valid verdicts become `unknown` as well.
+ */
+export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, holds }: Doubt): Analysis {
+  const exact = new Map(other.keys.map(({ key, verdict }) => [valueKey(key), verdict.valid]));
+  const unordered = new Map(other.keys.map(({ key, verdict }) => [unorderedKey(key), verdict.valid]));
+  const isViolated = (key: Value): boolean => (exact.get(valueKey(key)) ?? unordered.get(unorderedKey(key))) === false;
+  const keys = analysis.keys.map((one): KeyVerdict => {
+    const { valid } = one.verdict;
+    const isCertain = valid === 'unknown' || (valid ? holds === 'believed' : isViolated(one.key));
+    return isCertain ? one : { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
+  });
+  return analysisOf(keys, analysis.tied, analysis.milliseconds);
+}
+
+/**
+ * Returns a key that ignores the order within a key group. Keys connected by transactions are listed in order of first
+ * use, which may differ between the analyses.
+ */
+const unorderedKey = (key: Value): ValueKey =>
+  valueKey(isList(key) ? key.map((one) => String(valueKey([one]))).toSorted() : key);
+
+/**
+ * Whether linearizability is broken although no weaker model is. Only such a violation depends on the order of events
+ * across processes.
+ */
+export const isBrokenDirectly = (verdict: ModelVerdict | undefined): boolean =>
+  verdict?.valid === false && verdict.impliedBy === undefined;
+
+/**
+ * Like `confirmAnalysis`, for consistency models. Only linearizability can change, because the other models depend only
+ * on the order within each process.
+ */
+export function confirmModels<Models extends ModelsAnalysis>(
+  models: Models,
+  other: ModelsAnalysis,
+  doubt: Doubt,
+): Models {
+  const { verdicts, linearizability, breaks } = models;
+  const verdict = verdicts.get('linearizable');
+  const isCertain =
+    verdict === undefined ||
+    verdict.valid === 'unknown' ||
+    (verdict.valid
+      ? doubt.holds === 'believed'
+      : !isBrokenDirectly(verdict) || other.verdicts.get('linearizable')?.valid === false);
+  if (isCertain) return models;
+  const left = new Map<ConsistencyModel, ModelVerdict>();
+  for (const [model, one] of verdicts)
+    left.set(model, one.valid === true && one.impliedBy !== undefined ? { valid: true } : one);
+  left.set('linearizable', { valid: 'unknown', reason: 'error', detail: doubt.detail });
+  return {
+    ...models,
+    verdicts: left,
+    holds: maximal([...left].flatMap(([model, { valid }]) => (valid === true ? [model] : []))),
+    breaks: breaks.filter((model) => model !== 'linearizable'),
+    linearizability:
+      linearizability && other.linearizability && confirmAnalysis(linearizability, other.linearizability, doubt),
+  };
+}
+
+const verdictIn = ({ levels, transactions }: ModelsAnalysis, level: IsolationLevel): LevelVerdict | undefined =>
+  levels?.get(level)?.valid ?? transactions?.isolation?.levels.get(level);
+
+/** Whether a level is ruled out, and the proof needs real time. */
+function needsTime(analysis: ModelsAnalysis, level: IsolationLevel): boolean {
+  if (!usesRealTime(level) || verdictIn(analysis, level) === true) return false;
+  const requested = analysis.levels?.get(level);
+  if (requested?.valid === false) return usesRealTime(requested.counterexample.level);
+  const withSessions = levelAt({ ...rankOf.get(level)!, form: 1 });
+  return verdictIn(analysis, level) === false && verdictIn(analysis, withSessions) !== false;
+}
+
+export const isRuledOutByTime = (analysis: ModelsAnalysis): boolean =>
+  isolationLevels.some((level) => needsTime(analysis, level));
+
+/** Keeps a real-time violation only if `other`, the analysis of a different event order, has it too. */
+export const confirmLevels = <A extends ModelsAnalysis>(analysis: A, other: ModelsAnalysis, doubt: Doubt): A =>
+  downgradeLevels(analysis, doubt.detail, (level, valid) =>
+    valid
+      ? doubt.holds === 'doubted' && usesRealTime(level)
+      : needsTime(analysis, level) && verdictIn(other, level) !== false,
+  );
+
+/** Replaces the doubted verdicts of isolation levels with `unknown`, and drops their anomalies. */
+export function downgradeLevels<A extends ModelsAnalysis>(
+  analysis: A,
+  detail: string,
+  isDoubted: (level: IsolationLevel, valid: boolean) => boolean,
+): A {
+  const stands = (level: IsolationLevel, valid: LevelVerdict): boolean =>
+    valid === 'unknown' || !isDoubted(level, valid);
+  const unknown: IsolationVerdict = { valid: 'unknown', reason: 'error', detail };
+  const { levels, transactions } = analysis;
+  const requested = [...(levels ?? [])].map(
+    ([level, one]) => [level, stands(level, one.valid) ? one : unknown] as const,
+  );
+  const doubted = levels === undefined ? analysis : { ...analysis, levels: new Map(requested) };
+  if (transactions?.isolation === undefined) return doubted;
+  const isolation = withLevels(
+    new Map(
+      [...transactions.isolation.levels].map(([level, valid]) => [level, stands(level, valid) ? valid : 'unknown']),
+    ),
+    transactions.isolation.anomalies.filter(({ level }) => stands(level, false)),
+  );
+  const ambiguous = { valid: 'unknown', reason: 'ambiguous', detail } as const;
+  const verdicts = new Map(
+    [...transactions.verdicts].map(([model, one]) => [model, stands(levelOf[model], one.valid) ? one : ambiguous]),
+  );
+  return { ...doubted, transactions: { ...transactions, verdicts, isolation } };
+}
+
+type Counts = Pick<FileAnalysis, 'operations' | 'succeeded' | 'hasObservation'>;
+
+/** Returns why the history tests nothing, or undefined if it could have shown a violation. */
+export function whyUntested({ operations, succeeded, hasObservation }: Counts): string | undefined {
+  if (succeeded === 0)
+    return `nothing was checked: ${operations === 0 ? 'the history has no operations' : 'no operation succeeded'}`;
+  if (hasObservation !== false) return undefined;
+  return 'nothing was checked: no read succeeded after the updates, so a lost update would not have been noticed';
+}
+
+/**
+ * Replaces `true` verdicts with `unknown` if no operation succeeded or none observed the object. Every order is legal
+ * then, which says nothing about the store.
+ */
+export function unlessUntested<A extends Analysis & Counts>(analysis: A): A {
+  const why = whyUntested(analysis);
+  return why === undefined || (analysis.succeeded !== 0 && analysis.verdict.valid !== true)
+    ? analysis
+    : markUntested(analysis, why);
+}
+
+function markUntested<A extends Analysis>(analysis: A, why: string): A {
+  const doubted = (verdict: Verdict): Verdict => (verdict.valid === true ? unknown(why) : verdict);
+  const verdict = doubted(analysis.verdict);
+  const keys = analysis.keys.map((key) => ({ ...key, verdict: doubted(key.verdict) }));
+  return { ...analysis, verdict, keys, summary: verdict.valid === 'unknown' ? why : analysis.summary };
+}
+
+export function markModelsUntested<A extends ModelsAnalysis>(analysis: A, why: string): A {
+  const verdicts = new Map([...analysis.verdicts].map(([model, verdict]) => [model, doubtedModel(verdict, why)]));
+  const { linearizability } = analysis;
+  return { ...analysis, verdicts, holds: [], linearizability: linearizability && markUntested(linearizability, why) };
+}
+
+const doubtedModel = (verdict: ModelVerdict, why: string): ModelVerdict =>
+  verdict.valid === true ? unknown(why) : verdict;
+
+const unknown = (detail: string) => ({ valid: 'unknown', reason: 'error', detail }) as const;

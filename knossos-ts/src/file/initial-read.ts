@@ -1,0 +1,84 @@
+/**
+ * Finds a read that suggests a different initial value than the check assumes. Such a read violates every model, and
+ * the usual cause is a missing `--init`. Events are examined as they are read, because the check of consistency models
+ * does not keep transactions.
+ */
+import { initialOf } from '../data-types/key-value.ts';
+import { seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
+import { FirstWrites } from '../explain/recording-mistakes.ts';
+import { saysNothing } from '../history/answers.ts';
+import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
+import { sameValue } from '../history/value.ts';
+import { operationOf } from '../intake/operation-of.ts';
+
+/** Number of events to examine. A different initial value shows up early. */
+const maxEvents = 10_000;
+
+export interface InitialRead {
+  readonly process: number;
+  readonly key: Value;
+  readonly value: Value;
+}
+
+export class InitialReadFinder {
+  readonly #assumed: Value;
+  readonly #invocations = new Map<number, HistoryEvent>();
+  readonly #writes = new FirstWrites();
+  #events = 0;
+  #found: { readonly operation: Operation; readonly seen: Touch } | undefined;
+  /** Whether some key was seen to start with the assumed value. */
+  #isRefuted = false;
+
+  constructor(assumed: Value = null) {
+    this.#assumed = assumed;
+  }
+
+  add(event: HistoryEvent): void {
+    const { process, type } = event;
+    if (process === 'nemesis' || this.#isRefuted) return;
+    try {
+      if (this.#events++ >= maxEvents) {
+        if (this.#found !== undefined && type === 'invoke' && event.f === 'txn') this.#addLate(event, this.#found.seen);
+      } else if (type === 'invoke') this.#invoke(process, event);
+      else if (type === 'ok') this.#complete(this.#invocations.get(process) as HistoryEvent, event);
+    } catch {
+      // Ignore the malformed event here; the check reports it.
+    }
+  }
+
+  summary(): { readonly initialRead?: InitialRead } {
+    if (this.#found === undefined || this.#isRefuted) return {};
+    const { operation, seen } = this.#found;
+    return this.#writes.isInitialRead(operation, seen) ? { initialRead: { process: operation.process, ...seen } } : {};
+  }
+
+  #invoke(process: number, event: HistoryEvent): void {
+    this.#invocations.set(process, event);
+    const operation = operationFrom(event);
+    for (const written of writtenBy(operation)) this.#writes.add(operation, written);
+  }
+
+  #complete(invocation: HistoryEvent, completion: HistoryEvent): void {
+    const operation = operationFrom(invocation, completion);
+    for (const seen of seenBy(operation)) {
+      if (!this.#writes.isInitialRead(operation, seen)) continue;
+      if (sameValue(seen.value, initialOf(this.#assumed)(seen.key))) this.#isRefuted = true;
+      else if (typeof seen.value !== 'object' && !saysNothing(seen.value)) this.#found ??= { operation, seen };
+    }
+    for (const written of writtenBy(operation)) this.#writes.add(operation, written);
+  }
+
+  /**
+   * Records a write after `maxEvents`. If a file lists one session after another, a write may appear long after the
+   * read that saw it.
+   */
+  #addLate(invocation: HistoryEvent, { key, value }: Touch): void {
+    const operation = operationFrom(invocation);
+    for (const written of writtenBy(operation))
+      if (sameValue(written.key, key) && sameValue(written.value, value)) this.#writes.add(operation, written);
+  }
+}
+
+/** Builds an operation that uses the event indices as positions. */
+const operationFrom = (invocation: HistoryEvent, completion?: HistoryEvent): Operation =>
+  operationOf(invocation, completion, { called: invocation.index, returned: completion?.index ?? Infinity });

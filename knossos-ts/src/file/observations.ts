@@ -1,0 +1,180 @@
+/**
+ * Measures how much a history tests. If no operation succeeded, every order is legal. If no process observed another's
+ * write, almost every order is. The search for such an observation stops at the first one, which usually comes early.
+ */
+import { partFunction } from '../data-types/cells.ts';
+import { elementsOf, seenBy, writtenBy } from '../data-types/touches.ts';
+import { ByProcess } from '../formats/by-process.ts';
+import { partsIn, tookEffect } from '../history/answers.ts';
+import type { HistoryEvent, Value } from '../history/operation.ts';
+import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts';
+import { operationOf } from '../intake/operation-of.ts';
+import { isInvariant, type FileModel } from '../invariants/catalogue.ts';
+import type { FileAnalysis } from './file-options.ts';
+
+/** Maximum number of written values to track. Beyond it, `observed` is undefined. */
+const maxWritten = 100_000;
+
+export type Observations = Pick<FileAnalysis, 'succeeded' | 'observed' | 'hasObservation' | 'ignoredResults'>;
+
+export class ObservationTracker {
+  readonly #model: FileModel | undefined;
+  readonly #results: ResultTracker;
+  #succeeded = 0;
+  #observed: boolean | undefined = false;
+  readonly #successful = new Set<number>();
+  readonly #open = new Map<number, HistoryEvent>();
+  /** The process that wrote each value, or `severalWriters`. */
+  readonly #writers = new Map<ValueKey, number>();
+
+  /** `model` is undefined when checking consistency models, which apply to registers and lists. */
+  constructor(model?: FileModel) {
+    this.#model = model;
+    this.#results = new ResultTracker(model);
+    // Invariants decide for themselves whether they were tested.
+    if (model !== undefined && isInvariant(model)) this.#observed = undefined;
+  }
+
+  add(event: HistoryEvent): void {
+    const { process, type } = event;
+    if (process === 'nemesis') return;
+    this.#results.add(process, event);
+    if (type === 'ok') {
+      this.#succeeded++;
+      if (this.#successful.size < 2) this.#successful.add(process);
+    }
+    if (this.#observed !== false) return;
+    try {
+      if (type === 'invoke') this.#invoke(process, event);
+      else this.#complete(process, event);
+    } catch {
+      // Ignore the malformed event here; the check reports it.
+      this.#settle(undefined);
+    }
+  }
+
+  summary(): Observations {
+    // For these types, every read reflects all earlier operations, so any two processes observe each other.
+    const observed =
+      this.#model !== undefined && cumulativeModels.has(this.#model) ? this.#successful.size > 1 : this.#observed;
+    return { succeeded: this.#succeeded, ...(observed === undefined ? {} : { observed }), ...this.#results.summary() };
+  }
+
+  #invoke(process: number, event: HistoryEvent): void {
+    this.#open.set(process, event);
+    for (const { key, value } of writtenBy(operationOf(event, undefined, noPositions))) {
+      const name = writeKey(key, value);
+      if (!this.#writers.has(name)) this.#writers.set(name, process);
+      else if (this.#writers.get(name) !== process) this.#writers.set(name, severalWriters);
+    }
+    if (this.#writers.size > maxWritten) this.#settle(undefined);
+  }
+
+  #complete(process: number, event: HistoryEvent): void {
+    const invocation = this.#open.get(process);
+    this.#open.delete(process);
+    if (invocation === undefined || event.type !== 'ok') return;
+    for (const { key, value } of seenBy(operationOf(invocation, event, noPositions)))
+      for (const element of elementsOf(value)) {
+        const writer = this.#writers.get(writeKey(key, element));
+        if (writer !== undefined && writer !== process) return this.#settle(true);
+      }
+  }
+
+  #settle(observed: boolean | undefined): void {
+    this.#observed = observed;
+    this.#open.clear();
+    this.#writers.clear();
+  }
+}
+
+const cumulativeModels: ReadonlySet<FileModel> = new Set(['counter', 'mutex', 'owned-lock', 'append-string']);
+
+const severalWriters = -1;
+
+/** Placeholder positions, which are irrelevant here. */
+const noPositions = { called: 0, returned: 0 };
+
+const writeKey = (key: Value, value: Value): ValueKey => valueKey([key, value]);
+
+// These predicates run for every event, and comparing names is faster than a set lookup.
+
+/** Whether the function's result says at most whether it took effect. */
+const isBlind = (f: string): boolean =>
+  f === 'write' || f === 'put' || f === 'delete' || f === 'append' || f === 'enqueue' || f === 'release';
+/** Whether the function may return state: a count, or whether the set changed. */
+const isReporting = (f: string): boolean => f === 'add' || f === 'remove';
+/** Whether the function grows a collection. Reads before the first such call cannot reveal a loss. */
+const isGrowing = (f: string): boolean => f === 'add' || f === 'append' || f === 'enqueue';
+
+/**
+ * Determines whether any result in a history could have been wrong, and which results the check ignores. A plain write is
+ * legal in every state, so a history of writes passes whatever the store did.
+ */
+export class ResultTracker {
+  readonly #model: FileModel | undefined;
+  readonly #invocations = new ByProcess<HistoryEvent>();
+  #hasObservation = false;
+  #hasGrown = false;
+  #ignored: FileAnalysis['ignoredResults'];
+
+  /** `model` is undefined when checking consistency models. */
+  constructor(model: FileModel | undefined) {
+    this.#model = model;
+  }
+
+  add(process: number, event: HistoryEvent): void {
+    const { type, f, value } = event;
+    if (type === 'invoke') {
+      if (isBlind(f) || isReporting(f)) this.#invocations.set(process, event);
+      if (!this.#hasGrown && (isGrowing(f) || (f === 'txn' && somePart(value, isAppend))))
+        [this.#hasGrown, this.#hasObservation] = [true, false];
+    } else if (type !== 'ok') return;
+    else if (f === 'txn') {
+      this.#hasObservation ||= somePart(value, isRead);
+      // Without real time, a read may be listed before the append that it saw.
+      this.#hasGrown ||= somePart(value, hasValue);
+    } else if (!isBlind(f) && !isReporting(f)) this.#hasObservation = true;
+    else if (value !== null) this.#addResult(this.#invocations.get(process) as HistoryEvent, value);
+    else this.#hasObservation ||= f === 'release';
+  }
+
+  summary(): Pick<FileAnalysis, 'hasObservation' | 'ignoredResults'> {
+    const ignoredResults = this.#ignored;
+    return { hasObservation: this.#hasObservation, ...(ignoredResults === undefined ? {} : { ignoredResults }) };
+  }
+
+  #addResult({ index, f, value: input }: HistoryEvent, result: Value): void {
+    const isEcho = sameValue(result, input);
+    const isCount =
+      this.#model === 'counter' && typeof result !== 'object' && tookEffect(result, 'added') === undefined;
+    const isPresence = this.#model === 'set' && typeof result === 'boolean';
+    const isRefusal = tookEffect(result, f === 'write' ? 'written' : 'deleted') === false && hasCurrent(result);
+    if (isCount || isPresence || isRefusal || f === 'release') this.#hasObservation = true;
+    if (isCount || isEcho || isRefusal || acknowledgements.some((name) => tookEffect(result, name) !== undefined))
+      return;
+    // The linearizable set and counter reject unrecognized results themselves.
+    if (isReporting(f) && !isList(result) && !(this.#model !== undefined && isInvariant(this.#model))) return;
+    const { count = 0, first = { operation: index, f, result } } = this.#ignored ?? {};
+    this.#ignored = { count: count + 1, first };
+  }
+}
+
+const acknowledgements = ['written', 'deleted', 'released'];
+
+const hasCurrent = (result: Value): boolean => typeof result === 'object' && result !== null && 'current' in result;
+
+const somePart = (transaction: Value, fits: (part: Value) => boolean): boolean =>
+  partsIn(transaction)?.some(fits) === true;
+
+const functionOf = (part: Value): string | undefined => (isList(part) ? partFunction(part[0] ?? null) : undefined);
+
+const isAppend = (part: Value): boolean => functionOf(part) === 'append';
+
+/** Whether a part of a transaction observes state. */
+const isRead = (part: Value): boolean => functionOf(part) !== 'w' && !isAppend(part);
+
+function hasValue(part: Value): boolean {
+  const value = isList(part) ? (part[2] ?? null) : null;
+  return isList(value) ? value.length > 0 : value !== null;
+}
