@@ -36,7 +36,7 @@ async function figureOf(
   try {
     await using cluster = await deploy(plan.nodes);
     using journal = new Journal(
-      fileSink(join(folder, 'history.jsonl'), { path: folder, otherwise: 'set TMPDIR to another folder' }),
+      fileSink(join(folder, 'history.jsonl'), { path: folder, alternative: 'set TMPDIR to another folder' }),
     );
     return await measured(name, 'operations', async () => {
       await drive({ test, cluster, journal, signal: new AbortController().signal });

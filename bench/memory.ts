@@ -9,7 +9,7 @@ import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { writeWhole } from '../src/harness/results/whole-file.ts';
+import { writeAtomically } from '../src/harness/results/whole-file.ts';
 import { LongHistory } from './long-history.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
@@ -42,7 +42,7 @@ try {
   const run = harness('test', '--env', 'sim', '--system', 'quorum', '--node-count', nodes, ...load, '--store', store);
   const folder = realpathSync(join(store, 'latest'));
   if (what === 'run') print(`run of ${operations} operations: ${run}`);
-  else writeWhole(join(folder, 'history.jsonl'), new LongHistory().lines(operations));
+  else writeAtomically(join(folder, 'history.jsonl'), new LongHistory().lines(operations));
   print(`analysis of ${operations} operations: ${harness('analyze', folder)}`);
 } finally {
   rmSync(store, { recursive: true, force: true });

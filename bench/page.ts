@@ -26,7 +26,7 @@ async function longRun(): Promise<FinishedRun> {
   const request = { system: 'raft', nemesis: 'partition,kill', seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
-  return run({ test, environment, store: null, version: '', program: '', limits: ordinaryLimits, signal });
+  return run({ test, environment, resultsFolder: null, version: '', program: '', limits: ordinaryLimits, signal });
 }
 
 interface Opening {

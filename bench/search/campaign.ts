@@ -6,7 +6,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Search, drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
 import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
-import { breakingNames } from '../../src/harness/plan/plan.ts';
+import { faultNemesisNames } from '../../src/harness/plan/plan.ts';
 import { run } from '../../src/harness/run.ts';
 import { isFailing, seedResult } from '../../src/harness/seed-result.ts';
 import { switchAssertions } from '../../src/protocol/assertion.ts';
@@ -48,8 +48,8 @@ async function campaign({ system, set, search, assertions, first, cpuSeconds }: 
   let inconclusive = 0;
   for (let seed = first; ; seed++) {
     const test = expand(drawSwarm(base, widest, seed, search), choice, catalogue);
-    const finished = await run({ test, environment, store: null, version: '', program: '', limits, signal });
-    const result = seedResult(finished, breakingNames(test));
+    const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+    const result = seedResult(finished, faultNemesisNames(test));
     const seeds = seed - first + 1;
     if (result.kind === 'inconclusive' || result.kind === 'unknown') inconclusive++;
     if (isFailing(result)) {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { ordinaryLimits } from '../harness/judge/model-reports.ts';
-import { usageOf } from '../harness/results/history-errors.ts';
+import { toUsageError } from '../harness/results/history-errors.ts';
 import { readRecording } from '../harness/results/recorded.ts';
 import { finish } from '../harness/run.ts';
 import type { RunFolder } from '../harness/results/store.ts';
@@ -11,7 +11,7 @@ import type { RunReport } from '../report/run-report.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configuredAgain } from './configuration.ts';
 import { historyFileFlags } from './bare-flags.ts';
-import { sourceOfRun } from '../harness/results/stored-plan.ts';
+import { readRunSource } from '../harness/results/stored-plan.ts';
 import { type Texts, textOf } from './flags.ts';
 import { correctRow } from './judged-again.ts';
 import { programName } from './program.ts';
@@ -24,7 +24,7 @@ export async function analyzeRun(path: string, flags: Texts, terminal: Terminal)
     throw new UsageError(
       `--${unused} works with a bare history file only. Leave it out: ${path} is a run, whose plan says how to check it.`,
     );
-  const { catalogue, reports, source } = await configuredAgain(sourceOfRun(path), own, textOf(flags, 'config'));
+  const { catalogue, reports, source } = await configuredAgain(readRunSource(path), own, textOf(flags, 'config'));
   const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
@@ -33,7 +33,7 @@ export async function analyzeRun(path: string, flags: Texts, terminal: Terminal)
     correctList(folder, finished.report, terminal.note);
     return finished.report.outcome.exitCode;
   } catch (error) {
-    throw usageOf(join(path, 'history.jsonl'), error);
+    throw toUsageError(join(path, 'history.jsonl'), error);
   }
 }
 

@@ -2,7 +2,7 @@
 import { identityOf } from '../../reports/rows/summary.ts';
 import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
-import { breakingNames } from '../harness/plan/plan.ts';
+import { faultNemesisNames } from '../harness/plan/plan.ts';
 import type { FinishedRun } from '../harness/run.ts';
 import { type SeedResult, seedResult } from '../harness/seed-result.ts';
 import type { SeedTotals } from '../harness/seed-totals.ts';
@@ -38,7 +38,7 @@ export async function runBatch(
   const campaign: Campaign<BatchReport> = {
     seeds: { first: request.seed, count },
     requestFor: (seed) => ({ ...request, seed }),
-    judge: (totals) => batchReport(totals, count, breakingNames(testOf(command, request.seed))),
+    judge: (totals) => batchReport(totals, count, faultNemesisNames(testOf(command, request.seed))),
     selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first],
     ...callbacks,
   };

@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
-import { inStore, machineError } from '../core/machine-error.ts';
+import { inResultsFolder, machineError } from '../core/machine-error.ts';
 import {
   resume,
   type FoundScoreboard,
@@ -36,7 +36,7 @@ import {
   describeProblem,
   scoreTable,
 } from '../explore/track-record.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import { builtCode } from './code-hash.ts';
 import { simulated } from './environments.ts';
 import { type Texts, countOf, defaultStore, numberOf, secondsOf, textOf } from './flags.ts';
@@ -97,7 +97,7 @@ export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<num
       writeScoreboard(path, { schema: 2, settings, entries: now });
     } catch (error) {
       // A full disk must not abort hours of work. The table is still printed at the end.
-      const { message } = machineError(error, inStore(store)) ?? { message: messageOf(error) };
+      const { message } = machineError(error, inResultsFolder(store)) ?? { message: messageOf(error) };
       terminal.note(`The scoreboard could not be saved: ${message}`);
     }
   };
@@ -171,7 +171,7 @@ function publish({ planted, wanted, campaigns, entries, settings, output }: Publ
     const sections = requested.map((name) =>
       section(name, known(planted.filter(({ system }) => system === name)), command),
     );
-    writeWhole(output, recordPage('', sections, systems));
+    writeAtomically(output, recordPage('', sections, systems));
     return note(`Wrote ${output}`);
   }
   if (!existsSync(trackRecordPath)) return;
@@ -184,7 +184,7 @@ function publish({ planted, wanted, campaigns, entries, settings, output }: Publ
   });
   const rest = requested.filter((name) => complete.every(({ system }) => system !== name));
   if (complete.length > 0) {
-    writeWhole(trackRecordPath, recordPage(readFileSync(trackRecordPath, 'utf8'), complete, systems));
+    writeAtomically(trackRecordPath, recordPage(readFileSync(trackRecordPath, 'utf8'), complete, systems));
     note(`Wrote ${trackRecordPath}, ${complete.map(({ system }) => system).join(', ')}`);
   }
   const { campaigns: minCampaigns, twinRuns, campaignSeconds } = defaultEffort;

@@ -3,7 +3,7 @@ import { fakeSeedResult } from '../harness/testing/seed-results.ts';
 import { saveRuns } from './campaign.ts';
 
 const [four, seven] = [fakeSeedResult(4), fakeSeedResult(7)];
-const complete = { unkept: null };
+const complete = { saveError: null };
 
 it('saves every selected run, in order', async () => {
   expect(await saveRuns([four, seven], async () => complete)).toEqual([
@@ -13,7 +13,7 @@ it('saves every selected run, in order', async () => {
 });
 
 it('records why a run folder is incomplete', async () => {
-  const run = { unkept: 'No space left on store.' };
+  const run = { saveError: 'No space left on store.' };
   expect(await saveRuns([four], async () => run)).toEqual([{ result: four, run, error: 'No space left on store.' }]);
 });
 

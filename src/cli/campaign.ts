@@ -6,7 +6,7 @@ import { UsageError, messageOf } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { BatchReport } from '../harness/batch.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { breakingNames } from '../harness/plan/plan.ts';
+import { faultNemesisNames } from '../harness/plan/plan.ts';
 import { writeReports } from '../harness/reporting.ts';
 import type { FinishedRun } from '../harness/run.ts';
 import { type Seeds, runSeeds } from '../harness/run-seeds.ts';
@@ -109,7 +109,7 @@ async function runSimulated(
 }
 
 /** Reruns each seed in turn. An error is recorded with its seed and does not stop the others. */
-export async function saveRuns<Run extends Pick<FinishedRun, 'unkept'>>(
+export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
   results: readonly SeedResult[],
   runSeed: (seed: number) => Promise<Run>,
 ): Promise<readonly SavedRun<Run>[]> {
@@ -117,7 +117,7 @@ export async function saveRuns<Run extends Pick<FinishedRun, 'unkept'>>(
   for (const result of results) {
     try {
       const run = await runSeed(result.seed);
-      saved.push({ result, run, error: run.unkept });
+      saved.push({ result, run, error: run.saveError });
     } catch (error) {
       saved.push({ result, run: null, error: messageOf(error) });
     }
@@ -172,8 +172,8 @@ async function runOnRealNodes(
       throw error;
     });
     if (run.folder !== null) folders.push(run.folder.name);
-    firstError ??= run.unkept;
-    const result = seedResult(run, breakingNames(test));
+    firstError ??= run.saveError;
+    const result = seedResult(run, faultNemesisNames(test));
     if (selected === null || isFailing(result)) selected = { result, run };
     await writeReports(
       run,

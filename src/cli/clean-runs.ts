@@ -5,7 +5,7 @@ import { buildListing } from '../../reports/site/listing.ts';
 import { latestPerPlan } from '../../reports/site/status.ts';
 import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { oldRuns, removeRun, sizeOf } from '../harness/results/old-runs.ts';
+import { findOldRuns, removeRun, runSize } from '../harness/results/old-runs.ts';
 import { type Texts, defaultStore, secondsOf, textOf } from './flags.ts';
 import { knownRecords } from './known-records.ts';
 import { runningTests } from './running-tests.ts';
@@ -29,8 +29,8 @@ export async function cleanRuns(flags: Texts, { print, note }: Terminal): Promis
   const store = textOf(flags, 'store') ?? defaultStore;
   const isDry = flags['dry-run'] === true;
   const running = Math.min(...runningTests(store).map(({ startedAt }) => Date.parse(startedAt)));
-  const found = oldRuns({
-    store,
+  const found = findOldRuns({
+    resultsFolder: store,
     before: Date.now() - ageIn(flags) * 1000,
     includeNewest: flags['include-newest'] === true,
     shown: shownRuns(store),
@@ -42,7 +42,7 @@ export async function cleanRuns(flags: Texts, { print, note }: Terminal): Promis
   const failures: string[] = [];
   for (const run of found) {
     try {
-      const bytes = sizeOf(store, run);
+      const bytes = runSize(store, run);
       if (!isDry) removeRun(store, run);
       deleted.push({ run: run.name, bytes });
     } catch (error) {

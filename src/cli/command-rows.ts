@@ -1,7 +1,7 @@
 /** The rows of a command: shows each when it is there, and keeps all of them in the store. */
 import { messageOf } from '../core/errors.ts';
-import { inStore, machineError } from '../core/machine-error.ts';
-import { addToHistory } from '../harness/results/history.ts';
+import { inResultsFolder, machineError } from '../core/machine-error.ts';
+import { addPastResult } from '../harness/results/history.ts';
 import { newRecordId, writeRecord } from '../harness/results/records.ts';
 import { changesOf } from '../report/changes.ts';
 import type { RowReporter } from '../report/row-reporter.ts';
@@ -97,7 +97,7 @@ export class CommandRows {
       { name: 'record of this command', write: (record) => writeRecord(store, record) },
       ...(history === undefined
         ? []
-        : [{ name: 'history', write: (record: CommandRecord) => addToHistory(history, record) }]),
+        : [{ name: 'history', write: (record: CommandRecord) => addPastResult(history, record) }]),
       { name: 'list of the store', write: () => this.#list() },
       ...files,
     ];
@@ -113,7 +113,7 @@ export class CommandRows {
           await file.write(record);
         } catch (error) {
           failed.add(file);
-          this.lose(file.name, machineError(error, inStore(store))?.message ?? messageOf(error));
+          this.lose(file.name, machineError(error, inResultsFolder(store))?.message ?? messageOf(error));
         }
       }
     }

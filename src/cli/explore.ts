@@ -7,9 +7,9 @@ import { type ShardResult, writeShardResult } from '../explore/shard-result.ts';
 import { representativeSeed } from '../harness/batch.ts';
 import { repeatCommand } from '../harness/plan/command.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { breakingNames } from '../harness/plan/plan.ts';
+import { faultNemesisNames } from '../harness/plan/plan.ts';
 import { randomPrimaryRemarks } from '../harness/plan/primary-targets.ts';
-import { shardName, shareOf } from '../harness/plan/shard.ts';
+import { formatShard, seedRange } from '../harness/plan/shard.ts';
 import type { Seeds } from '../harness/run-seeds.ts';
 import type { RunSummary, Shard } from '../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from './campaign.ts';
@@ -49,12 +49,12 @@ export async function exploreCommand(given: Texts, terminal: Terminal): Promise<
   if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
     throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
   const shard = parseShardFlag(flags);
-  const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : shareOf(shard, wanted);
+  const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
   const first = request.seed + skipped;
   const draw = createSwarm(request, chosen, parseSearch(flags));
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(
-    `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${shardName(shard)})`}.`,
+    `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
   );
   if (catalogue.systems[request.system]?.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
@@ -123,7 +123,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     rows.print([formatDetails({ ...details, ...commands }), ...summary].join('\n'));
   }
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  const unused = breakingNames(testOf(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
+  const unused = faultNemesisNames(testOf(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
   if (unused.length > 0 && report.outcome.exitCode === 0)
     terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
   rows.add(summarize(command, options, result, fullCommand));
@@ -160,7 +160,7 @@ function summarize(
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
   const missing = count - totals.count;
-  const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: shardName(shard) };
+  const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: formatShard(shard) };
   const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
   const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? null);
   const row = campaignRow({ ...result, identity, kept, left });

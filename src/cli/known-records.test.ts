@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { valid, violated } from '../../reports/testing/runs.ts';
-import { addToHistory } from '../harness/results/history.ts';
+import { addPastResult } from '../harness/results/history.ts';
 import { writeRecord } from '../harness/results/records.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { recordOf } from '../report/testing/rows.ts';
@@ -65,7 +65,7 @@ test('what is no report, or not a whole one, is left alone', () => {
 test('the history counts, and a record that is in both only once', () => {
   const history = join(store, 'history');
   const [carried, both] = [recordOf(1, [{}]), recordOf(2, [{}])];
-  for (const record of [carried, both]) addToHistory(history, record);
+  for (const record of [carried, both]) addPastResult(history, record);
   writeFileSync(join(history, '20270101T030000.000Z-0000.json'), '{"schema":1,"rows":[{}]}');
   writeRecord(store, both);
   expect(knownRecords({ store, history })).toEqual([carried, both]);

@@ -6,8 +6,8 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { summaryOf } from '../../reports/rows/summary.ts';
-import { recordIn } from '../harness/results/record-schema.ts';
-import { readRecords, recordsIn, writeRecord } from '../harness/results/records.ts';
+import { parseRecord } from '../harness/results/record-schema.ts';
+import { readRecords, readRecordsIn, writeRecord } from '../harness/results/records.ts';
 import { type StoredRun, runFolders } from '../harness/results/run-folders.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
@@ -24,7 +24,7 @@ export const newestRecords = 1_000;
 /** By time. `newest`: reads at most so many records of each folder, since old stores have thousands. */
 export function knownRecords({ store, history }: KnownIn, newest: number = Infinity): readonly CommandRecord[] {
   const kept = readRecords(store, newest);
-  const carried = history === undefined ? [] : recordsIn(history, newest);
+  const carried = history === undefined ? [] : readRecordsIn(history, newest);
   const all = new Map([...carried, ...kept].map((record) => [record.id, record]));
   const [made, written] = [[...all.values()].filter(isMade), [...all.values()].filter((record) => !isMade(record))];
   // A command may have written its record after its runs were found without one.
@@ -74,7 +74,7 @@ function recordOfRun(store: string, { name, startedAt }: StoredRun): CommandReco
       rows: [row],
       skipped: [],
     } as const;
-    const checked = recordIn(JSON.stringify(record));
+    const checked = parseRecord(JSON.stringify(record));
     if (checked !== null) keep(store, checked);
     return checked;
   } catch {

@@ -6,7 +6,7 @@ import { unknownName } from '../core/suggest.ts';
 import { claimsTable } from '../explore/claims-table.ts';
 import { consistencyPage } from '../explore/consistency-page.ts';
 import { type Measurement, listOptionSets, measure } from '../explore/measure.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
 import { type Texts, countOf, textOf } from './flags.ts';
@@ -63,7 +63,7 @@ function publish(all: readonly Measurement[], { seed, output, isJson }: Publicat
   const page = consistencyPage(all, seed, `${programName()} list --claims --measured --seed ${seed}`);
   const path = output ?? (existsSync(projectPage) ? projectPage : null);
   if (path === null) return print(page.trimEnd());
-  writeWhole(path, page);
+  writeAtomically(path, page);
   print(`Wrote ${path}`);
 }
 

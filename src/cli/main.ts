@@ -4,7 +4,7 @@
  */
 import { tmpdir } from 'node:os';
 import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
-import { MachineError, type Place, isExhausted, machineError } from '../core/machine-error.ts';
+import { MachineError, type ErrorLocation, isExhausted, machineError } from '../core/machine-error.ts';
 import { handOver } from '../runtimes/real/isolation.ts';
 import { inSources } from '../runtimes/source-positions.ts';
 import { terminalWidth } from './columns.ts';
@@ -76,9 +76,9 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
 }
 
 /** The file that an unexplained error names, or the disks that every command writes to. */
-const placeOf = (error: unknown): Place => ({
+const placeOf = (error: unknown): ErrorLocation => ({
   path: error instanceof Error && 'path' in error ? String(error.path) : `the disk of the store or of ${tmpdir()}`,
-  otherwise: 'choose other folders with --store and TMPDIR',
+  alternative: 'choose other folders with --store and TMPDIR',
 });
 
 /** The error if only the user can fix it; null for a failure of the harness itself. */

@@ -6,7 +6,7 @@ import type { PullPolicy } from '../environments/docker/images/pull-policy.ts';
 import { representativeSeed } from '../harness/batch.ts';
 import { quote, repeatCommand } from '../harness/plan/command.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { takes } from '../harness/plan/shard.ts';
+import { belongsToShard } from '../harness/plan/shard.ts';
 import { removeRun } from '../harness/results/old-runs.ts';
 import type { Cell } from '../matrix/cells.ts';
 import { limitJobs } from '../matrix/jobs.ts';
@@ -62,7 +62,7 @@ export function ownCells(cells: readonly Cell[], shard: Shard | null): readonly 
     );
   const impossible = indexed.filter(({ kind }) => kind === 'impossible');
   return [possible, impossible]
-    .flatMap((some) => some.filter((_, position) => takes(shard, position)))
+    .flatMap((some) => some.filter((_, position) => belongsToShard(shard, position)))
     .map(({ index }) => index)
     .toSorted((one, other) => one - other);
 }

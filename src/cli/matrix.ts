@@ -8,7 +8,7 @@ import { pullPolicyOf } from '../environments/docker/images/pull-policy.ts';
 import { currentFlagName } from '../harness/plan/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { expand } from '../harness/plan/expand.ts';
-import { shardName } from '../harness/plan/shard.ts';
+import { formatShard } from '../harness/plan/shard.ts';
 import { readRecords } from '../harness/results/records.ts';
 import { buildCells, type Axes } from '../matrix/cells.ts';
 import { Progress, type MatrixRecord, requireSameCells, findInterrupted } from '../matrix/progress.ts';
@@ -80,7 +80,7 @@ async function loadSettings(given: Texts): Promise<MatrixSettings> {
   const store = textOf(start.flags, 'store') ?? defaultStore;
   const earlier = findInterrupted(readRecords(store), selectWorkFlags(given), store);
   const { shard } = earlier;
-  const before = { ...earlier.matrix.asked, shard: shard && shardName(shard) };
+  const before = { ...earlier.matrix.asked, shard: shard && formatShard(shard) };
   if (given['shard'] !== undefined && given['shard'] !== before.shard)
     throw new UsageError(
       `The interrupted matrix ran ${before.shard === undefined ? 'all shards' : `shard ${before.shard}`}. Remove --shard.`,

@@ -6,11 +6,11 @@ import { existsSync, realpathSync } from 'node:fs';
 import { sep } from 'node:path';
 import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
-import { machineError, inStore } from '../core/machine-error.ts';
+import { machineError, inResultsFolder } from '../core/machine-error.ts';
 import { judgeExploration } from '../explore/exploration.ts';
 import { readShardResult, countRemainingSeeds, type ShardResult, mergeShardResults } from '../explore/shard-result.ts';
-import { shardName } from '../harness/plan/shard.ts';
-import { type Moved, copyStore, withFolders } from '../harness/results/join.ts';
+import { formatShard } from '../harness/plan/shard.ts';
+import { type Moved, copyResults, withMovedFolders } from '../harness/results/join.ts';
 import { readRecords, recordsFolder, removeRecords } from '../harness/results/records.ts';
 import { linkRuns } from '../harness/results/store.ts';
 import { type MatrixPlan, Progress } from '../matrix/progress.ts';
@@ -87,11 +87,11 @@ function requireSeparateTarget(stores: readonly string[], target: string): void 
 
 function copyAll(stores: readonly string[], target: string): ReadonlyMap<string, Moved> {
   try {
-    const moved = new Map(stores.map((store) => [store, copyStore(store, target)]));
+    const moved = new Map(stores.map((store) => [store, copyResults(store, target)]));
     linkRuns(target);
     return moved;
   } catch (error) {
-    throw machineError(error, inStore(target)) ?? error;
+    throw machineError(error, inResultsFolder(target)) ?? error;
   }
 }
 
@@ -118,7 +118,7 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
   const part = readShardResult(store, id);
   if (part === null)
     throw new UsageError(
-      `${store} is missing parts/${id}.json, the result of shard ${shardName(shard)}. Copy the whole results folder, or ` +
+      `${store} is missing parts/${id}.json, the result of shard ${formatShard(shard)}. Copy the whole results folder, or ` +
         'rerun the shard.',
     );
   const left = countRemainingSeeds(part, shard);
@@ -147,7 +147,7 @@ async function judgeShards(
   };
   const relocated = shards.map(({ store, record }) => ({
     store,
-    record: { ...record, rows: record.rows.map((row) => withFolders(row, moved.get(store) ?? new Map())) },
+    record: { ...record, rows: record.rows.map((row) => withMovedFolders(row, moved.get(store) ?? new Map())) },
   }));
   const rows = commandRows(command, flags, terminal);
   const json = flags['json'] === true;
@@ -246,7 +246,11 @@ function remainingShards(group: ShardGroup, { asked, wanted }: ShardResult, done
   const why = [...(missing.length === 0 ? [] : [describeMissing(group)]), ...unfinished.map(describeUnfinished)].join(
     ' ',
   );
-  return { count: wanted - done, why, repeat: formatCommand('explore', asked, { shard: shardName({ index, count }) }) };
+  return {
+    count: wanted - done,
+    why,
+    repeat: formatCommand('explore', asked, { shard: formatShard({ index, count }) }),
+  };
 }
 
 function* readResults(shards: RelocatedShards): Generator<ShardResult> {

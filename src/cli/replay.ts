@@ -38,7 +38,7 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
     const finished = await run({
       test: resolveToRun(located, { ...environment, reason: plan.environmentReason }, catalogue),
       environment,
-      store,
+      resultsFolder: store,
       version: harnessVersion(),
       program: programName(),
       namedStore: namedStoreOf({ store }),

@@ -5,7 +5,7 @@ import { rowReporters } from '../../reports/rows/index.ts';
 import { UsageError } from '../core/errors.ts';
 import { machineError } from '../core/machine-error.ts';
 import { unknownName } from '../core/suggest.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import type { RowReporterKind } from '../report/row-reporter.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
 import { CommandRows, type ResultFile } from './command-rows.ts';
@@ -99,12 +99,12 @@ function fileOf(
   const path = file ?? join(store, usual);
   // If this command ends early, nobody should take the file of an earlier one for its result.
   rmSync(path, { force: true });
-  const place = { path, otherwise: `choose another file with --reporter ${name}=FILE` };
+  const place = { path, alternative: `choose another file with --reporter ${name}=FILE` };
   return {
     name: `${name} file`,
     write(record) {
       try {
-        writeWhole(path, content(record, store));
+        writeAtomically(path, content(record, store));
       } catch (error) {
         throw machineError(error, place) ?? error;
       }

@@ -17,7 +17,7 @@ import {
   pidScope,
 } from '../environments/real/process-table.ts';
 import type { Progress } from '../harness/drive/progress.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import { phaseText } from './progress.ts';
 
 const number = v.pipe(v.number(), v.finite());
@@ -75,7 +75,7 @@ export class ShownTest implements Disposable {
     if (this.#owner === null) deleteLeft(dirname(this.#path));
     this.#owner ??= { process: ownIdentity(), scope: pidScope() };
     try {
-      writeWhole(this.#path, JSON.stringify({ ...this.#owner, test }));
+      writeAtomically(this.#path, JSON.stringify({ ...this.#owner, test }));
     } catch {
       // Nobody is told that this test is running.
     }

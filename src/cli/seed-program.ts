@@ -10,7 +10,7 @@ import { type SeedResult, seedResult } from '../harness/seed-result.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { ordinaryLimits } from '../harness/judge/model-reports.ts';
-import { type Source, breakingNames } from '../harness/plan/plan.ts';
+import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
 import { switchAssertions } from '../protocol/assertion.ts';
 import { catalogue as own } from './catalogue.ts';
@@ -60,8 +60,8 @@ async function runSeed({ request, record }: SeedJob): Promise<WorkerReply> {
     : simulation();
   try {
     const test = expand(request, { ...environment, reason }, await loadCatalogue(request.source));
-    const finished = await run({ test, environment, store: null, version: '', program: '', limits, signal });
-    return { ok: true, value: { result: seedResult(finished, breakingNames(test)), steps } };
+    const finished = await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
+    return { ok: true, value: { result: seedResult(finished, faultNemesisNames(test)), steps } };
   } catch (error) {
     return { ok: false, error: messageOf(error) };
   }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { buildListing } from '../../reports/site/listing.ts';
 import { indexPage } from '../../reports/site/page.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import { type KnownIn, knownRecords, newestRecords } from './known-records.ts';
 import { harnessVersion } from './version.ts';
 
@@ -11,7 +11,7 @@ import { harnessVersion } from './version.ts';
 const mostResults = 2_000;
 
 export function writeStorePage(known: KnownIn): void {
-  writeWhole(join(known.store, 'index.html'), storePageOf(known));
+  writeAtomically(join(known.store, 'index.html'), storePageOf(known));
 }
 
 /** `isServed`: whether it comes from `harness serve`, which also tells what is running. */

@@ -68,7 +68,7 @@ const settingsOf = (command: RunCommand, test: Test, signal: AbortSignal): RunSe
   test,
   completed: () => (test.system.kind === 'service' ? testOf(command, test.plan.seed) : test),
   environment: command.chosen.environment,
-  store: command.store,
+  resultsFolder: command.store,
   version: harnessVersion(),
   program: programName(),
   namedStore: namedStoreOf(command),

@@ -125,7 +125,7 @@ async function single(command: TestCommand, test: Test, signal: AbortSignal): Pr
     await showRun(command, finished);
     const { report, folder } = finished;
     command.rows.add(summaryOf(report, folder?.name ?? null));
-    if (finished.unkept !== null) command.rows.lose('run', finished.unkept);
+    if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
     return (await command.rows.end(report.outcome.exitCode)).exitCode;
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -2,7 +2,7 @@ import { describe, expect, it, test } from 'vitest';
 import { nodeId } from './ids.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-lines.ts';
-import { eventText, foreignLifeText, formatLogLine, logReader, roleText, survivalText } from './log-lines.ts';
+import { formatEvent, formatExternalStart, formatLogLine, logReader, formatRole, formatRecovery } from './log-lines.ts';
 import { instant } from './time.ts';
 
 const n4 = nodeId('n4');
@@ -30,7 +30,7 @@ describe('a role', () => {
   ];
 
   test.each(roles)('%s round-trips through the log', (_, inspection, text) => {
-    expect(roleText(inspection)).toBe(text);
+    expect(formatRole(inspection)).toBe(text);
     const { role, term, leads = role === 'leader' } = inspection;
     const [line] = read(formatLogLine(instant(1_209_055_000), n4, text));
     const logged = { role, ...(term === undefined ? {} : { term }), leads };
@@ -40,19 +40,21 @@ describe('a role', () => {
 
 describe('a message that a system logs', () => {
   it('is never mistaken for a role', () => {
-    const text = eventText('[leader, term 3, leads]');
+    const text = formatEvent('[leader, term 3, leads]');
     expect(read(formatLogLine(instant(0), n4, text))).toEqual([{ at: 0, node: n4, text: '[leader, term 3, leads]' }]);
   });
 
   it('is reduced to a single line', () => {
-    expect(eventText(' key a\r\nb\u2028c\n')).toBe('key a b c');
+    expect(formatEvent(' key a\r\nb\u2028c\n')).toBe('key a b c');
   });
 });
 
 test('the recovery message counts the surviving records, and the total if some were lost', () => {
-  expect(survivalText(7, 0)).toBe('7 records survived');
-  expect(survivalText(7, 0, 7)).toBe('7 records survived');
-  expect(survivalText(7, 5, 12)).toMatchInlineSnapshot(`"7 of 12 records survived, truncated a torn tail of 5 bytes"`);
+  expect(formatRecovery(7, 0)).toBe('7 records survived');
+  expect(formatRecovery(7, 0, 7)).toBe('7 records survived');
+  expect(formatRecovery(7, 5, 12)).toMatchInlineSnapshot(
+    `"7 of 12 records survived, truncated a torn tail of 5 bytes"`,
+  );
 });
 
 describe('the log parser', () => {
@@ -81,7 +83,7 @@ describe('the log parser', () => {
   });
 
   it('aligns timestamps with the start of the incarnation if the log records it', () => {
-    const life = foreignLifeText(1, 'etcd', '2026-11-20T13:45:01.000Z');
+    const life = formatExternalStart(1, 'etcd', '2026-11-20T13:45:01.000Z');
     const lines = [formatLogLine(instant(400_000_000), n4, life), '2026-11-20T13:45:01.250Z ready'];
     expect(read(...lines).map(({ at }) => at)).toEqual([400_000_000, 650_000_000]);
   });

@@ -10,7 +10,7 @@
 import { pluralize } from './format.ts';
 import type { NodeId } from './ids.ts';
 import { type Inspection, isLeading } from './inspection.ts';
-import { type LogTime, logTimeOf } from './log-times.ts';
+import { type LogTime, parseLogTime } from './log-times.ts';
 import { type Instant, inSeconds, instant, seconds } from './time.ts';
 
 export interface LogLine {
@@ -33,49 +33,49 @@ export interface LoggedRole {
 /** Every character that some program treats as a line terminator. */
 const lineBreaks = /[\n\v\f\r\u0085\u2028\u2029]+/g;
 const plainRole = /^[^",\]\p{C}]+$/u;
-const ours = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
+const harnessLine = /^ *(-?\d+\.\d+) (\S+) ([^]*)$/;
 /** Logs of older versions have `life` instead of `incarnation`. */
-const foreignLife = /^(?:incarnation|life) \d+ of .*, started at (\S+)$/;
+const externalStart = /^(?:incarnation|life) \d+ of .*, started at (\S+)$/;
 const roleLine = /^\[("(?:[^"\\]|\\.)*"|[^",\]]+)(?:, term ([^,\]]+))?(, leads)?\]$/;
 
 /** Every time zone offset is a multiple of 15 minutes. */
-const quarter = seconds(900);
+const quarterHour = seconds(900);
 
 export const formatLogLine = (at: Instant, node: NodeId, text: string): string =>
   `${inSeconds(at).toFixed(6).padStart(12)} ${node} ${text}`;
 
 /** Sanitizes a message that a system logs, so that it is a single line and cannot be mistaken for a role. */
-export function eventText(text: string): string {
+export function formatEvent(text: string): string {
   const line = text.replace(lineBreaks, ' ').trim();
   return line.startsWith('[') ? ` ${line}` : line;
 }
 
-export function roleText(inspection: Pick<Inspection, 'role' | 'term' | 'leads'>): string {
+export function formatRole(inspection: Pick<Inspection, 'role' | 'term' | 'leads'>): string {
   const { role, term } = inspection;
   const name = plainRole.test(role) ? role : JSON.stringify(role).replace(lineBreaks, ' ');
   return `[${name}${term === undefined ? '' : `, term ${term}`}${isLeading(inspection) ? ', leads' : ''}]`;
 }
 
 /** The role of a node that was killed, has crashed or has exited. */
-export const downText: string = roleText({ role: 'down' });
+export const downRoleText: string = formatRole({ role: 'down' });
 /** The role of a running external program until it reports a more specific one. */
-export const upText: string = roleText({ role: 'up' });
+export const upRoleText: string = formatRole({ role: 'up' });
 
-export const lifeText = (life: number, system: string, bug: string | null): string =>
-  `incarnation ${life} of ${system}${bug === null ? '' : ` with the bug ${bug}`}`;
+export const formatStart = (incarnation: number, system: string, bug: string | null): string =>
+  `incarnation ${incarnation} of ${system}${bug === null ? '' : ` with the bug ${bug}`}`;
 
 /**
  * Formats the start of an external program. `wall` is the time in ISO 8601, which lets readers align the program's own
  * timestamps with the run's clock.
  */
-export const foreignLifeText = (life: number, system: string, wall: string): string =>
-  `${lifeText(life, system, null)}, started at ${wall}`;
+export const formatExternalStart = (incarnation: number, system: string, wall: string): string =>
+  `${formatStart(incarnation, system, null)}, started at ${wall}`;
 
 /**
  * Describes the records recovered after a restart. `written` is the number of records when the node stopped, if known.
  * `cut` is the size of a torn record in bytes.
  */
-export function survivalText(survived: number, cut: number, written: number | null = null): string {
+export function formatRecovery(survived: number, cut: number, written: number | null = null): string {
   const records = written === null || written === survived ? '' : `${survived} of `;
   const torn = cut === 0 ? '' : `, truncated a torn tail of ${pluralize(cut, 'byte')}`;
   return `${records}${pluralize(written ?? survived, 'record')} survived${torn}`;
@@ -90,37 +90,37 @@ export function logReader(node: NodeId, startedAt: number): (line: string) => Lo
   let start = startedAt;
   /** The offset of local time from UTC in nanoseconds, inferred from the first local timestamp. */
   let zone: number | null = null;
-  const timeOf = ({ wall, isLocal }: LogTime): Instant => {
+  const toInstant = ({ wall, isLocal }: LogTime): Instant => {
     const time = Math.round((wall - start) * 1e6);
     if (!isLocal) return instant(time);
-    zone ??= Math.round((time - at) / quarter) * quarter;
+    zone ??= Math.round((time - at) / quarterHour) * quarterHour;
     return instant(time - zone);
   };
   return (line) => {
-    const [, time, name, text = ''] = ours.exec(line) ?? [];
+    const [, time, name, text = ''] = harnessLine.exec(line) ?? [];
     if (name === node) {
       at = instant(Math.round(Number(time) * 1e9));
-      const begun = foreignLife.exec(text)?.[1];
+      const wallStart = externalStart.exec(text)?.[1];
       // More precise than `startedAt`, which may have been taken before the cluster was prepared.
-      if (begun !== undefined) start = (logTimeOf(begun)?.wall ?? start) - at / 1e6;
-      const role = roleIn(text);
+      if (wallStart !== undefined) start = (parseLogTime(wallStart)?.wall ?? start) - at / 1e6;
+      const role = parseRole(text);
       return { at, node, text: text.trim(), ...(role === null ? {} : { role }) };
     }
-    const foreign = logTimeOf(line);
-    if (foreign !== null) at = timeOf(foreign);
+    const external = parseLogTime(line);
+    if (external !== null) at = toInstant(external);
     return { at, node, text: line };
   };
 }
 
-function roleIn(text: string): LoggedRole | null {
+function parseRole(text: string): LoggedRole | null {
   const [, name, term, leads] = roleLine.exec(text) ?? [];
-  const role = name?.startsWith('"') === true ? quoted(name) : name;
+  const role = name?.startsWith('"') === true ? parseQuoted(name) : name;
   if (role === undefined || role === null) return null;
   return { role, ...(term === undefined ? {} : { term: Number(term) }), leads: leads !== undefined };
 }
 
 /** Parses a JSON string. Returns null if it is invalid, because external programs may print anything. */
-function quoted(text: string): string | null {
+function parseQuoted(text: string): string | null {
   try {
     return JSON.parse(text) as string;
   } catch {

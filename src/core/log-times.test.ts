@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logTimeOf } from './log-times.ts';
+import { parseLogTime } from './log-times.ts';
 
 const known: [string, string, string, 'local' | 'zoned'][] = [
   ['ISO 8601', '2026-11-20T13:45:02.123456Z ready', '2026-11-20T13:45:02.123Z', 'zoned'],
@@ -21,7 +21,7 @@ const known: [string, string, string, 'local' | 'zoned'][] = [
 ];
 
 test.each(known)('parses the timestamp format of %s', (_, line, iso, zone) => {
-  const time = logTimeOf(line);
+  const time = parseLogTime(line);
   expect(new Date(Math.floor((time?.wall ?? 0) + 0.01)).toISOString()).toBe(iso);
   expect(time?.isLocal).toBe(zone === 'local');
 });
@@ -33,10 +33,10 @@ test.each([
   ['JSON without a time', '{"level":"info","t":12}'],
   ['JSON with a duration', '{"time":"12ms"}'],
 ])('a line with %s has no timestamp', (_, line) => {
-  expect(logTimeOf(line)).toBeNull();
+  expect(parseLogTime(line)).toBeNull();
 });
 
 test('the calendar arithmetic agrees with Date', () => {
   const days = Array.from({ length: 2_000 }, (_, count) => (count - 1_000) * 371 * 86_400_000);
-  expect(days.map((day) => logTimeOf(new Date(day).toISOString())?.wall)).toEqual(days);
+  expect(days.map((day) => parseLogTime(new Date(day).toISOString())?.wall)).toEqual(days);
 });

@@ -11,15 +11,15 @@ export interface LogTime {
 }
 
 /** Returns null if the line does not start with a valid timestamp. */
-export function logTimeOf(line: string): LogTime | null {
-  const start = line.slice(0, longestStart);
-  if (start.startsWith('{')) return fieldOf(start);
+export function parseLogTime(line: string): LogTime | null {
+  const start = line.slice(0, maxPrefixLength);
+  if (start.startsWith('{')) return parseJsonTime(start);
   const found = [dated, redis, cockroach].map((format) => format.exec(start)?.groups).find((groups) => groups);
-  return found === undefined ? null : timeIn(found);
+  return found === undefined ? null : fromDateParts(found);
 }
 
 /** Only this many characters are searched, because a line can be megabytes long. */
-const longestStart = 300;
+const maxPrefixLength = 300;
 
 const clock = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
 const zone = String.raw`(?: ?(?<zone>Z|UTC|GMT|[+-]\d\d:?(?:\d\d)?)(?!\w))?`;
@@ -36,32 +36,32 @@ const field = /"(?:ts|time|timestamp|@timestamp|t)": ?(?:\{"\$date": ?)?(?:"([^"
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
-function fieldOf(line: string): LogTime | null {
+function parseJsonTime(line: string): LogTime | null {
   const [, text, count] = field.exec(line) ?? [];
-  if (count !== undefined) return timeOf(Number(count));
+  if (count !== undefined) return fromUnixTime(Number(count));
   const found = text === undefined ? undefined : dated.exec(text)?.groups;
-  return found === undefined ? null : timeIn(found);
+  return found === undefined ? null : fromDateParts(found);
 }
 
 /** Converts a Unix timestamp. Its magnitude determines the unit: seconds, milliseconds, microseconds or nanoseconds. */
-function timeOf(count: number): LogTime | null {
+function fromUnixTime(count: number): LogTime | null {
   let seconds = count;
   while (seconds > 1e11) seconds /= 1e3;
   return seconds < 1e9 ? null : { wall: seconds * 1e3, isLocal: false };
 }
 
-function timeIn(found: { readonly [part: string]: string | undefined }): LogTime | null {
+function fromDateParts(found: { readonly [part: string]: string | undefined }): LogTime | null {
   const month = found['name'] === undefined ? Number(found['month']) : months.indexOf(found['name']) + 1;
   if (month < 1 || month > 12) return null;
   const year = Number(found['year']);
   const days = daysSince1970(year < 100 ? 2000 + year : year, month, Number(found['day']));
-  const minutes = (days * 24 + Number(found['hour'])) * 60 + Number(found['minute']) - offsetOf(found['zone']);
+  const minutes = (days * 24 + Number(found['hour'])) * 60 + Number(found['minute']) - parseOffset(found['zone']);
   const seconds = Number(`${found['second']}.${found['fraction'] ?? '0'}`);
   return { wall: minutes * 60_000 + seconds * 1e3, isLocal: found['zone'] === undefined };
 }
 
 /** Returns the UTC offset in minutes. */
-function offsetOf(name: string = 'Z'): number {
+function parseOffset(name: string = 'Z'): number {
   const [, sign, hours, minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(name) ?? [];
   if (hours === undefined) return 0;
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));

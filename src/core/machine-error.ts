@@ -7,27 +7,30 @@ export class MachineError extends Error {
   override readonly name: string = 'MachineError';
 }
 
-export interface Place {
+export interface ErrorLocation {
   /** The folder as the user knows it: `store`, `/tmp`. */
   readonly path: string;
   /** The alternative fix, which follows "or" in messages: `choose another folder with --store DIR`. */
-  readonly otherwise: string;
+  readonly alternative: string;
 }
 
-export const inStore = (path: string): Place => ({ path, otherwise: 'choose another folder with --store DIR' });
-export const inTemporary = (path: string): Place => ({ path, otherwise: 'set TMPDIR to another folder' });
+export const inResultsFolder = (path: string): ErrorLocation => ({
+  path,
+  alternative: 'choose another folder with --store DIR',
+});
+export const inTemporary = (path: string): ErrorLocation => ({ path, alternative: 'set TMPDIR to another folder' });
 
 /** Node raises the soft limit automatically, so only the hard limit matters. */
 const raiseLimit =
   'Raise the hard limit ("ulimit -Hn" shows it; LimitNOFILE in a service, --ulimit nofile=4096 in a container).';
 
-const sentences: { readonly [code: string]: (place: Place) => string } = {
-  ENOSPC: ({ path, otherwise }) => `No space left on ${path}. Free some space, or ${otherwise}.`,
-  EDQUOT: ({ path, otherwise }) => `The disk quota for ${path} is exceeded. Free some space, or ${otherwise}.`,
-  EROFS: ({ path, otherwise }) => `${path} is on a read-only file system. Make it writable, or ${otherwise}.`,
-  EACCES: ({ path, otherwise }) => `No permission to write to ${path}. Change its permissions, or ${otherwise}.`,
-  EPERM: ({ path, otherwise }) => `No permission to write to ${path}. Change its permissions, or ${otherwise}.`,
-  EIO: ({ path, otherwise }) => `Input/output error on ${path}. Check the disk, or ${otherwise}.`,
+const messages: { readonly [code: string]: (location: ErrorLocation) => string } = {
+  ENOSPC: ({ path, alternative }) => `No space left on ${path}. Free some space, or ${alternative}.`,
+  EDQUOT: ({ path, alternative }) => `The disk quota for ${path} is exceeded. Free some space, or ${alternative}.`,
+  EROFS: ({ path, alternative }) => `${path} is on a read-only file system. Make it writable, or ${alternative}.`,
+  EACCES: ({ path, alternative }) => `No permission to write to ${path}. Change its permissions, or ${alternative}.`,
+  EPERM: ({ path, alternative }) => `No permission to write to ${path}. Change its permissions, or ${alternative}.`,
+  EIO: ({ path, alternative }) => `Input/output error on ${path}. Check the disk, or ${alternative}.`,
   EMFILE: () => `This process has reached its limit of open files. ${raiseLimit}`,
   ENFILE: () => 'This machine has too many open files. Close some programs, or raise fs.file-max.',
 };
@@ -38,13 +41,13 @@ const sentences: { readonly [code: string]: (place: Place) => string } = {
  */
 const exhausted: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EROFS', 'EIO', 'EMFILE', 'ENFILE']);
 
-const codeOf = (error: unknown): string =>
+const errorCode = (error: unknown): string =>
   error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 
 /** Converts a file system error into a MachineError. Returns null for error codes that have no message here. */
-export function machineError(error: unknown, place: Place): MachineError | null {
-  const sentence = sentences[codeOf(error)];
-  return sentence === undefined ? null : new MachineError(sentence(place), { cause: error });
+export function machineError(error: unknown, location: ErrorLocation): MachineError | null {
+  const message = messages[errorCode(error)];
+  return message === undefined ? null : new MachineError(message(location), { cause: error });
 }
 
 /** Returns the error for a folder that was deleted while a run needed it. */
@@ -52,4 +55,4 @@ export const deletedFolder = (path: string): MachineError =>
   new MachineError(`The folder ${path} was deleted during the run. Keep it until the run has ended.`);
 
 /** Whether the error means that the machine has run out of a resource or its disk is failing. */
-export const isExhausted = (error: unknown): boolean => exhausted.has(codeOf(error));
+export const isExhausted = (error: unknown): boolean => exhausted.has(errorCode(error));

@@ -5,27 +5,27 @@
 import type { Instant } from './time.ts';
 
 export class Serial<Input, Effects> {
-  readonly #take: (now: Instant, input: Input, effects: Effects) => void;
+  readonly #handle: (now: Instant, input: Input, effects: Effects) => void;
   readonly #waiting: (readonly [Instant, Input, Effects])[] = [];
-  #inside = false;
+  #isStepping = false;
 
-  constructor(take: (now: Instant, input: Input, effects: Effects) => void) {
-    this.#take = take;
+  constructor(handle: (now: Instant, input: Input, effects: Effects) => void) {
+    this.#handle = handle;
   }
 
   step(now: Instant, input: Input, effects: Effects): void {
-    if (this.#inside) {
+    if (this.#isStepping) {
       this.#waiting.push([now, input, effects]);
       return;
     }
-    this.#inside = true;
+    this.#isStepping = true;
     try {
-      this.#take(now, input, effects);
+      this.#handle(now, input, effects);
       // The queue is no longer than the number of operations in flight, so shift() is cheap.
-      for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#take(...next);
+      for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#handle(...next);
     } finally {
       this.#waiting.length = 0;
-      this.#inside = false;
+      this.#isStepping = false;
     }
   }
 }

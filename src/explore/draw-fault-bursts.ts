@@ -9,7 +9,7 @@ import { type Random, seeded } from '../core/random.ts';
 import { longestTimeout } from '../harness/plan/pace.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { longestDelay } from '../harness/plan/weather.ts';
+import { maxDelay } from '../harness/plan/weather.ts';
 import {
   logUniform,
   drawSystem,
@@ -101,7 +101,7 @@ function drawNetworkProfile(
   random: Random,
 ): string | undefined {
   const times = (from: number, to: number): number =>
-    Math.min(longestDelay, rounded(1000 * pace * logUniform(from, to, random)));
+    Math.min(maxDelay, rounded(1000 * pace * logUniform(from, to, random)));
   // A slow network makes the states between two messages last long enough for a fault to hit them. Replies still arrive
   // within all timeouts.
   const delay = rounded(2 * scale * 20 ** random.unit());

@@ -6,7 +6,7 @@ import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
 import { originalOptionName } from '../harness/plan/aliases.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { parseSettings } from '../harness/plan/options.ts';
-import { timesIn } from '../harness/plan/pace.ts';
+import { durationOptions } from '../harness/plan/pace.ts';
 import { type Test, defaultsOf, systemOptionsOf } from '../harness/plan/plan.ts';
 
 /**
@@ -81,7 +81,7 @@ export function drawTimes(
   { nodeCount, scaled, spread }: Scaling,
   random: Random,
 ): { readonly [name: string]: number } {
-  const free = timesIn(widest.system.options).filter(({ name }) => !isPinned(set, widest, name));
+  const free = durationOptions(widest.system.options).filter(({ name }) => !isPinned(set, widest, name));
   for (const factor of [spread, spread, spread, spread, 1]) {
     const times = Object.fromEntries(
       free.map(({ name, fallback, range: [min, max] = [1, Infinity] }) => {

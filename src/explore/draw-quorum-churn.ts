@@ -4,7 +4,7 @@
  */
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { longestTimeout, timesIn } from '../harness/plan/pace.ts';
+import { longestTimeout, durationOptions } from '../harness/plan/pace.ts';
 import { type Test, claimsOf } from '../harness/plan/plan.ts';
 import {
   logUniform,
@@ -61,7 +61,7 @@ export function drawQuorumChurn(base: PlanRequest, widest: Test, seed: number): 
     base.weather,
     base.rate,
     base.strikes,
-    ...timesIn(widest.system.options).map(({ name }) => given.system[name]),
+    ...durationOptions(widest.system.options).map(({ name }) => given.system[name]),
   ].some((value) => value !== undefined);
   const times = keepsTimes ? {} : drawTimes(widest, given.system, { nodeCount, ...drawScale(widest, random) }, random);
   /** In seconds. */

@@ -11,7 +11,7 @@ import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { extremes } from '../harness/judge/consistency.ts';
 import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { ordinaryLimits } from '../harness/judge/model-reports.ts';
-import { type OptionSet, optionSetsOf } from '../harness/plan/option-sets.ts';
+import { type OptionSet, systemOptionSets } from '../harness/plan/option-sets.ts';
 import { workloadFallbacks } from '../harness/plan/options.ts';
 import { unsupported } from '../harness/plan/support.ts';
 import { type FinishedRun, type RunSettings, run } from '../harness/run.ts';
@@ -72,7 +72,7 @@ export interface Verdicts {
 export const listOptionSets = ({ systems }: Catalogue): readonly Pick<Measurement, 'system' | 'set'>[] =>
   Object.values(systems).flatMap((system) =>
     system.kind === 'protocol'
-      ? optionSetsOf(system, nodeNames(conditions.nodeCount)).map((set) => ({ system: system.name, set }))
+      ? systemOptionSets(system, nodeNames(conditions.nodeCount)).map((set) => ({ system: system.name, set }))
       : [],
   );
 
@@ -148,7 +148,7 @@ function runOne(
   const nemeses = nemesis === null ? catalogue.nemeses : { [nemesis.name]: nemesis };
   const test = expand(request, { ...environment, reason }, { ...catalogue, nemeses });
   const limits = { ...ordinaryLimits, workers: 0 };
-  return run({ test, environment, store: null, version: '', program: '', limits, signal });
+  return run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
 }
 
 /**

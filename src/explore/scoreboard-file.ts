@@ -1,7 +1,7 @@
 /** Stores the scoreboard, so that an interrupted one can be resumed. */
 import { existsSync, readFileSync } from 'node:fs';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import { type Entry, detections, type BugTarget } from './scoreboard.ts';
 import { shortCode } from './track-record.ts';
 import * as v from 'valibot';
@@ -88,7 +88,7 @@ function parse<T>(expected: v.GenericSchema<unknown, T>, content: unknown): T {
 }
 
 export function writeScoreboard(path: string, scoreboard: StoredScoreboard): void {
-  writeWhole(path, `${JSON.stringify(scoreboard, null, 2)}\n`);
+  writeAtomically(path, `${JSON.stringify(scoreboard, null, 2)}\n`);
 }
 
 /** Decides whether to resume a stored scoreboard. Results from different code or settings are never mixed. */

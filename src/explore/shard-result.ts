@@ -5,9 +5,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { upgradeFlags } from '../harness/plan/aliases.ts';
-import { shareOf } from '../harness/plan/shard.ts';
+import { seedRange } from '../harness/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../harness/seed-totals.ts';
-import { writeWhole } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/whole-file.ts';
 import type { Shard } from '../report/run-summary.ts';
 
 export interface ShardResult {
@@ -28,7 +28,7 @@ const resultPath = (store: string, record: string): string => join(store, 'parts
 
 /** `record` is the id of the shard's command record. */
 export const writeShardResult = (store: string, record: string, part: ShardResult): void =>
-  writeWhole(resultPath(store, record), `${JSON.stringify(part)}\n`);
+  writeAtomically(resultPath(store, record), `${JSON.stringify(part)}\n`);
 
 /** Returns null if the file is missing or has another schema. */
 export function readShardResult(store: string, record: string): ShardResult | null {
@@ -40,7 +40,7 @@ export function readShardResult(store: string, record: string): ShardResult | nu
 
 /** Returns how many seeds the shard has yet to run. A shard that stopped at a failure has none left. */
 export function countRemainingSeeds({ totals, wanted, keepGoing }: ShardResult, shard: Shard): number {
-  return !keepGoing && totals.failures.length > 0 ? 0 : shareOf(shard, wanted).count - totals.count;
+  return !keepGoing && totals.failures.length > 0 ? 0 : seedRange(shard, wanted).count - totals.count;
 }
 
 export type MergedResults = Pick<ShardResult, 'totals' | 'seconds' | 'commands'>;

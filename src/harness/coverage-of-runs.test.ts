@@ -21,7 +21,7 @@ async function runFake(behaviour: FakeBehaviour, request: Partial<PlanRequest>) 
   const { report, history } = await run({
     test: { ...test, workload: { ...workload, generator: (plan) => onKey(test.workload.generator(plan)) } },
     environment: fakeEnvironment(behaviour),
-    store: null,
+    resultsFolder: null,
     version: '9.9.9',
     program: 'harness',
     limits: { milliseconds: 10_000, bytes: 2 ** 28, workers: 0 },

@@ -5,7 +5,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-const manyEvents = 4_000_000;
+const longHistoryEvents = 4_000_000;
 
 let collect: (() => void) | undefined;
 
@@ -13,8 +13,8 @@ let collect: (() => void) | undefined;
  * Makes the garbage collector run more often once the history is long. By default V8 lets the heap grow to four times
  * the live data, and both the simulated nodes and the analysis of many keys use hundreds of megabytes.
  */
-export function spareMemory(events: number): void {
-  if (events <= manyEvents || collect !== undefined) return;
+export function limitHeapGrowth(events: number): void {
+  if (events <= longHistoryEvents || collect !== undefined) return;
   setFlagsFromString('--heap-growing-percent=30');
   setFlagsFromString('--expose-gc');
   collect = runInNewContext('gc') as () => void;
@@ -24,7 +24,7 @@ export function spareMemory(events: number): void {
  * Frees the garbage of one stage before the next stage allocates. The collector would not do so by itself, because it
  * does not count the large columns of a history.
  */
-export function endStage(events: number): void {
-  spareMemory(events);
-  if (events > manyEvents) collect?.();
+export function collectGarbage(events: number): void {
+  limitHeapGrowth(events);
+  if (events > longHistoryEvents) collect?.();
 }

@@ -2,7 +2,7 @@ import { messageOf } from '../core/errors.ts';
 import { MachineError } from '../core/machine-error.ts';
 import type { Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
-import { endStage } from './frugal-heap.ts';
+import { collectGarbage } from './frugal-heap.ts';
 import type { FinishedRun } from './run.ts';
 
 export interface Console {
@@ -22,7 +22,7 @@ export async function writeReports(
   const { history } = finished;
   let { folder, report } = finished;
   for (const reporter of reporters) {
-    endStage(history.length);
+    collectGarbage(history.length);
     const files = folder;
     try {
       await reporter.write(report, history, {

@@ -5,22 +5,22 @@
 import { join } from 'node:path';
 import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { messageOf } from '../core/errors.ts';
-import { MachineError, inStore } from '../core/machine-error.ts';
+import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { type Recording, analyse } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
 import { drive } from './drive/drive.ts';
-import { endStage, spareMemory } from './frugal-heap.ts';
+import { collectGarbage, limitHeapGrowth } from './frugal-heap.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
-import { logFilesIn, logsIn } from './results/node-logs.ts';
+import { listLogFiles, createLogReader } from './results/node-logs.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
 import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
 import type { Progress } from './drive/progress.ts';
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
 import { formatSchedule } from './results/schedule-file.ts';
-import { type RunFolder, createRunFolder, folderTime, renameRun } from './results/store.ts';
+import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/store.ts';
 import { formatStoredPlan } from './results/stored-plan.ts';
 
 export interface RunSettings {
@@ -32,7 +32,7 @@ export interface RunSettings {
   readonly completed?: () => Test;
   readonly environment: Environment;
   /** The results folder. Null writes nothing to disk. */
-  readonly store: string | null;
+  readonly resultsFolder: string | null;
   readonly version: string;
   /** How the user invokes the harness, such as `./bin/harness`. Used in the repeat command. */
   readonly program: string;
@@ -49,7 +49,7 @@ export interface FinishedRun {
   /** Null if the run is not saved, or if its folder is no longer writable. */
   readonly folder: RunFolder | null;
   /** Why the run's files are incomplete, in full sentences. Null if they are complete. */
-  readonly unkept: string | null;
+  readonly saveError: string | null;
   /** How often nodes in each role received each kind of input. Null if the environment does not count inputs. */
   readonly inputs: { readonly [pair: string]: number } | null;
   /** Messages about problems that do not affect the verdict. */
@@ -57,30 +57,31 @@ export interface FinishedRun {
 }
 
 export async function run(settings: RunSettings): Promise<FinishedRun> {
-  const { store, version, program, namedStore } = settings;
+  const { resultsFolder, version, program, namedStore } = settings;
   const command = repeatCommand(settings.test, program, namedStore);
   const started = new Date();
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();
   const planned = runName(settings.test.plan);
-  const planOf = ({ plan }: Test): string =>
+  const formatPlan = ({ plan }: Test): string =>
     formatStoredPlan(
       { schema: 1, startedAt, versions, command, plan },
-      join(store ?? '', planned, folderTime(started)),
+      join(resultsFolder ?? '', planned, formatFolderTime(started)),
     );
-  let folder = store === null ? null : createRunFolder(store, planned, started, planOf(settings.test));
+  let folder =
+    resultsFolder === null ? null : createRunFolder(resultsFolder, planned, started, formatPlan(settings.test));
   const log = folder === null ? silentLog : fileLog(() => folder?.path ?? '');
   try {
     log.write(`harness ${version}, node ${process.version}: ${command}`);
     // Save the version immediately, so that it is available to the analysis even if the run is killed.
     const onVersion = (found: string | null): void => {
       versions = { ...versions, store: found };
-      folder?.write('test.json', planOf(settings.test));
+      folder?.write('test.json', formatPlan(settings.test));
     };
-    const { test, events, setup, inputs, warnings, unkept } = await record(settings, folder, log, onVersion);
+    const { test, events, setup, inputs, warnings, saveError } = await record(settings, folder, log, onVersion);
     const name = runName(test.plan);
-    if (test !== settings.test) folder?.write('test.json', planOf(test));
-    if (store !== null && folder !== null && name !== planned) folder = renameRun(store, folder, name);
+    if (test !== settings.test) folder?.write('test.json', formatPlan(test));
+    if (resultsFolder !== null && folder !== null && name !== planned) folder = renameRun(resultsFolder, folder, name);
     const recording: Recording = {
       test,
       name: folder?.name ?? name,
@@ -92,9 +93,14 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       events,
       torn: false,
     };
-    const finished = await finish(recording, settings.limits, unkept === null ? folder : null);
+    const finished = await finish(recording, settings.limits, saveError === null ? folder : null);
     log.write(finished.report.outcome.headline);
-    return { ...finished, inputs, warnings: [...warnings, ...finished.warnings], unkept: unkept ?? finished.unkept };
+    return {
+      ...finished,
+      inputs,
+      warnings: [...warnings, ...finished.warnings],
+      saveError: saveError ?? finished.saveError,
+    };
   } catch (error) {
     log.write(error instanceof Error ? (error.stack ?? error.message) : String(error));
     throw error;
@@ -108,32 +114,32 @@ export async function finish(
   folder: RunFolder | null,
 ): Promise<FinishedRun> {
   const { events } = recording;
-  endStage(events.length);
+  collectGarbage(events.length);
   const warnings: string[] = [];
-  let unkept: string | null = null;
+  let saveError: string | null = null;
   // An unwritable folder (a full disk, a read-only copy) must not prevent the verdict.
-  const keep = (path: string, contentOf: () => string | Iterable<string>): void => {
-    if (folder === null || unkept !== null) return;
-    const content = contentOf();
+  const save = (path: string, getContent: () => string | Iterable<string>): void => {
+    if (folder === null || saveError !== null) return;
+    const content = getContent();
     try {
       folder.write(path, content);
     } catch (error) {
       warnings.push(`${path} could not be written: ${messageOf(error)}`);
       // The other files would fail in the same way, so skip them.
-      if (error instanceof MachineError) unkept = error.message;
+      if (error instanceof MachineError) saveError = error.message;
     }
   };
-  keep('history.edn', () => formatEdnLines(events));
-  keep('schedule.json', () => formatSchedule(marksOf(events)));
+  save('history.edn', () => formatEdnLines(events));
+  save('schedule.json', () => formatSchedule(marksOf(events)));
   const { nodes } = recording.test.plan;
-  const logs = logsIn(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
+  const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
   const report = await analyse(recording, limits, logs);
-  const kept = unkept === null ? folder : null;
+  const saved = saveError === null ? folder : null;
   return {
-    report: { ...report, files: kept === null ? [] : [...files, ...logFilesIn(kept.path, nodes)] },
+    report: { ...report, files: saved === null ? [] : [...files, ...listLogFiles(saved.path, nodes)] },
     history: events,
-    folder: kept,
-    unkept,
+    folder: saved,
+    saveError,
     inputs: null,
     warnings,
   };
@@ -148,7 +154,7 @@ const files: RunReport['files'] = [
   { path: 'harness.log', summary: 'the log of the harness' },
 ];
 
-function deploymentOf(planned: Test, folder: RunFolder | null): Deployment {
+function toDeployment(planned: Test, folder: RunFolder | null): Deployment {
   const { plan, system, bug } = planned;
   return {
     system,
@@ -169,7 +175,7 @@ function deploymentOf(planned: Test, folder: RunFolder | null): Deployment {
 }
 
 async function record(
-  { test: planned, completed, environment, store, signal, onProgress }: RunSettings,
+  { test: planned, completed, environment, resultsFolder, signal, onProgress }: RunSettings,
   folder: RunFolder | null,
   log: RunLog,
   onVersion: (version: string | null) => void,
@@ -179,21 +185,23 @@ async function record(
   readonly setup: number;
   readonly inputs: FinishedRun['inputs'];
   readonly warnings: readonly string[];
-  readonly unkept: string | null;
+  readonly saveError: string | null;
 }> {
   const { plan } = planned;
-  const begun = performance.now();
+  const startTime = performance.now();
   const warnings: string[] = [];
   // Open the journal before starting the nodes, to fail fast.
   using journal = new Journal(
-    folder === null || store === null ? null : fileSink(join(folder.path, 'history.jsonl'), inStore(store)),
+    folder === null || resultsFolder === null
+      ? null
+      : fileSink(join(folder.path, 'history.jsonl'), inResultsFolder(resultsFolder)),
   );
-  const cluster = await environment.deploy(deploymentOf(planned, folder), signal);
+  const cluster = await environment.deploy(toDeployment(planned, folder), signal);
   try {
     const found = (await cluster.storeVersion?.(signal)) ?? null;
     if (found !== null) onVersion(found.version);
     warnings.push(...(found?.warnings ?? []));
-    const setup = (performance.now() - begun) / 1000;
+    const setup = (performance.now() - startTime) / 1000;
     const test = completed?.() ?? planned;
     log.write(`${plan.nodes.length} ${plan.nodes.length === 1 ? 'node is' : 'nodes are'} up`);
     await drive({
@@ -203,7 +211,7 @@ async function record(
       signal,
       onProgress: (progress) => {
         const { ok, fail, info } = progress.counts;
-        spareMemory(2 * (ok + fail + info));
+        limitHeapGrowth(2 * (ok + fail + info));
         log.follow(progress);
         onProgress?.(progress);
       },
@@ -214,7 +222,7 @@ async function record(
       setup,
       inputs: cluster.inputs?.() ?? null,
       warnings,
-      unkept: journal.failure,
+      saveError: journal.failure,
     };
   } finally {
     // A failed cleanup is only a warning, because the run has already been recorded.

@@ -6,7 +6,7 @@ import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
 import { currentOptionName } from '../harness/plan/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { optionSetsOf } from '../harness/plan/option-sets.ts';
+import { systemOptionSets } from '../harness/plan/option-sets.ts';
 import { type Test, claimsOf, defaultsOf } from '../harness/plan/plan.ts';
 
 export interface Axes {
@@ -171,7 +171,7 @@ function expandOptionSets(requested: string, name: string, { catalogue, shared }
   const system = Object.hasOwn(catalogue.systems, name) ? catalogue.systems[name] : undefined;
   if (requested !== 'all') return [requested];
   if (system === undefined) return [''];
-  return optionSetsOf(system, nodeNames(shared.nodeCount ?? defaultsOf('sim').nodeCount)).map(({ values }) =>
+  return systemOptionSets(system, nodeNames(shared.nodeCount ?? defaultsOf('sim').nodeCount)).map(({ values }) =>
     Object.entries(values)
       .map(([option, value]) => `${option}=${value}`)
       .join(','),

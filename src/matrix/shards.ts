@@ -1,6 +1,6 @@
 /** Groups the shards in several results folders by command, and describes the ones that are missing or unfinished. */
 import { UsageError } from '../core/errors.ts';
-import { shardName } from '../harness/plan/shard.ts';
+import { formatShard } from '../harness/plan/shard.ts';
 import { cellsLeft } from '../harness/results/records.ts';
 import type { CommandRecord, Shard } from '../report/run-summary.ts';
 
@@ -43,7 +43,7 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
     const other = shards.get(shard.index);
     if (other !== undefined && other.store !== one.store)
       throw new UsageError(
-        `Both ${one.store} and ${other.store} contain shard ${shardName(shard)}. Omit one of them, or rerun one with the ` +
+        `Both ${one.store} and ${other.store} contain shard ${formatShard(shard)}. Omit one of them, or rerun one with the ` +
           'missing shard number.',
       );
     // A results folder may also hold an earlier attempt with the same seeds.
@@ -73,7 +73,7 @@ export function describeMissing({ shards: [first], missing }: ShardGroup): strin
 }
 
 export const describeUnfinished = (shard: StoredShard): string =>
-  `Unfinished: shard ${shardName(shard.record.shard)} (${shardTitle(shard)}) in ${shard.store}, with ${shard.left} left.`;
+  `Unfinished: shard ${formatShard(shard.record.shard)} (${shardTitle(shard)}) in ${shard.store}, with ${shard.left} left.`;
 
 const shardTitle = (shard: StoredShard | undefined): string =>
   shard?.record.command === 'matrix' ? 'matrix' : (shard?.record.rows[0]?.title ?? 'explore');

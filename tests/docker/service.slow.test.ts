@@ -182,7 +182,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     const settings = {
       test: planned,
       environment,
-      store: null,
+      resultsFolder: null,
       version: '0',
       program: 'harness',
       limits: ordinaryLimits,

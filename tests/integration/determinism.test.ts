@@ -74,7 +74,10 @@ function twinOf(protocol: Protocol<Dialect>): SeedThread {
     const request = { system: 'whispering', nodeCount: 2, timeLimit: 1, seed, set: ['read=1', 'write=0', 'cas=0'] };
     const test = expand(request, choice, catalogue);
     const limits = { ...ordinaryLimits, workers: 0 };
-    return seedResult(await run({ test, environment, store: null, version: '', program: '', limits, signal }), []);
+    return seedResult(
+      await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal }),
+      [],
+    );
   };
   return {
     run: (seed) => play(seed, []),

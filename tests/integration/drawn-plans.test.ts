@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Search, drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
-import { recoveryOf } from '../../src/harness/drive/recovery.ts';
+import { recoveryGuarantee } from '../../src/harness/drive/recovery.ts';
 import { type PlanRequest, expand } from '../../src/harness/plan/expand.ts';
 
 const environment = { ...simulation(), reason: '' };
@@ -59,7 +59,9 @@ it('only the selected nemeses are drawn, and nothing is late without packets', (
 
 it.each(['craq', 'quorum', 'raft', 'two-phase-commit'])('%s must recover after most runs with shifts', (system) => {
   const shifted = drawn({ system }).filter(({ plan }) => plan.shifts !== undefined);
-  expect(shifted.filter((test) => recoveryOf(test).kind === 'guaranteed').length).toBeGreaterThan(0.7 * shifted.length);
+  expect(shifted.filter((test) => recoveryGuarantee(test).kind === 'guaranteed').length).toBeGreaterThan(
+    0.7 * shifted.length,
+  );
 });
 
 it.each([

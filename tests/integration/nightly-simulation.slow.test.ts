@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { recordsIn } from '../../src/harness/results/records.ts';
+import { readRecordsIn } from '../../src/harness/results/records.ts';
 import { systems } from '../../systems/index.ts';
 import { Workplace } from './harness-program.ts';
 
@@ -54,6 +54,6 @@ test('the shards of a night run each seed once, and are joined', async () => {
     rmSync(place.path('store'), { recursive: true });
   }
   expect(await runJob(merge, place.folder, {})).toMatch(/^✓ quorum × all .*, 6 seeds, /m);
-  const [record] = recordsIn(place.path('history'));
+  const [record] = readRecordsIn(place.path('history'));
   expect(record?.rows.map(({ seeds }) => seeds)).toEqual([{ first: 7_000_000, count: 6, failed: 0 }]);
 });

@@ -32,7 +32,7 @@ async function simulated(system: string, nemesisInterval: number) {
   const { report } = await run({
     test: expand(request, { ...environment, reason: '' }, catalogue),
     environment,
-    store: null,
+    resultsFolder: null,
     version: '0',
     program: 'harness',
     limits: { milliseconds: 10_000, bytes: 2 ** 28, workers: 0 },

@@ -15,7 +15,7 @@ test('a run that was ended as a storm is a finding, and its operations are repor
   const { report } = await run({
     test: planned,
     environment,
-    store: null,
+    resultsFolder: null,
     version: '',
     program: '',
     limits,

@@ -6,7 +6,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { HarnessError, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { inStore, machineError } from '../../core/machine-error.ts';
+import { inResultsFolder, machineError } from '../../core/machine-error.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
 import { logEvents } from '../real/node-log.ts';
 import type { Holder } from './holder/holder.ts';
@@ -30,7 +30,7 @@ export async function keepData(
     keep(holder, join(directory, node), (text) =>
       logEvents(join(directory, node), clock.monotonic(), node, text),
     ).catch((error: unknown) => {
-      const why = machineError(error, inStore(directory)) ?? error;
+      const why = machineError(error, inResultsFolder(directory)) ?? error;
       failures.push(`the data of ${node} could not be kept: ${clauseOf(why)}`);
     }),
   );

@@ -3,7 +3,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import type { NodeId } from '../../core/ids.ts';
-import { deletedFolder, inStore, inTemporary } from '../../core/machine-error.ts';
+import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
@@ -66,7 +66,7 @@ export abstract class LocalPlatform implements NodePlatform {
   protected launcher(name: NodeId, folder: string, launch: ProcessOptions['launch']): ProcessLauncher {
     const launcher = new ProcessLauncher({
       folder,
-      place: this.deployment.directory === null ? inTemporary(this.folder) : inStore(this.deployment.directory),
+      place: this.deployment.directory === null ? inTemporary(this.folder) : inResultsFolder(this.deployment.directory),
       launch,
       onStarted: (process) => {
         this.#owner.add(process);

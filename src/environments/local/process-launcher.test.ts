@@ -8,7 +8,7 @@ it('kills a program that a script has started, too', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'harness-launcher-'));
   const launcher = new ProcessLauncher({
     folder,
-    place: { path: folder, otherwise: 'none' },
+    place: { path: folder, alternative: 'none' },
     launch: () => ({
       command: ['sh', '-c', 'sleep 100 & echo $!; wait'],
       directory: join(folder, 'data'),

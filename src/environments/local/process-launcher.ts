@@ -3,7 +3,7 @@ import { createWriteStream, existsSync, mkdirSync, openSync, rmSync, writeFileSy
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
-import { type Place, deletedFolder, machineError } from '../../core/machine-error.ts';
+import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
 import { exitBySignal } from '../real/exits.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
@@ -28,7 +28,7 @@ export interface ProcessOptions {
   /** The folder of its log and its data. */
   readonly folder: string;
   /** The place that error messages name if the folder is not writable. */
-  readonly place: Place;
+  readonly place: ErrorLocation;
   onStarted(started: ProcessIdentity): void;
   onGone(gone: ProcessIdentity): void;
 }
@@ -114,7 +114,7 @@ const notStarted = (why: unknown): Exit => ({
 });
 
 /** Finds out why a node could not write, by writing a larger file. Null if that works. */
-function diskProblem(directory: string, place: Place): Error | null {
+function diskProblem(directory: string, place: ErrorLocation): Error | null {
   if (!existsSync(directory)) return deletedFolder(directory);
   const probe = join(directory, 'probe');
   try {

@@ -6,7 +6,7 @@
 import { HarnessError, isUsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
-import { downText, foreignLifeText, roleText, upText } from '../../core/log-lines.ts';
+import { downRoleText, formatExternalStart, formatRole, upRoleText } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { interruption } from './exits.ts';
 import { logEvents, withLog } from './node-log.ts';
@@ -87,7 +87,7 @@ export class RealNode {
   /** Why the node exited, if the exit was unexpected. */
   #failed: string | null = null;
   /** The role that was last logged for a service. */
-  #role = upText;
+  #role = upRoleText;
   #closed = false;
   #changes: Promise<unknown> = Promise.resolve();
 
@@ -119,7 +119,7 @@ export class RealNode {
   logRole(inspection: Inspection | null): void {
     if (this.#options.service === undefined || this.#current === null || this.#closed) return;
     if (inspection === null && !this.isHealthy) return;
-    const role = inspection === null || inspection.role === 'node' ? upText : roleText(inspection);
+    const role = inspection === null || inspection.role === 'node' ? upRoleText : formatRole(inspection);
     if (role !== this.#role) this.#log((this.#role = role));
   }
 
@@ -157,8 +157,8 @@ export class RealNode {
     const { service } = this.#options;
     // Log this first, before the program can write anything.
     if (service !== undefined)
-      this.#log(foreignLifeText(this.#incarnations, service, new Date().toISOString()), upText);
-    this.#role = upText;
+      this.#log(formatExternalStart(this.#incarnations, service, new Date().toISOString()), upRoleText);
+    this.#role = upRoleText;
     this.#current = incarnation;
     const gone = incarnation.exited.then((exit) => {
       this.#exited(incarnation, exit);
@@ -214,7 +214,7 @@ export class RealNode {
     // The exit is unexpected, because `#kill` clears the incarnation before killing it.
     this.#failed = `it ${how}`;
     const text = withLog(`${this.name} ${how}`, this.#options.folder, isExplained);
-    this.#log(this.#closed ? 'was killed with its cluster' : how, downText);
+    this.#log(this.#closed ? 'was killed with its cluster' : how, downRoleText);
     if (!this.#closed) this.#options.onExit(exit, text);
   }
 
@@ -249,7 +249,7 @@ export class RealNode {
       throw new HarnessError(`${this.name} still exists ${within} ms after SIGKILL`);
     }
     this.#dying = null;
-    this.#log('was killed', downText);
+    this.#log('was killed', downRoleText);
     return incarnation.killed;
   }
 

@@ -9,10 +9,10 @@ import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import type { Test } from '../plan/plan.ts';
 import type { Mark } from '../results/marks.ts';
-import { agreesWithin, longestWait } from './converge-limit.ts';
-import { type Converging, beginConverging } from './converging.ts';
+import { agreesWithin, maxWait } from './converge-limit.ts';
+import { type ReplicaPoller, pollReplicas } from './converging.ts';
 
-export interface AgreementPlan {
+export interface ConvergenceCheckOptions {
   readonly test: Test;
   readonly nodes: readonly NodeId[];
   readonly keys: readonly string[];
@@ -26,37 +26,37 @@ export interface AgreementPlan {
   readonly done: () => void;
 }
 
-export class Agreement {
-  readonly #plan: AgreementPlan;
-  readonly #converging: Converging;
+export class ConvergenceCheck {
+  readonly #options: ConvergenceCheckOptions;
+  readonly #poller: ReplicaPoller;
 
-  constructor(plan: AgreementPlan) {
-    this.#plan = plan;
-    const { test, world } = plan;
-    const until = plus(world.now(), longestWait);
-    this.#converging = beginConverging({ ...plan, slowing: test.workload.peeks !== true, until });
+  constructor(options: ConvergenceCheckOptions) {
+    this.#options = options;
+    const { test, world } = options;
+    const until = plus(world.now(), maxWait);
+    this.#poller = pollReplicas({ ...options, backoff: test.workload.peeks !== true, until });
   }
 
   /** Whether to wait beyond `agreementLimit`, because a replica is still catching up. */
-  get goesOn(): boolean {
-    return this.#converging.goesOn(this.#plan.world.now());
+  get isCatchingUp(): boolean {
+    return this.#poller.isCatchingUp(this.#options.world.now());
   }
 
   /** Describes the divergence. Null if the nodes agree, agreement is not guaranteed, or a node did not respond. */
-  get complaint(): string | null {
-    const { test, keys, mustAgree } = this.#plan;
+  get divergence(): string | null {
+    const { test, keys, mustAgree } = this.#options;
     const within = mustAgree ? agreesWithin(test, keys.length) : null;
-    const difference = this.#converging.difference();
+    const difference = this.#poller.difference();
     if (within === null || difference === null) return null;
     return `${inSeconds(within)} s after the last operation, the nodes still differ: ${difference}.`;
   }
 
   /** Extends the deadline by the time for which the harness was stalled. */
   extend(by: Duration): void {
-    this.#converging.extend(by);
+    this.#poller.extend(by);
   }
 
   stop(): void {
-    this.#converging.stop();
+    this.#poller.stop();
   }
 }

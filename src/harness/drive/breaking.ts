@@ -14,7 +14,7 @@ import { isRefused } from '../judge/observed.ts';
 import type { Mark } from '../results/marks.ts';
 import type { EndedOperation } from './operations.ts';
 
-export interface BreakingPlan extends Pick<ScheduleEffects, 'finished'> {
+export interface FaultInjectorOptions extends Pick<ScheduleEffects, 'finished'> {
   readonly clients: Pick<ScheduleEffects, 'pauseClients' | 'sendRequest'>;
   readonly schedule: Schedule;
   readonly world: World;
@@ -22,8 +22,8 @@ export interface BreakingPlan extends Pick<ScheduleEffects, 'finished'> {
   readonly mark: (mark: Mark) => void;
 }
 
-export class Breaking {
-  readonly #plan: BreakingPlan;
+export class FaultInjector {
+  readonly #options: FaultInjectorOptions;
   readonly #effects: ScheduleEffects;
   readonly #active = new Map<number, FaultRecord>();
   readonly #unhealed: FaultKind[] = [];
@@ -31,9 +31,9 @@ export class Breaking {
   #closed = false;
   #done: () => void = () => {};
 
-  constructor(plan: BreakingPlan) {
-    this.#plan = plan;
-    const { faults, clients } = plan;
+  constructor(options: FaultInjectorOptions) {
+    this.#options = options;
+    const { faults, clients } = options;
     this.#effects = {
       start: (id, fault) => faults.inject(id, fault, (result) => this.#step({ kind: 'started', id, result })),
       end: (id) => faults.heal(id, (result) => this.#step({ kind: 'ended', id, result })),
@@ -46,7 +46,7 @@ export class Breaking {
       countSteps: (countdown) => faults.countSteps?.(countdown),
       pauseClients: (until) => clients.pauseClients(until),
       sendRequest: (home, purpose, key) => clients.sendRequest(home, purpose, key),
-      finished: plan.finished,
+      finished: options.finished,
       wakeAt: (at) => this.#wakeAt(at),
       record: (change, record) => this.#record(change, record),
       done: () => {
@@ -72,17 +72,18 @@ export class Breaking {
   }
 
   /** Like `isHealed`, but ignores membership faults: the system may have failed to add a node back. */
-  get isHealedButForMembers(): boolean {
+  get isHealedExceptMembership(): boolean {
     return this.#active.size === 0 && this.#unhealed.every((kind) => kind === 'membership');
   }
 
-  begin(): void {
+  start(): void {
     this.#step({ kind: 'tick' });
   }
 
   /** Must be called whenever an operation completes. */
   ended(operation: EndedOperation): void {
-    if (this.#plan.schedule.observesOperations) this.#step({ kind: 'completed', ...servedBy(operation) });
+    if (this.#options.schedule.observesOperations)
+      this.#step({ kind: 'completed', ...toCompletedOperation(operation) });
   }
 
   /** Heals all faults. Calls `done` once every heal has been confirmed or has timed out. */
@@ -97,34 +98,41 @@ export class Breaking {
   }
 
   #step(input: ScheduleInput): void {
-    if (!this.#closed) this.#plan.schedule.step(this.#plan.world.now(), input, this.#effects);
+    if (!this.#closed) this.#options.schedule.step(this.#options.world.now(), input, this.#effects);
   }
 
   #wakeAt(at: Instant): void {
     this.#cancelWake();
-    this.#cancelWake = this.#plan.world.after(since(this.#plan.world.now(), at), () => this.#step({ kind: 'tick' }));
+    this.#cancelWake = this.#options.world.after(since(this.#options.world.now(), at), () =>
+      this.#step({ kind: 'tick' }),
+    );
   }
 
   #record(change: FaultChange, record: FaultRecord): void {
     const { id, nemesis, variant, targets, nodes, fault } = record;
     this.#active.set(id, record);
-    if (change === 'begin') return this.#plan.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
+    if (change === 'begin') return this.#options.mark({ mark: 'begin', id, nemesis, variant, targets, nodes, fault });
     const { kind } = fault;
-    if (change === 'end') return this.#plan.mark({ mark: 'end', id, kind });
+    if (change === 'end') return this.#options.mark({ mark: 'end', id, kind });
     if (change === 'ended') this.#active.delete(id);
     if (change === 'ended' && record.healed?.ok !== true) this.#unhealed.push(kind);
-    this.#plan.mark({ mark: change, id, kind, ...words(change === 'begun' ? record.confirmation : record.healed) });
+    this.#options.mark({
+      mark: change,
+      id,
+      kind,
+      ...toMarkFields(change === 'begun' ? record.confirmation : record.healed),
+    });
   }
 }
 
-function servedBy({ call, outcome, node }: EndedOperation): CompletedOperation {
+function toCompletedOperation({ call, outcome, node }: EndedOperation): CompletedOperation {
   const { f, key } = call;
   const isDone = outcome.type === 'ok' && !isRefused({ f, type: 'ok', output: outcome.value });
   if (changesNothing(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
   return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
 }
 
-const words = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
+const toMarkFields = (answer: Result<string> | null): { readonly held: boolean; readonly text: string } =>
   answer === null
     ? { held: false, text: 'The environment did not respond.' }
     : { held: answer.ok, text: answer.ok ? answer.value : answer.error };

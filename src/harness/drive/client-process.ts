@@ -29,7 +29,7 @@ export class ClientProcess {
     this.#machine = machine;
     this.#world = world;
     this.#listener = listener;
-    this.#serial = new Serial((now, input, effects) => this.#take(now, input, effects));
+    this.#serial = new Serial((now, input, effects) => this.#handle(now, input, effects));
     this.#connection = world.connect(clientId(process), {
       reply: (attempt, body) => this.#step({ kind: 'reply', attempt, body }),
       undeliverable: (attempt, when, why) => this.#step({ kind: 'undeliverable', attempt, when, why }),
@@ -68,7 +68,7 @@ export class ClientProcess {
     if (!this.#closed) this.#serial.step(this.#world.now(), input, this.#effects);
   }
 
-  #take(at: Instant, input: ClientInput, effects: ClientEffects): void {
+  #handle(at: Instant, input: ClientInput, effects: ClientEffects): void {
     if (this.#closed) return;
     const now: Now = { wall: at, monotonic: at };
     try {

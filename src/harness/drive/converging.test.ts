@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Done } from '../../environments/faults.ts';
-import { beginConverging } from './converging.ts';
+import { pollReplicas } from './converging.ts';
 import type { Mark } from '../results/marks.ts';
 
 /** Polls nodes that return these values for x, one per round, repeating the last. `'silent'` stands for an error. */
@@ -12,7 +12,7 @@ function play(answers: { readonly [node: string]: readonly Json[] }, rounds: num
   const waiting: (() => void)[] = [];
   const ended: true[] = [];
   const asked = new Map<string, number>();
-  beginConverging({
+  pollReplicas({
     nodes: Object.keys(answers) as NodeId[],
     keys: ['x'],
     world: { after: (_delay, fire) => (waiting.push(fire), () => {}) },
@@ -60,7 +60,7 @@ test('an unresponsive node is left out of the round and prevents agreement', () 
 test('responses that arrive after stop are ignored', () => {
   const marks: Mark[] = [];
   const answers: Done<Json>[] = [];
-  const { stop } = beginConverging({
+  const { stop } = pollReplicas({
     nodes: ['n1' as NodeId],
     keys: ['x'],
     world: { after: () => expect.unreachable('asked again') },

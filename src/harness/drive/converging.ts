@@ -7,19 +7,19 @@ import type { Faults } from '../../environments/faults.ts';
 import type { Mark, MarkOf } from '../results/marks.ts';
 
 /** The pause between two rounds of polling. */
-const pause = milliseconds(200);
-const slowdown = 1.3;
-const slowest = 10;
+const pollInterval = milliseconds(200);
+const backoffFactor = 1.3;
+const maxBackoff = 10;
 /** The number of keys that are requested concurrently. */
-const batch = 200;
+const batchSize = 200;
 
-export interface ConvergingPlan {
+export interface PollOptions {
   readonly nodes: readonly NodeId[];
   readonly keys: readonly string[];
   readonly world: Pick<World, 'after'>;
   readonly faults: Pick<Faults, 'peek'>;
   /** Whether to increase the pause after every round. */
-  readonly slowing?: boolean;
+  readonly backoff?: boolean;
   /** The hard deadline, which applies even if replicas are still catching up. */
   readonly until: Instant;
   /** Appends a mark to the history and returns its time. */
@@ -30,11 +30,11 @@ export interface ConvergingPlan {
 
 type Values = MarkOf<'peek'>['values'];
 
-export interface Converging {
+export interface ReplicaPoller {
   /** Stops polling. No callback is called after this. */
   readonly stop: Cancel;
   /** Whether to keep waiting: some node has recently received a new value, and `until` has not passed. */
-  readonly goesOn: (now: Instant) => boolean;
+  readonly isCatchingUp: (now: Instant) => boolean;
   /** Describes a difference found in the last round. Null if there was none, or if a node did not respond. */
   readonly difference: () => string | null;
   /** Extends the deadline by the time for which the harness was stalled. */
@@ -46,14 +46,14 @@ export interface Converging {
  * indeterminate operation may still take effect. The values are written to the history and checked from there. A node that
  * does not return every key is left out of that round.
  */
-export function beginConverging(plan: ConvergingPlan): Converging {
-  const { nodes, world, mark, done, slowing = false } = plan;
+export function pollReplicas(options: PollOptions): ReplicaPoller {
+  const { nodes, world, mark, done, backoff = false } = options;
   const catchingUp = new CatchingUp();
   let stopped = false;
   let cancel: Cancel | null = null;
   let latest: ReadonlyMap<NodeId, Values> = new Map();
-  const ask = (round: number, before: Values | null): void =>
-    askAll(plan, (answers) => {
+  const poll = (round: number, previous: Values | null): void =>
+    readReplicas(options, (answers) => {
       if (stopped) return;
       latest = answers;
       for (const [node, values] of answers) {
@@ -63,25 +63,27 @@ export function beginConverging(plan: ConvergingPlan): Converging {
       const [first, ...others] = answers.values();
       const agreed =
         first !== undefined && answers.size === nodes.length && others.every((one) => sameJson(first, one));
-      if (agreed && before !== null && sameJson(first, before)) return done();
-      const longer = slowing ? Math.min(slowest, slowdown ** (round - 1)) : 1;
-      cancel = world.after(nanoseconds(Math.round(pause * longer)), () => ask(round + 1, agreed ? first : null));
+      if (agreed && previous !== null && sameJson(first, previous)) return done();
+      const factor = backoff ? Math.min(maxBackoff, backoffFactor ** (round - 1)) : 1;
+      cancel = world.after(nanoseconds(Math.round(pollInterval * factor)), () =>
+        poll(round + 1, agreed ? first : null),
+      );
     });
-  ask(1, null);
+  poll(1, null);
   const stop = (): void => {
     stopped = true;
     cancel?.();
   };
-  let { until } = plan;
+  let { until } = options;
   return {
     stop,
-    difference: () => (latest.size === nodes.length ? differenceOf(latest) : null),
-    goesOn: (now) => now < until && catchingUp.goesOn(),
+    difference: () => (latest.size === nodes.length ? describeDifference(latest) : null),
+    isCatchingUp: (now) => now < until && catchingUp.goesOn(),
     extend: (by) => void (until = plus(until, by)),
   };
 }
 
-function differenceOf(answers: ReadonlyMap<NodeId, Values>): string | null {
+function describeDifference(answers: ReadonlyMap<NodeId, Values>): string | null {
   const [first, ...others] = answers;
   if (first === undefined) return null;
   const [one, held] = first;
@@ -93,28 +95,28 @@ function differenceOf(answers: ReadonlyMap<NodeId, Values>): string | null {
 }
 
 /** Reads every key from every node. Passes on the values, in node order, of the nodes that returned every key. */
-function askAll(plan: ConvergingPlan, answered: (answers: ReadonlyMap<NodeId, Values>) => void): void {
-  const { nodes, keys, faults } = plan;
+function readReplicas(options: PollOptions, answered: (answers: ReadonlyMap<NodeId, Values>) => void): void {
+  const { nodes, keys, faults } = options;
   const found = new Map(nodes.map((node) => [node, new Map<string, Json>()]));
-  const whole = (): ReadonlyMap<NodeId, Values> =>
+  const completeReplicas = (): ReadonlyMap<NodeId, Values> =>
     new Map(
-      [...found].flatMap(([node, values]) => (values.size === keys.length ? [[node, inOrder(keys, values)]] : [])),
+      [...found].flatMap(([node, values]) => (values.size === keys.length ? [[node, inKeyOrder(keys, values)]] : [])),
     );
-  const askFrom = (start: number): void => {
-    const some = keys.slice(start, start + batch);
-    let left = nodes.length * some.length;
-    if (left === 0) return answered(whole());
+  const readBatch = (start: number): void => {
+    const batch = keys.slice(start, start + batchSize);
+    let left = nodes.length * batch.length;
+    if (left === 0) return answered(completeReplicas());
     for (const node of nodes)
-      for (const key of some)
+      for (const key of batch)
         faults.peek(node, key, (answer) => {
           if (answer.ok) found.get(node)?.set(key, answer.value);
           if (--left > 0) return;
-          if (start + batch < keys.length) askFrom(start + batch);
-          else answered(whole());
+          if (start + batchSize < keys.length) readBatch(start + batchSize);
+          else answered(completeReplicas());
         });
   };
-  askFrom(0);
+  readBatch(0);
 }
 
-const inOrder = (keys: readonly string[], values: ReadonlyMap<string, Json>): Values =>
+const inKeyOrder = (keys: readonly string[], values: ReadonlyMap<string, Json>): Values =>
   Object.fromEntries(keys.map((key) => [key, values.get(key) ?? null]));

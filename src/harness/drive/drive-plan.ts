@@ -3,7 +3,7 @@ import type { Test } from '../plan/plan.ts';
 import type { Journal } from '../results/journal.ts';
 import type { Progress } from './progress.ts';
 
-export interface Drive {
+export interface DriveOptions {
   readonly test: Test;
   readonly cluster: Cluster;
   readonly journal: Journal;

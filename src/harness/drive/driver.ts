@@ -8,9 +8,9 @@
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
-import { Agreement } from './agreement.ts';
-import { Breaking } from './breaking.ts';
-import type { Drive } from './drive-plan.ts';
+import { ConvergenceCheck } from './agreement.ts';
+import { FaultInjector } from './breaking.ts';
+import type { DriveOptions } from './drive-plan.ts';
 import { FinalPhase } from './final-phase.ts';
 import { type Guard, guardedFaults, guardedWorld } from './guarded.ts';
 import { agreementLimit } from './converge-limit.ts';
@@ -19,16 +19,16 @@ import { LeaderWatch } from './leader-watch.ts';
 import { Liveness } from './liveness.ts';
 import { MajorityWatch } from './majority-watch.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
-import { News } from './news.ts';
-import { type Operations, operationsOf } from './operations.ts';
-import { inspectsIn, finalLimit, healLimit, quiesceLimit, setupLimit, tick, tickIn } from './pace.ts';
+import { EventRecorder } from './news.ts';
+import { type Operations, createOperations } from './operations.ts';
+import { shouldInspect, finalLimit, healLimit, quiesceLimit, setupLimit, tick, tickInterval } from './pace.ts';
 import { type Test, canPeek } from '../plan/plan.ts';
 import { mainPhaseLength } from '../plan/scheduled-faults.ts';
 import type { Phase, Progress } from './progress.ts';
-import { dutyToServe, recoversWithin } from './recovery.ts';
-import { scheduleOf } from './schedule-of.ts';
-import { overrun } from './step-budget.ts';
-import { Standstill } from './standstill.ts';
+import { serviceRequirement, recoversWithin } from './recovery.ts';
+import { createSchedule } from './schedule-of.ts';
+import { checkStepBudget } from './step-budget.ts';
+import { StallDetector } from './standstill.ts';
 import { ViolationWatch } from '../judge/violation-watch.ts';
 
 /** The state machine of one run. `drive` starts it, and closes it after the cluster has stopped. */
@@ -39,16 +39,16 @@ export class Driver {
   readonly #journal: Journal;
   readonly #signal: AbortSignal;
   readonly #onProgress: (progress: Progress) => void;
-  readonly #news: News;
+  readonly #events: EventRecorder;
   readonly #watch: LeaderWatch;
   readonly #operations: Operations;
-  readonly #breaking: Breaking;
+  readonly #injector: FaultInjector;
   readonly #faults: Faults;
   #liveness: Liveness | null = null;
   readonly #finish: () => void;
   #phase: Phase = 'setup';
   #deadline: Instant;
-  readonly #standstill: Standstill;
+  readonly #stalls: StallDetector;
   readonly #violations: ViolationWatch;
   #ticks = 0;
   #interrupted = false;
@@ -57,11 +57,11 @@ export class Driver {
   /** Timers must be canceled, or they keep a real process alive. */
   #cancelLimit: Cancel = () => {};
   #cancelTick: Cancel = () => {};
-  #agreement: Agreement | null = null;
+  #convergence: ConvergenceCheck | null = null;
   /** Counts down from 2 as the operations and the faults of the main phase finish. Healing ends at 0. */
   #pending = 0;
 
-  constructor({ test, cluster, journal, signal, onProgress }: Drive, safe: Guard, finish: () => void) {
+  constructor({ test, cluster, journal, signal, onProgress }: DriveOptions, safe: Guard, finish: () => void) {
     const [faults, world] = [guardedFaults(cluster, safe), guardedWorld(cluster, safe)];
     this.#faults = faults;
     this.#test = test;
@@ -71,18 +71,25 @@ export class Driver {
     this.#signal = signal;
     this.#onProgress = onProgress ?? (() => {});
     this.#finish = finish;
-    this.#standstill = new Standstill(world.now(), tick);
+    this.#stalls = new StallDetector(world.now(), tick);
     this.#violations = new ViolationWatch(test, () => journal.events);
     this.#deadline = plus(world.now(), setupLimit);
-    this.#news = new News(cluster, (mark) => this.#mark(mark));
+    this.#events = new EventRecorder(cluster, (mark) => this.#mark(mark));
     this.#watch = this.#makeWatch();
     this.#operations = this.#makeOperations();
-    const [schedule, clients] = [scheduleOf(test, cluster.nodes), this.#operations];
+    const [schedule, clients] = [createSchedule(test, cluster.nodes), this.#operations];
     const finished = (): void => this.#endMainAfter(seconds(0));
-    this.#breaking = new Breaking({ schedule, world, faults, clients, finished, mark: (mark) => this.#mark(mark) });
+    this.#injector = new FaultInjector({
+      schedule,
+      world,
+      faults,
+      clients,
+      finished,
+      mark: (mark) => this.#mark(mark),
+    });
   }
 
-  begin(): void {
+  start(): void {
     this.#tick();
   }
 
@@ -90,7 +97,7 @@ export class Driver {
    * Writes the last findings and the end mark. Call it after the cluster has stopped, when all node exits are known.
    */
   close(): void {
-    this.#news.report();
+    this.#events.report();
     const { counters } = this.#watch;
     if (counters !== null) this.#mark({ mark: 'counters', counters });
     this.#mark({ mark: 'phase', phase: 'end', interrupted: this.#interrupted, trace: this.#cluster.trace() });
@@ -104,7 +111,7 @@ export class Driver {
     const majority = new MajorityWatch({
       nodes,
       operationTimeout: this.#test.plan.operationTimeout,
-      active: () => (this.#phase === 'main' ? this.#breaking.active : []),
+      active: () => (this.#phase === 'main' ? this.#injector.active : []),
       mark: (mark) => this.#mark(mark),
     });
     return new LeaderWatch(
@@ -116,12 +123,12 @@ export class Driver {
   }
 
   #makeOperations(): Operations {
-    return operationsOf(this.#test, this.#cluster.nodes, {
+    return createOperations(this.#test, this.#cluster.nodes, {
       world: this.#world,
       append: (entry) => this.#violations.note(this.#journal.append(entry), this.#world.now()),
-      finding: (text) => this.#find('client', '', this.#world.now(), text),
+      finding: (text) => this.#addFinding('client', '', this.#world.now(), text),
       ended: (operation) => {
-        this.#breaking.ended(operation);
+        this.#injector.ended(operation);
         this.#liveness?.ended(operation);
         this.#final?.ended(operation);
       },
@@ -143,40 +150,40 @@ export class Driver {
   #tick(): void {
     this.#extendDeadlines();
     this.#operations.sweep();
-    if (inspectsIn(this.#phase, this.#ticks++)) this.#watch.poll();
-    this.#interrupted ||= this.#news.reportInterruption(this.#signal);
-    this.#news.report();
+    if (shouldInspect(this.#phase, this.#ticks++)) this.#watch.poll();
+    this.#interrupted ||= this.#events.reportInterruption(this.#signal);
+    this.#events.report();
     this.#journal.flush();
     this.#report();
     // End early if the history cannot be saved, except in simulation: those runs are short and must stay deterministic.
-    if (this.#news.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
+    if (this.#events.environmentFailed || (this.#journal.failure !== null && this.#test.plan.environment !== 'sim')) {
       this.#interrupted = true;
       this.#end();
     } else this.#advance();
-    if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickIn(this.#phase), () => this.#tick());
+    if (this.#phase !== 'end') this.#cancelTick = this.#world.after(tickInterval(this.#phase), () => this.#tick());
   }
 
   /** Extends the deadlines by the time for which the harness was stalled. The main phase is not extended. */
   #extendDeadlines(): void {
-    const lost = this.#standstill.before(this.#world.now());
+    const lost = this.#stalls.measure(this.#world.now());
     if (lost === 0 || this.#phase === 'main') return;
     this.#deadline = plus(this.#deadline, lost);
-    this.#agreement?.extend(lost);
+    this.#convergence?.extend(lost);
     this.#liveness?.extend(lost);
   }
 
-  #find(kind: string, node: string, at: Instant, text: string): void {
+  #addFinding(kind: string, node: string, at: Instant, text: string): void {
     this.#mark({ mark: 'finding', kind, node, at, text });
   }
 
   #report(): void {
-    const active = this.#breaking.active.map(({ nemesis, targets }) => `${nemesis} ${targets}`);
+    const active = this.#injector.active.map(({ nemesis, targets }) => `${nemesis} ${targets}`);
     const left = this.#phase === 'main' ? Math.max(0, inSeconds(since(this.#world.now(), this.#deadline))) : 0;
     this.#onProgress({ phase: this.#phase, counts: this.#operations.counts, active, left });
   }
 
   #advance(): void {
-    const excess = overrun(this.#test.plan, this.#phase, this.#operations.counts, this.#cluster);
+    const excess = checkStepBudget(this.#test.plan, this.#phase, this.#operations.counts, this.#cluster);
     if (excess !== null) return this.#giveUp(excess);
     const late = this.#world.now() >= this.#deadline;
     switch (this.#phase) {
@@ -187,33 +194,34 @@ export class Driver {
       case 'main':
         if (this.#interrupted) return this.#heal();
         if (this.#violations.isViolated(this.#world.now())) return this.#heal(true);
-        if (late) this.#demandProgress();
+        if (late) this.#startLiveness();
         return;
       case 'liveness':
-        return this.#watchProgress();
+        return this.#checkLiveness();
       case 'heal':
         if (late) this.#giveUp('The faults were not healed in time');
         return;
       case 'quiesce':
         if (this.#interrupted) return this.#end();
-        if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#readFinally();
+        if (this.#isReady(late, 'The cluster did not recover in time', this.#mustRecover)) this.#startFinalReads();
         return;
       case 'final':
         if (this.#interrupted || late) this.#stopFinal(late);
         return;
       case 'converge':
         if (this.#interrupted) return this.#end();
-        if (late && this.#agreement?.goesOn !== true) this.#fail('divergence', this.#agreement?.complaint ?? null);
+        if (late && this.#convergence?.isCatchingUp !== true)
+          this.#fail('divergence', this.#convergence?.divergence ?? null);
         return;
       case 'end':
     }
   }
 
-  #isReady(late: boolean, complaint: string, isFinding = false): boolean {
+  #isReady(late: boolean, message: string, isFinding = false): boolean {
     const state = this.#watch.ready();
     if (state.ready || !late) return state.ready;
-    if (isFinding) this.#find('liveness', '', this.#world.now(), `${complaint}: ${state.why}.`);
-    else this.#mark({ mark: 'note', text: `${complaint}: ${state.why}.` });
+    if (isFinding) this.#addFinding('liveness', '', this.#world.now(), `${message}: ${state.why}.`);
+    else this.#mark({ mark: 'note', text: `${message}: ${state.why}.` });
     return true;
   }
 
@@ -221,8 +229,8 @@ export class Driver {
     const length = mainPhaseLength(this.#test.plan, this.#world.now());
     this.#enter('main', length);
     this.#pending = 2;
-    this.#operations.begin(() => this.#settled());
-    this.#breaking.begin();
+    this.#operations.start(() => this.#settled());
+    this.#injector.start();
     this.#endMainAfter(length);
   }
 
@@ -236,16 +244,16 @@ export class Driver {
    * Enters the liveness phase, if the run has one. Clients keep running, because the phase waits for their operations
    * to succeed.
    */
-  #demandProgress(): void {
-    const [test, faults, breaking, world] = [this.#test, this.#faults, this.#breaking, this.#world];
+  #startLiveness(): void {
+    const [test, faults, injector, world] = [this.#test, this.#faults, this.#injector, this.#world];
     const { nodes } = this.#cluster;
-    this.#liveness = Liveness.of({ test, nodes, faults, breaking, world, mark: (mark) => this.#mark(mark) });
+    this.#liveness = Liveness.create({ test, nodes, faults, injector, world, mark: (mark) => this.#mark(mark) });
     if (this.#liveness === null) return this.#heal();
     this.#enter('liveness', seconds(0));
-    this.#liveness.begin();
+    this.#liveness.start();
   }
 
-  #watchProgress(): void {
+  #checkLiveness(): void {
     const state = this.#liveness?.state(this.#interrupted);
     if (state === 'done') this.#heal();
     if (state === 'stuck') this.#giveUp('The faults were not healed in time');
@@ -257,7 +265,7 @@ export class Driver {
     const stop = (): void => this.#operations.stop();
     if (this.#liveness !== null) return this.#liveness.heal(() => (stop(), this.#settled()));
     stop();
-    this.#breaking.stop(() => this.#settled());
+    this.#injector.stop(() => this.#settled());
   }
 
   /** Called twice: when the operations of the main phase have completed, and when its faults have ended. */
@@ -266,18 +274,18 @@ export class Driver {
   }
 
   #quiesce(): void {
-    const promised = recoversWithin(this.#test, this.#cluster);
-    this.#mustRecover = promised !== null && this.#breaking.isHealed;
-    this.#enter('quiesce', promised ?? quiesceLimit);
-    this.#watch.forget();
+    const within = recoversWithin(this.#test, this.#cluster);
+    this.#mustRecover = within !== null && this.#injector.isHealed;
+    this.#enter('quiesce', within ?? quiesceLimit);
+    this.#watch.reset();
   }
 
-  #readFinally(): void {
+  #startFinalReads(): void {
     const [test, cluster, world, operations] = [this.#test, this.#cluster, this.#world, this.#operations];
-    const duty = dutyToServe(test, cluster, this.#breaking);
-    this.#final = new FinalPhase({ test, cluster, world, operations, duty, done: () => this.#converge() });
+    const requirement = serviceRequirement(test, cluster, this.#injector);
+    this.#final = new FinalPhase({ test, cluster, world, operations, requirement, done: () => this.#converge() });
     this.#enter('final', this.#final.limit);
-    this.#final.begin();
+    this.#final.start();
   }
 
   #converge(): void {
@@ -286,12 +294,12 @@ export class Driver {
     this.#enter('converge', agreementLimit(test, keys.length));
     const [nodes, mustAgree] = [this.#cluster.nodes, this.#mustRecover];
     const [mark, done] = [(text: Mark) => this.#mark(text), () => this.#end()];
-    this.#agreement = new Agreement({ test, nodes, keys, world, faults, mustAgree, mark, done });
+    this.#convergence = new ConvergenceCheck({ test, nodes, keys, world, faults, mustAgree, mark, done });
   }
 
   #stopFinal(late: boolean): void {
-    const complaint = late ? (this.#final?.complaint() ?? null) : null;
-    if (complaint !== null) return this.#fail('liveness', complaint);
+    const violation = late ? (this.#final?.describeViolation() ?? null) : null;
+    if (violation !== null) return this.#fail('liveness', violation);
     // During retries no note is needed: the coverage check reports the reads that never succeeded.
     if (late && this.#final?.isRetrying !== true)
       this.#mark({ mark: 'note', text: 'The final reads did not finish in time.' });
@@ -301,12 +309,12 @@ export class Driver {
 
   /** Records a finding, unless `text` is null, and ends the run. */
   #fail(kind: string, text: string | null): void {
-    if (text !== null) this.#find(kind, '', this.#world.now(), text);
+    if (text !== null) this.#addFinding(kind, '', this.#world.now(), text);
     this.#end();
   }
 
-  #giveUp(complaint: string): void {
-    this.#mark({ mark: 'note', text: `${complaint}.` });
+  #giveUp(message: string): void {
+    this.#mark({ mark: 'note', text: `${message}.` });
     this.#end();
   }
 
@@ -316,9 +324,9 @@ export class Driver {
     this.#cancelLimit();
     this.#cancelTick();
     this.#final?.close();
-    this.#agreement?.stop();
+    this.#convergence?.stop();
     this.#operations.close();
-    this.#breaking.close();
+    this.#injector.close();
     this.#report();
     this.#finish();
   }

@@ -8,7 +8,7 @@ import { marksOf } from '../results/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { drive } from './drive.ts';
-import { FinalPhase, type FinalPlan } from './final-phase.ts';
+import { FinalPhase, type FinalPhaseOptions } from './final-phase.ts';
 
 const simulated = { events: 1, hash: 'x' };
 const within = seconds(9);
@@ -71,7 +71,9 @@ it('nodes that agree late or do not respond are not a finding', async () => {
 it('a run with many keys has more time to read them all', () => {
   const limitFor = (count: number): number => {
     const operations = { keys: Array.from({ length: count }, String) };
-    return new FinalPhase({ test: fakeTest(), operations, duty: null } as unknown as FinalPlan).limit / 1e9;
+    return (
+      new FinalPhase({ test: fakeTest(), operations, requirement: null } as unknown as FinalPhaseOptions).limit / 1e9
+    );
   };
   expect([limitFor(1_000), limitFor(101_000)]).toEqual([30, 2_030]);
 });

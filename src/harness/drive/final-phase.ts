@@ -14,23 +14,23 @@ import { writtenBy } from '../judge/observed.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
 import { finalLimit } from './pace.ts';
-import { type Duty, recoversWithin } from './recovery.ts';
+import { type ServiceRequirement, recoversWithin } from './recovery.ts';
 
-export interface FinalPlan {
+export interface FinalPhaseOptions {
   readonly test: Test;
   readonly cluster: Pick<Cluster, 'trace'>;
   readonly world: Pick<World, 'after'>;
-  readonly operations: Pick<Operations, 'final' | 'more' | 'stop' | 'keys'>;
-  readonly duty: Duty;
+  readonly operations: Pick<Operations, 'final' | 'runGenerator' | 'stop' | 'keys'>;
+  readonly requirement: ServiceRequirement;
   readonly done: () => void;
 }
 
-const pause = seconds(1);
+const retryPause = seconds(1);
 /** Every key is read, and a long run has many keys. Each key beyond `baseKeys` extends the time limit. */
-const [usualKeys, perKey] = [1_000, milliseconds(20)];
+const [baseKeys, timePerKey] = [1_000, milliseconds(20)];
 
 export class FinalPhase {
-  readonly #plan: FinalPlan;
+  readonly #options: FinalPhaseOptions;
   readonly #servedKeys = new Set<string>();
   /** The last error for each key that no node has served. */
   readonly #failedKeys = new Map<string, string>();
@@ -42,16 +42,16 @@ export class FinalPhase {
   #cancelPause: Cancel | null = null;
   #stopped = false;
 
-  constructor(plan: FinalPlan) {
-    this.#plan = plan;
+  constructor(options: FinalPhaseOptions) {
+    this.#options = options;
   }
 
   /** The time limit of the phase. */
   get limit(): Duration {
-    const { test, cluster, duty, operations } = this.#plan;
-    const promised = duty === null ? 0 : (recoversWithin(test, cluster) ?? 0);
-    const forKeys = Math.max(0, operations.keys.length - usualKeys) * perKey;
-    return (Math.max(finalLimit, promised + 2 * test.plan.operationTimeout) + forKeys) as Duration;
+    const { test, cluster, requirement, operations } = this.#options;
+    const recoveryTime = requirement === null ? 0 : (recoversWithin(test, cluster) ?? 0);
+    const forKeys = Math.max(0, operations.keys.length - baseKeys) * timePerKey;
+    return (Math.max(finalLimit, recoveryTime + 2 * test.plan.operationTimeout) + forKeys) as Duration;
   }
 
   /** Whether every planned read has been tried, and only retries are left. */
@@ -59,14 +59,14 @@ export class FinalPhase {
     return this.#retries > 0;
   }
 
-  begin(): void {
-    this.#plan.operations.final(() => this.#retry());
+  start(): void {
+    this.#options.operations.final(() => this.#retry());
   }
 
   /** Must be called whenever an operation of this phase completes. */
   ended({ home, call, outcome }: Pick<EndedOperation, 'home' | 'call' | 'outcome'>): void {
     const { f, key, value: input } = call;
-    const id = finalReadId(this.#plan.test.plan, { home, f, key, input });
+    const id = finalReadId(this.#options.test.plan, { home, f, key, input });
     // Never retry an indeterminate write: it could take effect twice.
     const mayHaveWritten =
       outcome.type === 'info' && writtenBy({ f, key, input, type: 'info', output: null }).length > 0;
@@ -83,13 +83,13 @@ export class FinalPhase {
   /**
    * Describes the violation once the phase has timed out. Null if every key was served or recovery is not guaranteed.
    */
-  complaint(): string | null {
-    const [first, ...others] = this.#plan.duty === null ? [] : this.#failedKeys;
+  describeViolation(): string | null {
+    const [first, ...others] = this.#options.requirement === null ? [] : this.#failedKeys;
     if (first === undefined) return null;
     const [key, error] = first;
     const names = others.length === 0 ? key : `${key} and ${others.length} more`;
     const after =
-      this.#plan.duty === 'healed'
+      this.#options.requirement === 'healed'
         ? 'all faults had healed'
         : 'all nodes were up and connected (the system had failed to restore its membership)';
     const time = `For ${inSeconds(this.limit)} s after ${after}`;
@@ -99,9 +99,9 @@ export class FinalPhase {
   /** Stops issuing reads. `done` is called when the reads in flight have completed. */
   stop(): void {
     this.#stopped = true;
-    if (this.#cancelPause === null) return this.#plan.operations.stop();
+    if (this.#cancelPause === null) return this.#options.operations.stop();
     this.close();
-    this.#plan.done();
+    this.#options.done();
   }
 
   close(): void {
@@ -110,19 +110,19 @@ export class FinalPhase {
   }
 
   #retry(): void {
-    const { operations, world, done } = this.#plan;
+    const { operations, world, done } = this.#options;
     if (this.#stopped || this.#toRetry.size === 0) return done();
     const round = ++this.#retries;
-    const reads = [...this.#toRetry.values()].map(({ node, call }) => ({ node, call: retried(call, round) }));
-    this.#cancelPause = world.after(pause, () => {
+    const reads = [...this.#toRetry.values()].map(({ node, call }) => ({ node, call: retryCall(call, round) }));
+    this.#cancelPause = world.after(retryPause, () => {
       this.#cancelPause = null;
-      operations.more(readAt(reads), () => this.#retry());
+      operations.runGenerator(readAt(reads), () => this.#retry());
     });
   }
 }
 
 /** Returns the call for a retry. An acquire gets a new owner, because the previous attempt may have taken the lock. */
-const retried = (call: Call, round: number): Call =>
+const retryCall = (call: Call, round: number): Call =>
   call.f === 'acquire' && typeof call.value === 'string'
     ? { ...call, value: `${call.value.replace(/-retry\d+$/, '')}-retry${round}` }
     : call;

@@ -54,7 +54,7 @@ describe('cluster readiness', () => {
 
   it('ignores responses from before a reset', () => {
     const { watch } = watching(leader(1), follower(1));
-    watch.forget();
+    watch.reset();
     expect(watch.ready()).toEqual({ ready: false, why: 'n1, n2 did not answer' });
   });
 });

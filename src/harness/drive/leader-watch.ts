@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { isLeading } from '../../core/inspection.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Faults } from '../../environments/faults.ts';
-import { Counting } from './counting.ts';
+import { CounterTotals } from './counting.ts';
 import type { Counters } from './counting.ts';
 
 export interface Leader {
@@ -17,11 +17,11 @@ export interface Leader {
 export class LeaderWatch {
   readonly #nodes: readonly NodeId[];
   readonly #faults: Faults;
-  readonly #seen: (leader: Leader) => void;
-  readonly #inspected: (node: NodeId, leads: boolean) => void;
-  readonly #asked = new Set<NodeId>();
-  readonly #answers = new Map<NodeId, Inspection>();
-  readonly #counting = new Counting();
+  readonly #onLeader: (leader: Leader) => void;
+  readonly #onInspected: (node: NodeId, leads: boolean) => void;
+  readonly #inFlight = new Set<NodeId>();
+  readonly #inspections = new Map<NodeId, Inspection>();
+  readonly #totals = new CounterTotals();
   /**
    * The nodes that claimed leadership in their last response. Without terms, a deposed leader may do so for a long
    * time.
@@ -37,40 +37,40 @@ export class LeaderWatch {
   constructor(
     nodes: readonly NodeId[],
     faults: Faults,
-    seen: (leader: Leader) => void,
-    inspected: (node: NodeId, leads: boolean) => void = () => {},
+    onLeader: (leader: Leader) => void,
+    onInspected: (node: NodeId, leads: boolean) => void = () => {},
   ) {
-    this.#inspected = inspected;
+    this.#onInspected = onInspected;
     this.#nodes = nodes;
     this.#faults = faults;
-    this.#seen = seen;
+    this.#onLeader = onLeader;
   }
 
   /** Inspects every node that has no inspection in progress. */
   poll(): void {
     for (const node of this.#nodes) {
-      if (this.#asked.has(node)) continue;
-      this.#asked.add(node);
+      if (this.#inFlight.has(node)) continue;
+      this.#inFlight.add(node);
       const round = this.#round;
       this.#faults.inspect(node, (answer) => {
-        this.#asked.delete(node);
+        this.#inFlight.delete(node);
         if (round !== this.#round) return;
-        if (answer.ok) this.#hear(node, answer.value);
-        else this.#answers.delete(node);
-        this.#inspected(node, answer.ok && isLeading(answer.value));
+        if (answer.ok) this.#observe(node, answer.value);
+        else this.#inspections.delete(node);
+        this.#onInspected(node, answer.ok && isLeading(answer.value));
       });
     }
   }
 
   /** The summed counters as of the last inspection. Null if no node reports counters. */
   get counters(): Counters | null {
-    return this.#counting.sums;
+    return this.#totals.sums;
   }
 
   /** Discards all responses so far, including those of inspections that are still in flight. */
-  forget(): void {
+  reset(): void {
     this.#round++;
-    this.#answers.clear();
+    this.#inspections.clear();
   }
 
   /**
@@ -79,27 +79,27 @@ export class LeaderWatch {
    * if the cluster has ever had one.
    */
   ready(): { readonly ready: true } | { readonly ready: false; readonly why: string } {
-    const silent = this.#nodes.filter((node) => !this.#answers.has(node));
+    const silent = this.#nodes.filter((node) => !this.#inspections.has(node));
     if (silent.length > 0) return { ready: false, why: `${silent.join(', ')} did not answer` };
-    const terms = [...this.#answers.values()].map(({ term }) => term).filter((term) => term !== undefined);
+    const terms = [...this.#inspections.values()].map(({ term }) => term).filter((term) => term !== undefined);
     if (terms.length === 0) {
-      const leaders = [...this.#answers].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
+      const leaders = [...this.#inspections].flatMap(([node, one]) => (isLeading(one) ? [node] : []));
       if (leaders.length === 0 && this.#leader !== null) return { ready: false, why: 'there is no leader' };
       return leaders.length < 2
         ? { ready: true }
         : { ready: false, why: `${leaders.join(' and ')} each claim to be the leader` };
     }
     const highest = Math.max(...terms);
-    if (![...this.#answers.values()].some((one) => isLeading(one) && one.term === highest))
+    if (![...this.#inspections.values()].some((one) => isLeading(one) && one.term === highest))
       return { ready: false, why: `term ${highest} has no leader` };
     if (terms.some((term) => term !== highest))
       return { ready: false, why: `not all nodes have reached term ${highest}` };
     return { ready: true };
   }
 
-  #hear(node: NodeId, inspection: Inspection): void {
-    this.#answers.set(node, inspection);
-    this.#counting.hear(node, inspection);
+  #observe(node: NodeId, inspection: Inspection): void {
+    this.#inspections.set(node, inspection);
+    this.#totals.observe(node, inspection);
     const led = this.#leading.has(node);
     if (!isLeading(inspection)) {
       this.#leading.delete(node);
@@ -111,6 +111,6 @@ export class LeaderWatch {
     const isNew = known === null || (term === null ? !led && known.node !== node : term > (known.term ?? -1));
     if (!isNew) return;
     this.#leader = { node, term };
-    this.#seen(this.#leader);
+    this.#onLeader(this.#leader);
   }
 }

@@ -8,7 +8,7 @@ import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
 import { keyName } from '../../generators/key-rotation.ts';
 import { drive } from './drive.ts';
-import { type Candidates, drawBreakage, drawHealthy } from './healthy-set.ts';
+import { type Candidates, pickFaults, pickHealthySet } from './healthy-set.ts';
 import { Journal } from '../results/journal.ts';
 import { Liveness } from './liveness.ts';
 import { type Mark, type MarkEvent, marksOf } from '../results/marks.ts';
@@ -35,15 +35,15 @@ const candidates = (more: Partial<Candidates> = {}): Candidates => ({
   ...more,
 });
 const sizes = (given: Candidates): ReadonlySet<number> =>
-  new Set(seeds.map((seed) => drawHealthy(given, seeded(seed))?.nodes.length ?? 0));
+  new Set(seeds.map((seed) => pickHealthySet(given, seeded(seed))?.nodes.length ?? 0));
 
 describe('the healthy set', () => {
   it('is usually a bare majority if the claim requires one, sometimes larger, and never smaller', () => {
-    const drawn = seeds.map((seed) => drawHealthy(candidates(), seeded(seed)));
+    const drawn = seeds.map((seed) => pickHealthySet(candidates(), seeded(seed)));
     expect(drawn.filter((set) => set?.nodes.length === 3).length).toBeGreaterThan(25);
     expect(sizes(candidates())).toEqual(new Set([3, 4, 5]));
     expect(new Set(drawn.map((set) => set?.nodes.join())).size).toBeGreaterThan(5);
-    for (const set of drawn) expect(set?.promised).toEqual(functions);
+    for (const set of drawn) expect(set?.required).toEqual(functions);
   });
 
   it('respects the limit of a claim on the number of nodes that are down', () => {
@@ -56,8 +56,8 @@ describe('the healthy set', () => {
 
   it('requires only functions that are both guaranteed and used by the workload', () => {
     const claims = [{ ...majority, live: () => ['read', 'scan'] }];
-    expect(drawHealthy(candidates({ claims }), seeded(1))?.promised).toEqual(['read']);
-    expect(drawHealthy(candidates({ claims: [{ ...majority, live: () => [] }] }), seeded(1))).toBeNull();
+    expect(pickHealthySet(candidates({ claims }), seeded(1))?.required).toEqual(['read']);
+    expect(pickHealthySet(candidates({ claims: [{ ...majority, live: () => [] }] }), seeded(1))).toBeNull();
   });
 });
 
@@ -66,19 +66,19 @@ describe('the nodes outside the healthy set', () => {
     const healthy = nodes.slice(0, 2);
     const ways = new Set<string>();
     for (const seed of seeds) {
-      const broken = drawBreakage(candidates(), healthy, seeded(seed));
+      const broken = pickFaults(candidates(), healthy, seeded(seed));
       expect(broken.flatMap((one) => one.nodes).toSorted()).toEqual(nodes.slice(2));
       for (const { fault } of broken) ways.add(fault.kind);
     }
     expect(ways).toEqual(new Set(['kill', 'pause', 'partition']));
-    const cut = drawBreakage(candidates({ kinds: new Set(['partition']) }), healthy, seeded(3));
+    const cut = pickFaults(candidates({ kinds: new Set(['partition']) }), healthy, seeded(3));
     expect(cut.map(({ fault }) => fault.kind)).toEqual(['partition']);
   });
 
   it('have no link to or from a healthy node when partitioned', () => {
     const healthy = nodes.slice(0, 3);
     for (const seed of seeds) {
-      const [one] = drawBreakage(candidates({ kinds: new Set(['partition']) }), healthy, seeded(seed));
+      const [one] = pickFaults(candidates({ kinds: new Set(['partition']) }), healthy, seeded(seed));
       const cut = one?.fault.kind === 'partition' ? one.fault.cut.map(([from, to]) => `${from}>${to}`) : [];
       for (const well of healthy)
         for (const lost of nodes.slice(3))
@@ -111,9 +111,16 @@ function begun(test: Test) {
   };
   const breaking = { active: [], unhealed: 0, stop: (done: () => void) => done() };
   const names = nodeNames(3);
-  const phase = Liveness.of({ test, nodes: names, faults, breaking, world, mark: (mark) => void marks.push(mark) });
+  const phase = Liveness.create({
+    test,
+    nodes: names,
+    faults,
+    injector: breaking,
+    world,
+    mark: (mark) => void marks.push(mark),
+  });
   if (phase === null) throw new Error('no phase');
-  phase.begin();
+  phase.start();
   const [lost] = marks.flatMap((mark) => (mark.mark === 'begin' ? mark.nodes : []));
   if (lost === undefined) throw new Error('nothing was broken');
   /** Completes one operation of every function for a client at `home`. */

@@ -17,25 +17,25 @@ import type { World } from '../../environments/environment.ts';
 import type { Faults } from '../../environments/faults.ts';
 import type { Call } from '../../protocol/client.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
-import type { Breaking } from './breaking.ts';
-import { type Breakage, type Candidates, type HealthySet, drawBreakage, drawHealthy } from './healthy-set.ts';
+import type { FaultInjector } from './breaking.ts';
+import { type LivenessFault, type Candidates, type HealthySet, pickFaults, pickHealthySet } from './healthy-set.ts';
 import type { Mark } from '../results/marks.ts';
 import { writtenBy } from '../judge/observed.ts';
 import type { EndedOperation } from './operations.ts';
 import { type RunPlan, type Test, claimsOf } from '../plan/plan.ts';
-import { type Recovery, recoveryOf } from './recovery.ts';
+import { type Recovery, recoveryGuarantee } from './recovery.ts';
 
-export interface LivenessPlan {
+export interface LivenessOptions {
   readonly test: Test;
   readonly nodes: readonly NodeId[];
   readonly faults: Pick<Faults, 'inject' | 'heal'>;
-  readonly breaking: Pick<Breaking, 'active' | 'stop' | 'unhealed'>;
+  readonly injector: Pick<FaultInjector, 'active' | 'stop' | 'unhealed'>;
   readonly world: Pick<World, 'now' | 'after'>;
   readonly mark: (mark: Mark) => void;
 }
 
 /** A function that must succeed at least once during the phase. */
-interface Demand {
+interface Requirement {
   /** The node whose clients must succeed. Null if any healthy node will do. */
   readonly node: NodeId | null;
   readonly f: string;
@@ -46,57 +46,59 @@ interface Demand {
 }
 
 /** Far above the IDs of scheduled faults, which start at 1. */
-const firstFault = 1_000_001;
+const firstFaultId = 1_000_001;
 const prepareLimit = seconds(60);
 const quiet = milliseconds(1500);
 /** The fault-free period after the phase. It is shorter if `--fault-bursts` indicates that the system is fast. */
 const quietTime = ({ strikes }: RunPlan): Duration => Math.min(quiet, 2 * (strikes ?? quiet)) as Duration;
 
 /** The recovery time to assume if none is claimed. */
-const unpromisedLimit = seconds(30);
+const defaultRecovery = seconds(30);
 /** The number of operations that may time out at a client before one succeeds. */
-const operationsGivenUp = 12;
+const maxTimeouts = 12;
 
-const limitOf = (recovery: Recovery, operationTimeout: Duration): Duration =>
-  nanoseconds(
-    (recovery.kind === 'guaranteed' ? recovery.within : unpromisedLimit) + operationsGivenUp * operationTimeout,
-  );
+const livenessLimit = (recovery: Recovery, operationTimeout: Duration): Duration =>
+  nanoseconds((recovery.kind === 'guaranteed' ? recovery.within : defaultRecovery) + maxTimeouts * operationTimeout);
 
 export class Liveness {
-  readonly #plan: LivenessPlan;
+  readonly #options: LivenessOptions;
   readonly #healthy: readonly NodeId[];
-  readonly #demands: readonly Demand[];
-  readonly #broken: readonly (Breakage & { readonly id: number })[];
+  readonly #requirements: readonly Requirement[];
+  readonly #faults: readonly (LivenessFault & { readonly id: number })[];
   readonly #recovery: Recovery;
   readonly #limit: Duration;
   #deadline: Instant;
   /** The time since which only the faults of this phase are active. Null until then. */
-  #aloneSince: Instant | null = null;
+  #settledAt: Instant | null = null;
 
   /** Returns null if the plan has no liveness phase, or if no claim guarantees progress. */
-  static of(plan: LivenessPlan): Liveness | null {
-    if (!plan.test.plan.liveness) return null;
-    const random = seeded(plan.test.plan.seed).fork('liveness');
-    const candidates = candidatesOf(plan);
-    const healthy = drawHealthy(candidates, random);
-    if (healthy !== null) return new Liveness(plan, healthy, drawBreakage(candidates, healthy.nodes, random));
-    plan.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
+  static create(options: LivenessOptions): Liveness | null {
+    if (!options.test.plan.liveness) return null;
+    const random = seeded(options.test.plan.seed).fork('liveness');
+    const candidates = findCandidates(options);
+    const healthy = pickHealthySet(candidates, random);
+    if (healthy !== null) return new Liveness(options, healthy, pickFaults(candidates, healthy.nodes, random));
+    options.mark({ mark: 'note', text: 'The liveness phase was skipped because no claim guarantees progress.' });
     return null;
   }
 
-  private constructor(plan: LivenessPlan, { nodes, promised }: HealthySet, breakage: readonly Breakage[]) {
-    const { concurrency, operationTimeout } = plan.test.plan;
-    this.#plan = plan;
+  private constructor(
+    options: LivenessOptions,
+    { nodes, required }: HealthySet,
+    livenessFaults: readonly LivenessFault[],
+  ) {
+    const { concurrency, operationTimeout } = options.test.plan;
+    this.#options = options;
     this.#healthy = nodes;
-    this.#recovery = recoveryOf(plan.test);
-    this.#limit = limitOf(this.#recovery, operationTimeout);
-    this.#deadline = plus(plan.world.now(), prepareLimit);
+    this.#recovery = recoveryGuarantee(options.test);
+    this.#limit = livenessLimit(this.#recovery, operationTimeout);
+    this.#deadline = plus(options.world.now(), prepareLimit);
     // Clients stay with one node only if they divide evenly among the nodes. Otherwise any healthy node may serve.
-    const places = concurrency % plan.nodes.length === 0 ? nodes : [null];
-    this.#demands = places.flatMap((node) =>
-      promised.map((f): Demand => ({ node, f, met: false, tried: 0, lastError: '' })),
+    const servers = concurrency % options.nodes.length === 0 ? nodes : [null];
+    this.#requirements = servers.flatMap((node) =>
+      required.map((f): Requirement => ({ node, f, met: false, tried: 0, lastError: '' })),
     );
-    this.#broken = breakage.map((one, index) => ({ ...one, id: firstFault + index }));
+    this.#faults = livenessFaults.map((one, index) => ({ ...one, id: firstFaultId + index }));
   }
 
   /**
@@ -104,29 +106,29 @@ export class Liveness {
    * cluster gets no chance to recover. It heals first if the overlap could exceed the claims' assumptions: undoing a
    * membership change needs a majority, and a claim may limit how many nodes are down.
    */
-  begin(): void {
-    const { breaking, test } = this.#plan;
+  start(): void {
+    const { injector, test } = this.#options;
     const isLimited = claimsOf(test).some(({ assumes }) => assumes.maxDown !== undefined);
     const settled = (): void => {
-      this.#aloneSince = this.#plan.world.now();
-      this.#deadline = plus(this.#aloneSince, this.#limit);
+      this.#settledAt = this.#options.world.now();
+      this.#deadline = plus(this.#settledAt, this.#limit);
     };
-    if (isLimited || breaking.active.some(({ fault }) => fault.kind === 'membership'))
-      return breaking.stop(() => this.#break(settled));
+    if (isLimited || injector.active.some(({ fault }) => fault.kind === 'membership'))
+      return injector.stop(() => this.#inject(settled));
     const both = countdown(2, settled);
-    this.#break(both);
-    breaking.stop(both);
+    this.#inject(both);
+    injector.stop(both);
   }
 
   ended({ home, call, invokedAt, outcome }: EndedOperation): void {
-    if (this.#aloneSince === null || invokedAt < this.#aloneSince || !this.#healthy.includes(home)) return;
-    if (call.f === 'txn' && !changesSomething(call, outcome)) return;
-    for (const demand of this.#demands) {
-      if (demand.f !== call.f || (demand.node !== null && demand.node !== home)) continue;
-      if (outcome.type === 'ok') demand.met = true;
+    if (this.#settledAt === null || invokedAt < this.#settledAt || !this.#healthy.includes(home)) return;
+    if (call.f === 'txn' && !committedWrite(call, outcome)) return;
+    for (const requirement of this.#requirements) {
+      if (requirement.f !== call.f || (requirement.node !== null && requirement.node !== home)) continue;
+      if (outcome.type === 'ok') requirement.met = true;
       else {
-        demand.tried++;
-        demand.lastError = outcome.error.text;
+        requirement.tried++;
+        requirement.lastError = outcome.error.text;
       }
     }
   }
@@ -141,11 +143,11 @@ export class Liveness {
    * written to the journal before `done` is returned.
    */
   state(interrupted: boolean): 'running' | 'done' | 'stuck' {
-    const late = this.#plan.world.now() >= this.#deadline;
-    if (this.#aloneSince === null) return late ? 'stuck' : 'running';
-    if (this.#plan.breaking.unhealed > 0) return this.#excuse();
-    if (interrupted || this.#demands.every(({ met }) => met)) return 'done';
-    if (late) this.#complain();
+    const late = this.#options.world.now() >= this.#deadline;
+    if (this.#settledAt === null) return late ? 'stuck' : 'running';
+    if (this.#options.injector.unhealed > 0) return this.#skip();
+    if (interrupted || this.#requirements.every(({ met }) => met)) return 'done';
+    if (late) this.#reportMissing();
     return late ? 'done' : 'running';
   }
 
@@ -155,9 +157,9 @@ export class Liveness {
    * fault.
    */
   heal(done: () => void): void {
-    const { faults, mark, test, world } = this.#plan;
-    const answered = countdown(this.#broken.length, () => void world.after(quietTime(test.plan), done));
-    for (const { id, fault } of this.#broken) {
+    const { faults, mark, test, world } = this.#options;
+    const answered = countdown(this.#faults.length, () => void world.after(quietTime(test.plan), done));
+    for (const { id, fault } of this.#faults) {
       mark({ mark: 'end', id, kind: fault.kind });
       faults.heal(id, (answer) => {
         mark({ mark: 'ended', id, kind: fault.kind, held: answer.ok, text: answer.ok ? answer.value : answer.error });
@@ -166,10 +168,10 @@ export class Liveness {
     }
   }
 
-  #break(done: () => void): void {
-    const { faults, mark } = this.#plan;
-    const answered = countdown(this.#broken.length, done);
-    for (const { id, fault, nodes } of this.#broken) {
+  #inject(done: () => void): void {
+    const { faults, mark } = this.#options;
+    const answered = countdown(this.#faults.length, done);
+    for (const { id, fault, nodes } of this.#faults) {
       const targets = `${nodes.join(' ')} for good`;
       mark({ mark: 'begin', id, nemesis: 'liveness', variant: fault.kind, targets, nodes, fault });
       faults.inject(id, fault, (answer) => {
@@ -180,9 +182,9 @@ export class Liveness {
   }
 
   /** Skips the check, because a fault that did not heal may affect a healthy node. */
-  #excuse(): 'done' {
+  #skip(): 'done' {
     const text = 'Not every fault was healed, so the healthy nodes were not required to make progress.';
-    this.#plan.mark({ mark: 'note', text });
+    this.#options.mark({ mark: 'note', text });
     return 'done';
   }
 
@@ -190,21 +192,21 @@ export class Liveness {
    * Records a finding for guaranteed operations that were tried and never succeeded, and a note for any that no client
    * tried.
    */
-  #complain(): void {
-    const { mark, world } = this.#plan;
-    const missing = this.#demands.filter(({ met }) => !met);
+  #reportMissing(): void {
+    const { mark, world } = this.#options;
+    const missing = this.#requirements.filter(({ met }) => !met);
     const failed = missing.filter(({ tried }) => tried > 0);
     const untried = missing.filter(({ tried }) => tried === 0);
-    const alone = `With only ${this.#healthy.join(', ')} healthy for ${inSeconds(this.#limit)} s`;
+    const prefix = `With only ${this.#healthy.join(', ')} healthy for ${inSeconds(this.#limit)} s`;
     if (failed.length > 0) {
       const recovery = this.#recovery;
-      const excuse = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
-      const text = `${alone}, these operations never succeeded: ${placesOf(failed)}${excuse}. Last error: ${sentence(failed[0]?.lastError ?? '')}`;
+      const caveat = recovery.kind === 'guaranteed' ? '' : `, but ${recovery.why}`;
+      const text = `${prefix}, these operations never succeeded: ${formatRequirements(failed)}${caveat}. Last error: ${withPeriod(failed[0]?.lastError ?? '')}`;
       if (recovery.kind === 'guaranteed') mark({ mark: 'finding', kind: 'liveness', node: '', at: world.now(), text });
       else mark({ mark: 'note', text });
     }
     if (untried.length > 0)
-      mark({ mark: 'note', text: `${alone}, no client tried these operations: ${placesOf(untried)}.` });
+      mark({ mark: 'note', text: `${prefix}, no client tried these operations: ${formatRequirements(untried)}.` });
   }
 }
 
@@ -212,10 +214,10 @@ export class Liveness {
  * Whether a transaction committed a write. Read-only and aborted transactions may need fewer nodes, so they do not
  * count.
  */
-const changesSomething = ({ f, key, value }: Call, { type, ...rest }: Outcome): boolean =>
+const committedWrite = ({ f, key, value }: Call, { type, ...rest }: Outcome): boolean =>
   writtenBy({ f, key, type, input: value, output: 'value' in rest ? rest.value : null }).length > 0;
 
-const candidatesOf = ({ test, nodes }: LivenessPlan): Candidates => ({
+const findCandidates = ({ test, nodes }: LivenessOptions): Candidates => ({
   claims: claimsOf(test),
   functions: test.workload.functions(test.plan.workloadOptions),
   nodes,
@@ -223,10 +225,10 @@ const candidatesOf = ({ test, nodes }: LivenessPlan): Candidates => ({
 });
 
 /** Adds a final period, which a system's error message may lack. */
-const sentence = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
+const withPeriod = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
-const placesOf = (demands: readonly Demand[]): string =>
-  demands.map(({ node, f }) => (node === null ? f : `${f} at ${node}`)).join(', ');
+const formatRequirements = (requirements: readonly Requirement[]): string =>
+  requirements.map(({ node, f }) => (node === null ? f : `${f} at ${node}`)).join(', ');
 
 /** Returns a function that calls `done` on its `count`-th call. Calls `done` immediately if `count` is 0. */
 function countdown(count: number, done: () => void): () => void {

@@ -4,7 +4,7 @@ import { largestConnectedGroup } from '../../nemesis/bounds.ts';
 import type { FaultRecord } from '../../nemesis/fault-record.ts';
 import type { Mark } from '../results/marks.ts';
 
-export interface MajorityWatchPlan {
+export interface MajorityWatchOptions {
   readonly nodes: readonly NodeId[];
   readonly operationTimeout: Duration;
   /** Returns the faults that have been injected and not yet healed. */
@@ -20,35 +20,35 @@ const timeoutsToFindLeader = 2;
  * the coverage check then requires that some operation succeeds during faults.
  */
 export class MajorityWatch {
-  readonly #plan: MajorityWatchPlan;
+  readonly #options: MajorityWatchOptions;
   /**
    * For each node that leads a majority: the start of the period, and the faults that have been active throughout it.
    */
   readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
 
-  constructor(plan: MajorityWatchPlan) {
-    this.#plan = plan;
+  constructor(options: MajorityWatchOptions) {
+    this.#options = options;
   }
 
   /** Must be called after every inspection. `leads` is false for a node that did not respond. */
   inspected(now: Instant, node: NodeId, leads: boolean): void {
-    const inEffect = leads ? this.#faultsAround(node) : [];
+    const inEffect = leads ? this.#faultsWhileInMajority(node) : [];
     const period = this.#periods.get(node);
     const faults = period?.faults.filter((id) => inEffect.includes(id)) ?? [];
     if (period === undefined || faults.length === 0) {
       this.#periods.set(node, { since: now, faults: inEffect });
-    } else if (now - period.since < timeoutsToFindLeader * this.#plan.operationTimeout) {
+    } else if (now - period.since < timeoutsToFindLeader * this.#options.operationTimeout) {
       this.#periods.set(node, { since: period.since, faults });
     } else {
-      this.#plan.mark({ mark: 'led-majority', node, since: period.since });
+      this.#options.mark({ mark: 'led-majority', node, since: period.since });
       this.#periods.set(node, { since: now, faults: inEffect });
     }
   }
 
   /** Returns the IDs of the active, confirmed faults, or none unless the node is in a connected majority. */
-  #faultsAround(node: NodeId): readonly number[] {
-    const { nodes } = this.#plan;
-    const active = this.#plan.active();
+  #faultsWhileInMajority(node: NodeId): readonly number[] {
+    const { nodes } = this.#options;
+    const active = this.#options.active();
     const confirmed = active.filter(({ confirmation, endAt }) => confirmation?.ok === true && endAt === null);
     if (confirmed.length === 0) return [];
     const connected = largestConnectedGroup(

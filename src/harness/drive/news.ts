@@ -3,7 +3,7 @@ import type { Cluster } from '../../environments/environment.ts';
 import type { Mark } from '../results/marks.ts';
 
 /** Records events from outside the driver in the journal: findings, environment failures and interruptions. */
-export class News {
+export class EventRecorder {
   readonly #cluster: Pick<Cluster, 'findings' | 'failures'>;
   readonly #mark: (mark: Mark) => void;
   #findings = 0;

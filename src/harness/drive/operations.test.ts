@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import { type Cancel, type Instant, seconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import { operationsOf } from './operations.ts';
+import { createOperations } from './operations.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
 /** A world that never responds, and whose clock only the test advances. */
@@ -32,13 +32,13 @@ test('a client counts as hung after repeated late sweeps, not after one stall of
   const { world, fireDue, goOnTo } = standing();
   const ended: string[] = [];
   const findings: string[] = [];
-  const operations = operationsOf(fakeTest({ concurrency: '1' }), nodeNames(3), {
+  const operations = createOperations(fakeTest({ concurrency: '1' }), nodeNames(3), {
     world,
     append: () => {},
     finding: (text) => void findings.push(text),
     ended: ({ outcome }) => void ended.push(outcome.type),
   });
-  operations.begin(() => {});
+  operations.start(() => {});
   for (let begun = 0; begun < 20 && operations.keys.length === 0; begun++) {
     goOnTo(begun * 1e9);
     fireDue();

@@ -17,7 +17,7 @@ import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
 import type { JournalEntry } from '../results/journal.ts';
 import { ClientProcess } from './client-process.ts';
 
-export interface OperationsPlan {
+export interface OperationsOptions {
   readonly interpreter: Interpreter;
   readonly world: World;
   readonly client: (context: ClientContext) => ClientMachine;
@@ -40,7 +40,7 @@ export interface EndedOperation {
   readonly node?: NodeId | undefined;
 }
 
-interface Open {
+interface OpenOperation {
   readonly call: Call;
   readonly invokedAt: Instant;
   /** The number of sweeps since the operation timed out. */
@@ -53,10 +53,10 @@ interface Open {
 const maxLateSweeps = 10;
 
 /** Creates the clients and the generator of a test, for a cluster with these nodes. */
-export function operationsOf(
+export function createOperations(
   { plan, system, workload }: Test,
   nodes: readonly NodeId[],
-  edges: Pick<OperationsPlan, 'world' | 'append' | 'finding' | 'ended'>,
+  hooks: Pick<OperationsOptions, 'world' | 'append' | 'finding' | 'ended'>,
 ): Operations {
   const random = seeded(plan.seed);
   const workloadPlan = workloadPlanOf(plan);
@@ -68,7 +68,7 @@ export function operationsOf(
     random: random.fork('workload'),
   });
   return new Operations({
-    ...edges,
+    ...hooks,
     interpreter,
     client: (context) => system.client(context),
     shared: {
@@ -82,11 +82,11 @@ export function operationsOf(
   });
 }
 
-const recorded = (key: string): string | null => (key === noKey ? null : key);
+const historyKey = (key: string): string | null => (key === noKey ? null : key);
 
 export class Operations {
-  readonly #plan: OperationsPlan;
-  readonly #open = new Map<ProcessId, Open>();
+  readonly #options: OperationsOptions;
+  readonly #open = new Map<ProcessId, OpenOperation>();
   readonly #clients = new Map<ProcessId, ClientProcess>();
   readonly #effects: InterpreterEffects;
   readonly counts: { ok: number; fail: number; info: number } = { ok: 0, fail: 0, info: 0 };
@@ -94,8 +94,8 @@ export class Operations {
   #cancelWake: Cancel = () => {};
   #done: () => void = () => {};
 
-  constructor(plan: OperationsPlan) {
-    this.#plan = plan;
+  constructor(options: OperationsOptions) {
+    this.#options = options;
     this.#effects = {
       invoke: (process, call) => this.#invoke(process, call),
       wakeAt: (at) => this.#wakeAt(at),
@@ -112,7 +112,7 @@ export class Operations {
   }
 
   /** Starts the main phase. Calls `done` after `stop`, once no operation is in flight. */
-  begin(done: () => void): void {
+  start(done: () => void): void {
     this.#done = done;
     this.#step('tick');
   }
@@ -124,14 +124,14 @@ export class Operations {
 
   /** Invokes no operation before `until`. Overrides any earlier pause. */
   pauseClients(until: Instant): void {
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'pauseClients', until }, this.#effects);
+    this.#options.interpreter.step(this.#options.world.now(), { kind: 'pauseClients', until }, this.#effects);
   }
 
   /** Has a client of `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
       changesNothing(call) === (purpose === 'read') && (key === undefined || key === call.key);
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
+    this.#options.interpreter.step(this.#options.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
   }
 
   /** Starts the final phase. */
@@ -141,20 +141,20 @@ export class Operations {
   }
 
   /** Runs another generator after the final one. */
-  more(generator: Generator, done: () => void): void {
+  runGenerator(generator: Generator, done: () => void): void {
     this.#done = done;
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind: 'more', generator }, this.#effects);
+    this.#options.interpreter.step(this.#options.world.now(), { kind: 'more', generator }, this.#effects);
   }
 
   /** Completes the operations of hung clients as `info`. Must be called periodically. */
   sweep(): void {
-    const now = this.#plan.world.now();
-    const { operationTimeout } = this.#plan.shared;
+    const now = this.#options.world.now();
+    const { operationTimeout } = this.#options.shared;
     const late = [...this.#open].filter(([, { invokedAt }]) => since(invokedAt, now) > operationTimeout);
     for (const [process, open] of late) {
-      if (++open.late <= this.#plan.maxLateSweeps) continue;
+      if (++open.late <= this.#options.maxLateSweeps) continue;
       const text = `The client of process ${process} did not complete its ${open.call.f} within the ${inMilliseconds(operationTimeout)} ms timeout.`;
-      this.#plan.finding(text);
+      this.#options.finding(text);
       this.#complete(process, { type: 'info', error: { code: null, text } }, undefined);
     }
   }
@@ -166,27 +166,27 @@ export class Operations {
   }
 
   #step(kind: 'tick' | 'stop' | 'final'): void {
-    this.#plan.interpreter.step(this.#plan.world.now(), { kind }, this.#effects);
+    this.#options.interpreter.step(this.#options.world.now(), { kind }, this.#effects);
   }
 
   #wakeAt(at: Instant): void {
     this.#cancelWake();
-    this.#cancelWake = this.#plan.world.after(since(this.#plan.world.now(), at), () => this.#step('tick'));
+    this.#cancelWake = this.#options.world.after(since(this.#options.world.now(), at), () => this.#step('tick'));
   }
 
   #invoke(process: ProcessId, call: Call): void {
-    const now = this.#plan.world.now();
+    const now = this.#options.world.now();
     this.#open.set(process, { call, invokedAt: now, late: 0 });
     const { f, key, value } = call;
     if (key !== noKey) this.#keys.add(key);
-    this.#plan.append({ time: now, process, type: 'invoke', f, key: recorded(key), value });
+    this.#options.append({ time: now, process, type: 'invoke', f, key: historyKey(key), value });
     let client = this.#clients.get(process);
     if (client === undefined) this.#clients.set(process, (client = this.#connect(process)));
     client.invoke(call);
   }
 
   #connect(process: ProcessId): ClientProcess {
-    const { shared, client, world, finding } = this.#plan;
+    const { shared, client, world, finding } = this.#options;
     const random = shared.random.fork(String(process));
     const machine = client({ ...shared, process, home: homeOf(process, shared.nodes), random });
     return new ClientProcess(process, machine, world, {
@@ -200,17 +200,23 @@ export class Operations {
     if (open === undefined) return;
     this.#open.delete(process);
     this.counts[outcome.type]++;
-    const now = this.#plan.world.now();
+    const now = this.#options.world.now();
     const { f, key, value } = open.call;
     const ended = outcome.type === 'ok' ? { value: outcome.value } : { value, error: outcome.error };
     const answered = node === undefined ? {} : { node };
-    this.#plan.append({ time: now, process, type: outcome.type, f, key: recorded(key), ...ended, ...answered });
-    const home = homeOf(process, this.#plan.shared.nodes);
-    this.#plan.ended({ home, call: open.call, invokedAt: open.invokedAt, outcome, node: node as NodeId | undefined });
+    this.#options.append({ time: now, process, type: outcome.type, f, key: historyKey(key), ...ended, ...answered });
+    const home = homeOf(process, this.#options.shared.nodes);
+    this.#options.ended({
+      home,
+      call: open.call,
+      invokedAt: open.invokedAt,
+      outcome,
+      node: node as NodeId | undefined,
+    });
     if (outcome.type === 'info') {
       this.#clients.get(process)?.close();
       this.#clients.delete(process);
     }
-    this.#plan.interpreter.step(now, { kind: 'completed', process, outcome }, this.#effects);
+    this.#options.interpreter.step(now, { kind: 'completed', process, outcome }, this.#effects);
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { milliseconds, seconds } from '../../core/time.ts';
-import { dutyToServe, recoversWithin, recoveryOf } from './recovery.ts';
+import { serviceRequirement, recoversWithin, recoveryGuarantee } from './recovery.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
 const simulated = { trace: () => ({ events: 0, hash: '' }) };
@@ -19,8 +19,8 @@ test('a claimed recovery time applies only in simulation, and only if the networ
   expect(recoversWithin(promising, real)).toBeNull();
   expect(recoversWithin(stormy, simulated)).toBeNull();
   expect(recoversWithin(silent, simulated)).toBeNull();
-  expect(recoveryOf(promising)).toEqual({ kind: 'guaranteed', within: seconds(9) });
-  expect([stormy, silent].map(recoveryOf)).toMatchInlineSnapshot(`
+  expect(recoveryGuarantee(promising)).toEqual({ kind: 'guaranteed', within: seconds(9) });
+  expect([stormy, silent].map(recoveryGuarantee)).toMatchInlineSnapshot(`
     [
       {
         "kind": "none",
@@ -39,7 +39,10 @@ test('a system that fails to restore its membership must still serve if it had t
     const { system, ...rest } = fakeTest({});
     const claims = (): ReturnType<typeof system.claims> =>
       system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(within) }));
-    return dutyToServe({ ...rest, system: { ...system, claims } }, simulated, { isHealed, isHealedButForMembers });
+    return serviceRequirement({ ...rest, system: { ...system, claims } }, simulated, {
+      isHealed,
+      isHealedExceptMembership: isHealedButForMembers,
+    });
   };
   expect(dutyOf(30, true, true)).toBe('healed');
   expect(dutyOf(10, false, true)).toBe('members');

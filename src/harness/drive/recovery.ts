@@ -5,8 +5,8 @@
 import { type Duration, seconds } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
-import { noticeLimit } from './pace.ts';
-import { paceOf } from '../plan/pace.ts';
+import { minRecoveryLimit } from './pace.ts';
+import { timeoutScale } from '../plan/pace.ts';
 import { allowsProgress } from '../plan/weather.ts';
 
 /** The guaranteed recovery time, or the reason why none applies to this run. */
@@ -15,12 +15,12 @@ export type Recovery =
   | { readonly kind: 'none'; readonly why: string };
 
 /** Recovery is not guaranteed if the network drops or delays too many messages (see `allowsProgress`). */
-export function recoveryOf(test: Test): Recovery {
+export function recoveryGuarantee(test: Test): Recovery {
   const { plan } = test;
-  if (!allowsProgress(plan.weather, Math.min(1, paceOf(test))))
+  if (!allowsProgress(plan.weather, Math.min(1, timeoutScale(test))))
     return { kind: 'none', why: 'recovery is not guaranteed on such an unreliable network (--network)' };
-  const promised = claimsOf(test).flatMap((claim) => claim.recoversWithin ?? []);
-  if (promised.length > 0) return { kind: 'guaranteed', within: Math.max(...promised) as Duration };
+  const claimed = claimsOf(test).flatMap((claim) => claim.recoversWithin ?? []);
+  if (claimed.length > 0) return { kind: 'guaranteed', within: Math.max(...claimed) as Duration };
   return { kind: 'none', why: `${plan.system} claims no recovery time with these options` };
 }
 
@@ -29,9 +29,9 @@ export function recoveryOf(test: Test): Recovery {
  * is guaranteed, and outside of simulation, because a real machine may simply be slow.
  */
 export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Duration | null {
-  const recovery = recoveryOf(test);
+  const recovery = recoveryGuarantee(test);
   if (cluster.trace() === null || recovery.kind === 'none') return null;
-  return Math.max(recovery.within, noticeLimit) as Duration;
+  return Math.max(recovery.within, minRecoveryLimit) as Duration;
 }
 
 /**
@@ -41,18 +41,18 @@ export function recoversWithin(test: Test, cluster: Pick<Cluster, 'trace'>): Dur
  * - `members`: all faults have healed except membership changes, which only the system itself can undo.
  * - null: it is not required to.
  */
-export type Duty = 'healed' | 'members' | null;
+export type ServiceRequirement = 'healed' | 'members' | null;
 
 /** Half the time for which the harness keeps asking a system to add a node back. */
-const longestForMembers = seconds(10);
+const maxMembershipRecovery = seconds(10);
 
-export function dutyToServe(
+export function serviceRequirement(
   test: Test,
   cluster: Pick<Cluster, 'trace'>,
-  faults: { readonly isHealed: boolean; readonly isHealedButForMembers: boolean },
-): Duty {
-  const promised = recoversWithin(test, cluster);
-  if (promised === null) return null;
+  faults: { readonly isHealed: boolean; readonly isHealedExceptMembership: boolean },
+): ServiceRequirement {
+  const within = recoversWithin(test, cluster);
+  if (within === null) return null;
   if (faults.isHealed) return 'healed';
-  return faults.isHealedButForMembers && promised <= longestForMembers ? 'members' : null;
+  return faults.isHealedExceptMembership && within <= maxMembershipRecovery ? 'members' : null;
 }

@@ -9,7 +9,7 @@ import { primaryTargets } from '../plan/primary-targets.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
 
 /** Creates the fault schedule of a test. */
-export const scheduleOf = (test: Test, nodes: readonly NodeId[]): Schedule =>
+export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =>
   new Schedule({
     selections: test.selections,
     nodes,
@@ -35,8 +35,11 @@ function strikesOf({ plan, system, workload }: Test): ShortFaultOptions | undefi
 }
 
 function membershipOf(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {
-  const able = system.kind === 'protocol' ? system.membership : undefined;
+  const membership = system.kind === 'protocol' ? system.membership : undefined;
   return (
-    able && { members: (inspection) => able.members(inspection), fewest: able.fewest ?? Math.ceil(nodes.length / 2) }
+    membership && {
+      members: (inspection) => membership.members(inspection),
+      fewest: membership.fewest ?? Math.ceil(nodes.length / 2),
+    }
   );
 }

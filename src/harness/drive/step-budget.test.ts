@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fakeTest } from '../testing/fake-test.ts';
-import { overrun } from './step-budget.ts';
+import { checkStepBudget } from './step-budget.ts';
 
 const { plan } = fakeTest();
 const shifted = { ...plan, shifts: 60 };
@@ -8,14 +8,14 @@ const none = { ok: 0, fail: 0, info: 0 };
 const after = (events: number) => ({ trace: () => ({ events, hash: '' }) });
 
 test('only a run with quorum churn is stopped for exceeding its step budget', () => {
-  expect(overrun(shifted, 'main', none, after(280_000))).toBeNull();
-  expect(overrun(shifted, 'main', none, after(280_001))).toMatchInlineSnapshot(
+  expect(checkStepBudget(shifted, 'main', none, after(280_000))).toBeNull();
+  expect(checkStepBudget(shifted, 'main', none, after(280_001))).toMatchInlineSnapshot(
     `"The run was stopped after more than 280,000 steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn"`,
   );
-  expect(overrun(plan, 'main', none, after(1e9))).toBeNull();
+  expect(checkStepBudget(plan, 'main', none, after(1e9))).toBeNull();
 });
 
 test('operations raise the budget, and the convergence phase is exempt', () => {
-  expect(overrun(shifted, 'main', { ...none, ok: 10_000 }, after(1_000_000))).toBeNull();
-  expect(overrun(shifted, 'converge', none, after(1e9))).toBeNull();
+  expect(checkStepBudget(shifted, 'main', { ...none, ok: 10_000 }, after(1_000_000))).toBeNull();
+  expect(checkStepBudget(shifted, 'converge', none, after(1e9))).toBeNull();
 });

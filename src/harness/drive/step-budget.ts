@@ -12,7 +12,7 @@ const steps = { base: 100_000, perMove: 1000, perOperation: 50 };
  * to reach a deadline, while staying below the limit for a message storm. A high step count violates no claim, so the
  * history is checked as recorded and no finding is added. Seeds with a slower network do reach the deadline.
  */
-export function overrun(
+export function checkStepBudget(
   { shifts, nodes }: RunPlan,
   phase: Phase,
   { ok, fail, info }: Progress['counts'],

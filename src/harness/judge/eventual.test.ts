@@ -32,7 +32,7 @@ const reportOf = async (
   const finished = await run({
     test: eventualTest(peeks, more),
     environment: fakeEnvironment(behaviour),
-    store: null,
+    resultsFolder: null,
     version: '1',
     program: 'harness',
     limits: { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 },

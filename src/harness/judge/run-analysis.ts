@@ -20,7 +20,7 @@ import { deciderOf } from './isolation.ts';
 import { type Found, noKeys, undecided } from './model-finding.ts';
 import { type CheckLimits, modelReports, unclaimed } from './model-reports.ts';
 import { replicasOf, stalenessReport } from './replicas.ts';
-import { type RunPlan, type Test, breakingNames, systemOptionsOf } from '../plan/plan.ts';
+import { type RunPlan, type Test, faultNemesisNames, systemOptionsOf } from '../plan/plan.ts';
 import { primaryTargets, randomPrimaryRemarks } from '../plan/primary-targets.ts';
 import type { ReadLogs } from '../results/node-logs.ts';
 
@@ -69,7 +69,7 @@ export async function analyse(
     replicas === null ? settled(test.workload, operations, isWhole, finalFrom) : { eventual: replicas.found };
   const models = await modelReports({ test, events, faults, limits, ...eventual });
   const findings = findingsOf(marks);
-  const injected = { nemeses: breakingNames(test), operations, faults, marks, schedule: plan.schedule };
+  const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
   const coverage = coverageOf({
     ...injected,
     primaryTargets: test.system.kind === 'service' && test.system.leadership === undefined ? primaryTargets(test) : [],

@@ -16,8 +16,8 @@ export interface Catalogue {
 }
 
 /** Looks up a name. Throws a UsageError that suggests the nearest match if it is unknown. */
-export function find<T>(kind: string, name: string, among: Named<T>): T {
-  const found = Object.hasOwn(among, name) ? among[name] : undefined;
-  if (found === undefined) throw unknownName(kind, name, Object.keys(among));
+export function find<T>(kind: string, name: string, entries: Named<T>): T {
+  const found = Object.hasOwn(entries, name) ? entries[name] : undefined;
+  if (found === undefined) throw unknownName(kind, name, Object.keys(entries));
   return found;
 }

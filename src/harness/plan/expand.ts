@@ -17,10 +17,10 @@ import { assumptionsOf } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { currentOptionName, renameKeys } from './aliases.ts';
 import { type Catalogue, find } from './catalogue.ts';
-import { refuseSchedule, refuseStrikes } from './fault-refusals.ts';
+import { validateSchedule, validateFaultBursts } from './fault-refusals.ts';
 import { durationLimits } from './duration-limits.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
-import { parseWeather } from './weather.ts';
+import { parseNetwork } from './weather.ts';
 import {
   type PlannedSchedule,
   type RunPlan,
@@ -33,7 +33,7 @@ import {
   isFaulty,
 } from './plan.ts';
 import { supportedBy, unsupported } from './support.ts';
-import { usualWorkload } from './usual-workload.ts';
+import { defaultWorkload } from './usual-workload.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -83,14 +83,16 @@ export interface EnvironmentChoice {
 /** Fills in the defaults and validates the result. Throws a UsageError if the request cannot be run. */
 export function expand(request: PlanRequest, environment: EnvironmentChoice, catalogue: Catalogue): Test {
   const defaults = defaultsOf(environment.name);
-  const timeLimit = duration('time-limit', request.timeLimit ?? defaults.timeLimit);
+  const timeLimit = checkDuration('time-limit', request.timeLimit ?? defaults.timeLimit);
   const system = find('system', request.system, catalogue.systems);
-  const bug = request.bug === undefined ? null : bugOf(system, request.bug);
-  const nodes = nodeNames(whole('--node-count', request.nodeCount ?? bug?.nodeCount ?? defaults.nodeCount, 1, 99));
+  const bug = request.bug === undefined ? null : findBug(system, request.bug);
+  const nodes = nodeNames(
+    checkInteger('--node-count', request.nodeCount ?? bug?.nodeCount ?? defaults.nodeCount, 1, 99),
+  );
   const nemesisInterval = request.nemesisInterval ?? bug?.nemesisInterval ?? defaults.nemesisInterval;
   const workload = find(
     'workload',
-    request.workload ?? bug?.workload ?? usualWorkload(system, catalogue.workloads),
+    request.workload ?? bug?.workload ?? defaultWorkload(system, catalogue.workloads),
     catalogue.workloads,
   );
   const set = parseSettings(request.set ?? [], [
@@ -102,8 +104,8 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
   // Throws a UsageError if the system rejects this combination of options.
   const claims = system.claims(options, nodes);
   const workloadOptions = { ...workloadFallbacks(workload, system), ...set.workload };
-  const promise = request.promise === undefined ? undefined : modelOf(request.promise);
-  const nemesis = request.nemesis ?? namesIn(request.schedule) ?? defaults.nemesis;
+  const promise = request.promise === undefined ? undefined : findModel(request.promise);
+  const nemesis = request.nemesis ?? nemesesInSchedule(request.schedule) ?? defaults.nemesis;
   const judged = promise === undefined ? claimsAbout(workload.functions(workloadOptions), claims) : [];
   const selections = select(nemesis, { system, nodeCount: nodes.length, claims: judged }, environment, catalogue);
   const plan: RunPlan = {
@@ -114,33 +116,35 @@ export function expand(request: PlanRequest, environment: EnvironmentChoice, cat
     workload: workload.name,
     workloadOptions,
     // Expand `all`, because a later version may have more nemeses.
-    nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((word) => word.trim()),
+    nemeses: nemesis.trim() === 'all' ? nemesisNames(selections) : nemesis.split(',').map((value) => value.trim()),
     environment: environment.name,
     environmentReason: environment.reason,
     ...(request.cluster === undefined ? {} : { cluster: request.cluster }),
     nodes,
     concurrency: parseConcurrency(request.concurrency ?? defaults.concurrency, nodes.length),
-    rate: number('--rate', request.rate ?? defaults.rate, 0.1, 1_000_000),
+    rate: checkNumber('--rate', request.rate ?? defaults.rate, 0.1, 1_000_000),
     timeLimit: seconds(timeLimit),
-    nemesisInterval: seconds(duration('nemesis-interval', nemesisInterval)),
-    ...(request.strikes === undefined ? {} : { strikes: seconds(duration('fault-bursts', request.strikes)) }),
-    ...(request.shifts === undefined ? {} : { shifts: whole('--quorum-churn', request.shifts, 1, 100_000) }),
+    nemesisInterval: seconds(checkDuration('nemesis-interval', nemesisInterval)),
+    ...(request.strikes === undefined ? {} : { strikes: seconds(checkDuration('fault-bursts', request.strikes)) }),
+    ...(request.shifts === undefined ? {} : { shifts: checkInteger('--quorum-churn', request.shifts, 1, 100_000) }),
     ...(request.schedule === undefined ? {} : { schedule: request.schedule }),
-    seed: whole('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
-    attemptTimeout: seconds(duration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
-    operationTimeout: seconds(duration('operation-timeout', request.operationTimeout ?? defaults.operationTimeout)),
-    weather: request.weather === undefined ? {} : parseWeather(request.weather),
+    seed: checkInteger('--seed', request.seed, 0, Number.MAX_SAFE_INTEGER),
+    attemptTimeout: seconds(checkDuration('attempt-timeout', request.attemptTimeout ?? defaults.attemptTimeout)),
+    operationTimeout: seconds(
+      checkDuration('operation-timeout', request.operationTimeout ?? defaults.operationTimeout),
+    ),
+    weather: request.weather === undefined ? {} : parseNetwork(request.weather),
     nodeLimits: { memory: null, cpus: null, ...request.nodeLimits },
     liveness: request.liveness ?? false,
     ...(request.stopsEarly === true ? { stopsEarly: true } : {}),
     ...(promise === undefined ? {} : { promise }),
   };
   const test: Test = { plan, system, bug, workload, selections };
-  refuseImpossible(test, environment);
+  validate(test, environment);
   return test;
 }
 
-const namesIn = (schedule: PlannedSchedule | undefined): string | undefined =>
+const nemesesInSchedule = (schedule: PlannedSchedule | undefined): string | undefined =>
   schedule && [...new Set(schedule.faults.map(({ nemesis }) => nemesis))].join(',');
 
 /** Selects the variants of these nemeses that the environment and the system support and that the claims allow. */
@@ -156,7 +160,7 @@ const select = (
 ): Test['selections'] =>
   parseSelection(nemesis, withRoles(catalogue.nemeses, system.roles), {
     nodeCount,
-    environment: supportFor(system, environment),
+    environment: faultSupport(system, environment),
     system: {
       name: system.name,
       hasMembership: system.membership !== undefined,
@@ -166,7 +170,7 @@ const select = (
   });
 
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */
-function supportFor(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
+function faultSupport(system: System, environment: EnvironmentChoice): NemesisContext['environment'] {
   const all = new Map(environment.limitations);
   if (system.kind === 'service') {
     for (const [part, reason] of environment.serviceLimitations?.() ?? []) all.set(part, reason);
@@ -211,7 +215,7 @@ export function resolve(plan: RunPlan, catalogue: Catalogue): Test {
       workloadOptions: renameKeys(plan.workloadOptions, (name) => currentOptionName('workload', workload, name)),
     },
     system,
-    bug: plan.bug === null ? null : bugOf(system, plan.bug),
+    bug: plan.bug === null ? null : findBug(system, plan.bug),
     workload,
     selections: readSelection(plan.nemeses.join(','), nemeses, plan.nodes.length),
   };
@@ -224,7 +228,7 @@ export function resolveToRun(plan: RunPlan, environment: EnvironmentChoice, cata
   return { ...test, selections: select(plan.nemeses.join(','), subject, environment, catalogue) };
 }
 
-function bugOf(system: System, name: string): Bug {
+function findBug(system: System, name: string): Bug {
   const bug = system.bugs.find((candidate) => candidate.name === name);
   if (bug !== undefined) return bug;
   if (system.bugs.length === 0) throw new UsageError(`The system ${system.name} has no planted bugs. Remove --bug.`);
@@ -232,7 +236,7 @@ function bugOf(system: System, name: string): Bug {
   throw unknownName(`bug of ${system.name}`, name, known);
 }
 
-function modelOf(name: string): AnyConsistencyModel {
+function findModel(name: string): AnyConsistencyModel {
   const model = anyConsistencyModels.find((candidate) => candidate === name);
   if (model === undefined) throw unknownName('consistency model', name, anyConsistencyModels);
   return model;
@@ -247,22 +251,22 @@ function parseConcurrency(text: string, nodeCount: number): number {
   );
 }
 
-function duration(flag: keyof typeof durationLimits, value: number): number {
-  const [least, most] = durationLimits[flag];
-  return number(`--${flag}`, value, least, most);
+function checkDuration(flag: keyof typeof durationLimits, value: number): number {
+  const [min, max] = durationLimits[flag];
+  return checkNumber(`--${flag}`, value, min, max);
 }
 
-function number(flag: string, value: number, least: number, most: number): number {
-  if (value >= least && value <= most) return value;
-  throw new UsageError(`${flag} must be a number from ${least} to ${most}; got ${value}.`);
+function checkNumber(flag: string, value: number, min: number, max: number): number {
+  if (value >= min && value <= max) return value;
+  throw new UsageError(`${flag} must be a number from ${min} to ${max}; got ${value}.`);
 }
 
-function whole(flag: string, value: number, least: number, most: number): number {
-  if (Number.isInteger(value) && value >= least && value <= most) return value;
-  throw new UsageError(`${flag} must be a whole number from ${least} to ${most}; got ${value}.`);
+function checkInteger(flag: string, value: number, min: number, max: number): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  throw new UsageError(`${flag} must be a whole number from ${min} to ${max}; got ${value}.`);
 }
 
-function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
+function validate(test: Test, environment: EnvironmentChoice): void {
   const { plan, system, workload } = test;
   if (plan.attemptTimeout > plan.operationTimeout)
     throw new UsageError(
@@ -283,10 +287,10 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
     throw new UsageError(
       `The workload ${workload.name} cannot check ${plan.promise}. Choose another --workload, or pass one of these to --claim: ${workload.decides.map(({ model }) => model).join(', ')}.`,
     );
-  refuseStrikes(test);
-  refuseSchedule(test);
+  validateFaultBursts(test);
+  validateSchedule(test);
   workload.check?.(plan.workloadOptions);
-  refuseUnsupportedCalls(test);
+  validateOperations(test);
   if (
     isFaulty(test) &&
     plan.strikes === undefined &&
@@ -299,11 +303,11 @@ function refuseImpossible(test: Test, environment: EnvironmentChoice): void {
     );
 }
 
-function refuseUnsupportedCalls({ plan, system, workload }: Test): void {
+function validateOperations({ plan, system, workload }: Test): void {
   const missing = unsupported(workload, system, plan.workloadOptions);
   if (missing.length === 0) return;
-  const share = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
-  const advice = share === undefined ? '' : `, or set the weight of ${share} to 0`;
+  const weighted = workload.options.find(({ shareOf = '' }) => missing.includes(shareOf))?.shareOf;
+  const advice = weighted === undefined ? '' : `, or set the weight of ${weighted} to 0`;
   throw new UnsupportedError(
     `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support ` +
       `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.`,

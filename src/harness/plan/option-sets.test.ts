@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { UsageError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { Claim, System } from '../../protocol/system.ts';
-import { optionSetsOf } from './option-sets.ts';
+import { systemOptionSets } from './option-sets.ts';
 
 const claim: Claim = { model: 'linearizable', operations: ['read'], assumes: {}, live: () => [] };
 
@@ -20,19 +20,19 @@ const desk: Pick<System, 'options' | 'combinations' | 'claims'> = {
 };
 
 test('option sets are the defaults, each alternative choice, and the declared combinations', () => {
-  const titles = optionSetsOf(desk, nodeNames(9)).map(({ title }) => title);
+  const titles = systemOptionSets(desk, nodeNames(9)).map(({ title }) => title);
   expect(titles).toEqual(['defaults', 'wood=ash', 'wood=elm', 'lamp=off', 'drawers=1 lamp=off', 'drawers=9']);
 });
 
 test('each option set has the claims that apply to it', () => {
-  const claims = optionSetsOf(desk, nodeNames(9)).map((set) => set.claims.length);
+  const claims = systemOptionSets(desk, nodeNames(9)).map((set) => set.claims.length);
   expect(claims).toEqual([1, 1, 1, 0, 0, 1]);
 });
 
 test('option sets that need more nodes are omitted, and other errors propagate', () => {
-  expect(optionSetsOf(desk, nodeNames(5)).map(({ title }) => title)).not.toContain('drawers=9');
+  expect(systemOptionSets(desk, nodeNames(5)).map(({ title }) => title)).not.toContain('drawers=9');
   const broken = { ...desk, claims: () => claimsOf() };
-  expect(() => optionSetsOf(broken, nodeNames(5))).toThrow('a bug');
+  expect(() => systemOptionSets(broken, nodeNames(5))).toThrow('a bug');
 });
 
 function claimsOf(): readonly Claim[] {

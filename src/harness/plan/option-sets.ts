@@ -17,17 +17,17 @@ export interface OptionSet {
  * Lists the defaults, each alternative choice of a single option, and the combinations that the system declares. Omits
  * sets that the system rejects for this number of nodes.
  */
-export function optionSetsOf(
+export function systemOptionSets(
   system: Pick<System, 'options' | 'combinations' | 'claims'>,
   nodes: readonly NodeId[],
 ): readonly OptionSet[] {
   const { options, combinations = [] } = system;
-  const choices = options.flatMap(({ name, fallback, choices: words = [] }) =>
-    words.filter((word) => word !== fallback).map((word): OptionValues => ({ [name]: word })),
+  const choices = options.flatMap(({ name, fallback, choices: allowed = [] }) =>
+    allowed.filter((value) => value !== fallback).map((value): OptionValues => ({ [name]: value })),
   );
   return [{}, ...choices, ...combinations].flatMap((values) => {
     const claims = claimsUnder(system, values, nodes);
-    return claims === null ? [] : [{ values, title: titleOf(values), claims }];
+    return claims === null ? [] : [{ values, title: formatOptionSet(values), claims }];
   });
 }
 
@@ -45,7 +45,7 @@ function claimsUnder(
   }
 }
 
-function titleOf(values: OptionValues): string {
-  const words = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-  return words.length === 0 ? 'defaults' : words.join(' ');
+function formatOptionSet(values: OptionValues): string {
+  const args = Object.entries(values).map(([name, value]) => `${name}=${value}`);
+  return args.length === 0 ? 'defaults' : args.join(' ');
 }

@@ -23,11 +23,11 @@ export function parseSettings(
   owners: readonly OptionOwner[],
 ): { readonly system: OptionValues; readonly workload: OptionValues } {
   const result = { system: {} as Record<string, Value>, workload: {} as Record<string, Value> };
-  for (const setting of settings.flatMap(separate)) {
+  for (const setting of settings.flatMap(splitSettings)) {
     const split = setting.indexOf('=');
     if (split < 1) throw new UsageError(`--set must be name=value, for example --set keys=10; got "${setting}".`);
     const key = setting.slice(0, split);
-    const { owner, definition } = definitionOf(key, owners);
+    const { owner, definition } = findOption(key, owners);
     if (Object.hasOwn(result[owner], definition.name)) throw new UsageError(`--set ${key} was given twice. Keep one.`);
     result[owner][definition.name] = parseValue(definition, key, setting.slice(split + 1));
   }
@@ -35,7 +35,7 @@ export function parseSettings(
 }
 
 /** Splits `read=1,write=5` into two settings. A comma that is not followed by `name=` is part of the value. */
-const separate = (setting: string): readonly string[] => setting.split(/,(?=[\w.-]+=)/);
+const splitSettings = (setting: string): readonly string[] => setting.split(/,(?=[\w.-]+=)/);
 
 /** Returns a value for every option: the defaults, overridden by each of `set` in turn. */
 export const withFallbacks = (definitions: readonly OptionDefinition[], ...set: OptionValues[]): OptionValues =>
@@ -55,7 +55,7 @@ export const workloadFallbacks = (
     ),
   );
 
-function definitionOf(key: string, owners: readonly OptionOwner[]) {
+function findOption(key: string, owners: readonly OptionOwner[]) {
   const all = owners.flatMap(({ owner, name = '', definitions }) => {
     const option = key.startsWith(`${owner}.`) ? key.slice(owner.length + 1) : key;
     const wanted = currentOptionName(owner, { name, options: definitions }, option);
@@ -70,19 +70,19 @@ function definitionOf(key: string, owners: readonly OptionOwner[]) {
 }
 
 function parseValue(definition: OptionDefinition, key: string, text: string): Value {
-  const refuse = (wanted: string): never => {
+  const reject = (wanted: string): never => {
     throw new UsageError(`--set ${key} must be ${wanted}; got "${text}". Meaning: ${definition.summary}`);
   };
   const { fallback, choices, range } = definition;
-  if (typeof fallback === 'boolean') return text === 'true' || (text === 'false' ? false : refuse('true or false'));
+  if (typeof fallback === 'boolean') return text === 'true' || (text === 'false' ? false : reject('true or false'));
   if (typeof fallback === 'string') {
-    return choices === undefined || choices.includes(text) ? text : refuse(`one of ${choices.join(', ')}`);
+    return choices === undefined || choices.includes(text) ? text : reject(`one of ${choices.join(', ')}`);
   }
   const number = text.trim() === '' ? Number.NaN : Number(text);
-  const [least, most] = range ?? [-Infinity, Infinity];
+  const [min, max] = range ?? [-Infinity, Infinity];
   const { fractions = !Number.isInteger(fallback) } = definition;
   const what = fractions ? 'a number' : 'a whole number';
-  const wanted = range === undefined ? what : `${what} from ${least} to ${most}`;
-  const isOne = fractions ? Number.isFinite(number) : Number.isSafeInteger(number);
-  return isOne && number >= least && number <= most ? number : refuse(wanted);
+  const wanted = range === undefined ? what : `${what} from ${min} to ${max}`;
+  const isValid = fractions ? Number.isFinite(number) : Number.isSafeInteger(number);
+  return isValid && number >= min && number <= max ? number : reject(wanted);
 }

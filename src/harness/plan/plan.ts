@@ -11,7 +11,7 @@ import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
 import { plainClaim } from '../../protocol/plain-claims.ts';
 import type { AnyConsistencyModel, Bug, Claim, System } from '../../protocol/system.ts';
-import { type PlannedWeather, exchangeIn } from './weather.ts';
+import { type PlannedNetwork, maxRoundTrip } from './weather.ts';
 
 /** A user's file that defines parts of the run. */
 export interface Source {
@@ -63,7 +63,7 @@ export interface RunPlan {
   readonly attemptTimeout: Duration;
   readonly operationTimeout: Duration;
   /** `--network`: the network conditions that differ from the defaults. Simulation only. */
-  readonly weather: PlannedWeather;
+  readonly weather: PlannedNetwork;
   /** The limits of each node, in bytes and CPUs. Null means unlimited. Containers only. */
   readonly nodeLimits: { readonly memory: number | null; readonly cpus: number | null };
   /** Whether a liveness phase follows the main phase (see drive/liveness.ts). */
@@ -139,7 +139,7 @@ export const claimsOf = ({ system, plan, workload }: Pick<Test, 'system' | 'plan
   plan.promise === undefined
     ? claimsAbout(
         workload.functions(plan.workloadOptions),
-        system.claims(systemOptionsOf(plan), plan.nodes, exchangeIn(plan.weather)),
+        system.claims(systemOptionsOf(plan), plan.nodes, maxRoundTrip(plan.weather)),
       )
     : [plainClaim(plan.promise, system.operations)];
 
@@ -172,7 +172,7 @@ export const hasShortFaults = ({ environment, strikes, schedule }: RunPlan): boo
   (environment === 'sim' && schedule?.faults.some(({ at, until }) => until - at < short) === true);
 
 /** The names of the nemeses that inject faults: all but `none`. */
-export const breakingNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>
+export const faultNemesisNames = ({ selections }: Pick<Test, 'selections'>): readonly string[] =>
   selections.filter(({ variants }) => variants.length > 0).map(({ nemesis }) => nemesis.name);
 
 /**

@@ -2,7 +2,7 @@
 import { UsageError } from '../../core/errors.ts';
 import type { Shard } from '../../report/run-summary.ts';
 
-export const mostShards = 10_000;
+export const maxShards = 10_000;
 
 /** Parses `K/N`. Throws a UsageError that describes the accepted values. */
 export function parseShard(text: string): Shard {
@@ -13,23 +13,26 @@ export function parseShard(text: string): Shard {
       `--shard counts from 1, so the first of ${count} is 1/${count}; got "${text}". ` +
         'Kubernetes counts JOB_COMPLETION_INDEX from 0, so add 1 to it.',
     );
-  if (first !== '' && index <= count && count <= mostShards) return { index, count };
+  if (first !== '' && index <= count && count <= maxShards) return { index, count };
   throw new UsageError(
-    `--shard must be K/N, with K from 1 to N, and N up to ${mostShards}; got "${text}". Example: 2/5.`,
+    `--shard must be K/N, with K from 1 to N, and N up to ${maxShards}; got "${text}". Example: 2/5.`,
   );
 }
 
 /** Formats a shard in command-line syntax: `2/5`. */
-export const shardName = ({ index, count }: Shard): string => `${index}/${count}`;
+export const formatShard = ({ index, count }: Shard): string => `${index}/${count}`;
 
 /** Whether the item at this zero-based position belongs to the shard. Items are assigned round-robin. */
-export const takes = ({ index, count }: Shard, place: number): boolean => place % count === index - 1;
+export const belongsToShard = ({ index, count }: Shard, position: number): boolean => position % count === index - 1;
 
 /**
  * Returns the shard's range of seeds. Ranges are contiguous, so the shards up to a failure cover every seed that a
  * single machine would have run.
  */
-export function shareOf({ index, count }: Shard, seeds: number): { readonly skipped: number; readonly count: number } {
+export function seedRange(
+  { index, count }: Shard,
+  seeds: number,
+): { readonly skipped: number; readonly count: number } {
   if (count > seeds)
     throw new UsageError(
       `There ${seeds === 1 ? 'is 1 seed' : `are ${seeds} seeds`}, so use at most ${seeds} ${seeds === 1 ? 'shard' : 'shards'}.`,

@@ -9,7 +9,7 @@ import type { Nemesis, NemesisView, PlannedFault } from '../../nemesis/nemesis.t
 import { describeNodes } from '../../nemesis/targets.ts';
 
 /** The maximum number of nodes that can fail while a majority remains. */
-const minorityOf = (nodes: readonly NodeId[]): number => Math.floor((nodes.length - 1) / 2);
+const maxMinority = (nodes: readonly NodeId[]): number => Math.floor((nodes.length - 1) / 2);
 
 const split = (sides: readonly (readonly NodeId[])[], view: NemesisView): PlannedFault => {
   const targets = sides.map((side) => describeNodes(side, view)).join(' | ');
@@ -35,7 +35,7 @@ export const minorityAway: Nemesis = situation(
   'minority-away',
   'The largest possible minority is partitioned from the majority.',
   'partition',
-  (order, view) => split([order.slice(0, minorityOf(order)), order.slice(minorityOf(order))], view),
+  (order, view) => split([order.slice(0, maxMinority(order)), order.slice(maxMinority(order))], view),
 );
 
 export const noMajority: Nemesis = situation(
@@ -43,7 +43,7 @@ export const noMajority: Nemesis = situation(
   'The nodes are split so that no side has a majority.',
   'partition',
   (order, view) => {
-    const size = minorityOf(order);
+    const size = maxMinority(order);
     return split(
       [order.slice(0, size), order.slice(size, 2 * size), order.slice(2 * size)].filter(({ length }) => length > 0),
       view,

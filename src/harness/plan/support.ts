@@ -2,12 +2,12 @@
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { System } from '../../protocol/system.ts';
 
-type Able = Pick<System, 'operations' | 'transactions'>;
+type Capabilities = Pick<System, 'operations' | 'transactions'>;
 
 /** Lists the operations that the workload uses with these options and the system lacks, named as in `supportedBy`. */
 export function unsupported(
   workload: Pick<Workload, 'functions' | 'decides'>,
-  system: Able,
+  system: Capabilities,
   values: OptionValues,
 ): readonly string[] {
   const types = workload.decides.flatMap(({ operations, dataModel }) => (operations.includes('txn') ? dataModel : []));
@@ -18,7 +18,7 @@ export function unsupported(
   });
 }
 
-export const supportedBy = ({ operations, transactions }: Able): readonly string[] =>
+export const supportedBy = ({ operations, transactions }: Capabilities): readonly string[] =>
   operations.map((f) => (f === 'txn' && transactions !== undefined ? transactionsOver(transactions) : f));
 
 const transactionsOver = (types: readonly string[]): string => `txn over ${[...new Set(types)].join(' and ')}`;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
-import { usualWorkload } from './usual-workload.ts';
+import { defaultWorkload } from './usual-workload.ts';
 
 const workload = (name: string, ...functions: string[]): Workload => ({
   name,
@@ -15,8 +15,10 @@ const workload = (name: string, ...functions: string[]): Workload => ({
 const workloads = { register: workload('register', 'read', 'write'), set: workload('set', 'add', 'elements') };
 
 it('the default workload is the first one that the store supports', () => {
-  expect(usualWorkload({ name: 'mykv', operations: ['add', 'elements', 'read', 'write'] }, workloads)).toBe('register');
-  expect(usualWorkload({ name: 'mykv', operations: ['add', 'elements', 'read'] }, workloads)).toBe('set');
+  expect(defaultWorkload({ name: 'mykv', operations: ['add', 'elements', 'read', 'write'] }, workloads)).toBe(
+    'register',
+  );
+  expect(defaultWorkload({ name: 'mykv', operations: ['add', 'elements', 'read'] }, workloads)).toBe('set');
 });
 
 it('the default workload uses a transaction data model that the store supports', () => {
@@ -25,14 +27,14 @@ it('the default workload uses a transaction data model that the store supports',
     decides: [{ model: 'serializable', dataModel, operations: ['txn'] }],
   });
   const store = { name: 'mykv', operations: ['txn'], transactions: ['lists'] };
-  expect(usualWorkload(store, { bank: over('versions'), append: over('lists') })).toBe('append');
-  expect(() => usualWorkload(store, { bank: over('versions') })).toThrow(
+  expect(defaultWorkload(store, { bank: over('versions'), append: over('lists') })).toBe('append');
+  expect(() => defaultWorkload(store, { bank: over('versions') })).toThrow(
     'No workload can test mykv, which supports only txn over lists. Implement the functions of one of these workloads: bank (txn).',
   );
 });
 
 it('lists the functions of each workload if none is supported', () => {
-  expect(() => usualWorkload({ name: 'mykv', operations: ['add'] }, workloads)).toThrow(
+  expect(() => defaultWorkload({ name: 'mykv', operations: ['add'] }, workloads)).toThrow(
     'No workload can test mykv, which supports only add. Implement the functions of one of these workloads: register (read, write); set (add, elements).',
   );
 });

@@ -8,7 +8,7 @@ import { supportedBy, unsupported } from './support.ts';
  * Returns the first workload that the system supports. If there is none, throws a UsageError that lists what each
  * workload needs.
  */
-export function usualWorkload(
+export function defaultWorkload(
   system: Pick<System, 'name' | 'operations' | 'transactions'>,
   workloads: Catalogue['workloads'],
 ): string {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { microseconds, milliseconds } from '../../core/time.ts';
-import { formatWeather, parseWeather } from './weather.ts';
+import { formatNetwork, parseNetwork } from './weather.ts';
 
 describe('a network profile', () => {
   it('round-trips through parsing and formatting', () => {
     const text =
       'delay=0.5-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.02,late-duplicate=0.1,late-duplicate-max=900,late-request=0.2,late-request-max=700';
-    const weather = parseWeather(text);
+    const weather = parseNetwork(text);
     expect(weather).toEqual({
       delay: [microseconds(500), milliseconds(20)],
       slowShare: 0.05,
@@ -18,12 +18,12 @@ describe('a network profile', () => {
       lateShare: 0.2,
       latest: milliseconds(700),
     });
-    expect(formatWeather(weather)).toBe(text);
+    expect(formatNetwork(weather)).toBe(text);
   });
 
   it('contains only the settings that were given', () => {
-    expect(parseWeather('loss=0')).toEqual({ loss: 0 });
-    expect(formatWeather({})).toBe('');
+    expect(parseNetwork('loss=0')).toEqual({ loss: 0 });
+    expect(formatNetwork({})).toBe('');
   });
 
   it.each([
@@ -54,6 +54,6 @@ describe('a network profile', () => {
       '--network slow-max must be a time in milliseconds, up to 60000. Example: --network delay=1-20,loss=0.01',
     ],
   ])('rejects %s and describes the accepted values', (text, message) => {
-    expect(() => parseWeather(text)).toThrow(message);
+    expect(() => parseNetwork(text)).toThrow(message);
   });
 });

@@ -14,7 +14,7 @@ import type { NetworkProfile } from '../../environments/environment.ts';
 import { slowExchange } from '../../protocol/system.ts';
 import { currentNetworkKey } from './aliases.ts';
 
-export type PlannedWeather = Partial<NetworkProfile>;
+export type PlannedNetwork = Partial<NetworkProfile>;
 
 const example = 'Example: --network delay=1-20,loss=0.01';
 const names = [
@@ -31,12 +31,12 @@ const names = [
   'replay-max-age',
 ];
 /** The maximum delay in milliseconds. Protocols with timeouts treat a slower message as lost. */
-export const longestDelay = 60_000;
+export const maxDelay = 60_000;
 
 /** Parses the value of `--network`. Throws a UsageError that describes the accepted values. */
-export function parseWeather(text: string): PlannedWeather {
+export function parseNetwork(text: string): PlannedNetwork {
   const given = new Map<string, string>();
-  for (const part of text.split(',').map((word) => word.trim())) {
+  for (const part of text.split(',').map((value) => value.trim())) {
     const [, key, value] = /^([^=]+)=(.*)$/.exec(part) ?? [];
     if (key === undefined || value === undefined)
       throw new UsageError(`--network must be a comma-separated list of name=value pairs; got "${part}". ${example}`);
@@ -49,18 +49,22 @@ export function parseWeather(text: string): PlannedWeather {
     const value = given.get(name);
     return value === undefined ? undefined : parse(name, value);
   };
-  const [delay, slowest] = [read('delay', range), read('slow-max', time)];
-  const [slowShare, loss, duplication] = [read('slow', share), read('loss', share), read('duplicate', share)];
-  const [oldShare, oldest] = [read('late-duplicate', share), read('late-duplicate-max', time)];
-  const [lateShare, latest] = [read('late-request', share), read('late-request-max', time)];
-  const [echoShare, echoWithin] = [read('replay', share), read('replay-max-age', time)];
-  for (const [part, most] of [
+  const [delay, slowest] = [read('delay', parseRange), read('slow-max', parseTime)];
+  const [slowShare, loss, duplication] = [
+    read('slow', parseProbability),
+    read('loss', parseProbability),
+    read('duplicate', parseProbability),
+  ];
+  const [oldShare, oldest] = [read('late-duplicate', parseProbability), read('late-duplicate-max', parseTime)];
+  const [lateShare, latest] = [read('late-request', parseProbability), read('late-request-max', parseTime)];
+  const [echoShare, echoWithin] = [read('replay', parseProbability), read('replay-max-age', parseTime)];
+  for (const [part, max] of [
     ['late-duplicate', 'late-duplicate-max'],
     ['late-request', 'late-request-max'],
     ['replay', 'replay-max-age'],
   ] as const)
-    if (given.has(part) !== given.has(most))
-      throw new UsageError(`--network needs both ${part} and ${most}, for example ${part}=0.1,${most}=500.`);
+    if (given.has(part) !== given.has(max))
+      throw new UsageError(`--network needs both ${part} and ${max}, for example ${part}=0.1,${max}=500.`);
   return {
     ...(delay === undefined ? {} : { delay }),
     ...(slowShare === undefined ? {} : { slowShare }),
@@ -81,50 +85,50 @@ export function parseWeather(text: string): PlannedWeather {
  * 100 ms, and few messages are lost. Most profiles that `explore` generates qualify. `pace` is the system's timeouts
  * relative to their defaults; shorter timeouts need a faster network.
  */
-export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedWeather, pace = 1): boolean =>
+export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: PlannedNetwork, pace = 1): boolean =>
   (delay === undefined || delay[1] <= pace * milliseconds(40)) &&
   (slowest === undefined || slowest <= pace * milliseconds(400)) &&
   slowShare <= 0.12 &&
   loss <= 0.1;
 
 /** The round-trip time if both the request and the response have the maximum delay, capped at `slowExchange`. */
-export const exchangeIn = ({ slowest }: PlannedWeather): Duration =>
+export const maxRoundTrip = ({ slowest }: PlannedNetwork): Duration =>
   slowest === undefined ? slowExchange : (Math.min(slowExchange, 2.5 * slowest) as Duration);
 
 /** Formats a profile in `--network` syntax. Returns an empty string for the defaults. */
-export function formatWeather(weather: PlannedWeather): string {
+export function formatNetwork(network: PlannedNetwork): string {
   const { delay, slowShare, slowest, loss, duplication, oldShare, oldest, lateShare, latest, echoShare, echoWithin } =
-    weather;
-  const words: string[] = [];
-  if (delay !== undefined) words.push(`delay=${inMilliseconds(delay[0])}-${inMilliseconds(delay[1])}`);
-  if (slowShare !== undefined) words.push(`slow=${slowShare}`);
-  if (slowest !== undefined) words.push(`slow-max=${inMilliseconds(slowest)}`);
-  if (loss !== undefined) words.push(`loss=${loss}`);
-  if (duplication !== undefined) words.push(`duplicate=${duplication}`);
-  if (oldShare !== undefined) words.push(`late-duplicate=${oldShare}`);
-  if (oldest !== undefined) words.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
-  if (lateShare !== undefined) words.push(`late-request=${lateShare}`);
-  if (latest !== undefined) words.push(`late-request-max=${inMilliseconds(latest)}`);
-  if (echoShare !== undefined) words.push(`replay=${echoShare}`);
-  if (echoWithin !== undefined) words.push(`replay-max-age=${inMilliseconds(echoWithin)}`);
-  return words.join(',');
+    network;
+  const args: string[] = [];
+  if (delay !== undefined) args.push(`delay=${inMilliseconds(delay[0])}-${inMilliseconds(delay[1])}`);
+  if (slowShare !== undefined) args.push(`slow=${slowShare}`);
+  if (slowest !== undefined) args.push(`slow-max=${inMilliseconds(slowest)}`);
+  if (loss !== undefined) args.push(`loss=${loss}`);
+  if (duplication !== undefined) args.push(`duplicate=${duplication}`);
+  if (oldShare !== undefined) args.push(`late-duplicate=${oldShare}`);
+  if (oldest !== undefined) args.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
+  if (lateShare !== undefined) args.push(`late-request=${lateShare}`);
+  if (latest !== undefined) args.push(`late-request-max=${inMilliseconds(latest)}`);
+  if (echoShare !== undefined) args.push(`replay=${echoShare}`);
+  if (echoWithin !== undefined) args.push(`replay-max-age=${inMilliseconds(echoWithin)}`);
+  return args.join(',');
 }
 
-function range(name: string, value: string): readonly [Duration, Duration] {
-  const [, least = '', most = ''] = /^([\d.]+)-([\d.]+)$/.exec(value) ?? [];
-  const [from, to] = [time(name, least), time(name, most)];
+function parseRange(name: string, value: string): readonly [Duration, Duration] {
+  const [, min = '', max = ''] = /^([\d.]+)-([\d.]+)$/.exec(value) ?? [];
+  const [from, to] = [parseTime(name, min), parseTime(name, max)];
   if (from <= to) return [from, to];
   throw new UsageError(`--network ${name} must have the shorter time first; got "${value}". ${example}`);
 }
 
-function time(name: string, value: string): Duration {
+function parseTime(name: string, value: string): Duration {
   const count = number(value);
-  if (count >= 0 && count <= longestDelay) return milliseconds(count);
+  if (count >= 0 && count <= maxDelay) return milliseconds(count);
   const wanted = name === 'delay' ? 'a range such as 1-20,' : 'a time';
-  throw new UsageError(`--network ${name} must be ${wanted} in milliseconds, up to ${longestDelay}. ${example}`);
+  throw new UsageError(`--network ${name} must be ${wanted} in milliseconds, up to ${maxDelay}. ${example}`);
 }
 
-function share(name: string, value: string): number {
+function parseProbability(name: string, value: string): number {
   const part = number(value);
   if (part >= 0 && part <= 1) return part;
   throw new UsageError(`--network ${name} must be a probability from 0 to 1; got "${value}". ${example}`);

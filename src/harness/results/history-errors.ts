@@ -4,15 +4,15 @@ import { UsageError } from '../../core/errors.ts';
 /**
  * Calls `read`, and converts errors of the parser and the checkers into UsageErrors with the file and the 1-based line.
  */
-export function asUsage<T>(file: string, read: () => T): T {
+export function withUsageErrors<T>(file: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw usageOf(file, error);
+    throw toUsageError(file, error);
   }
 }
 
-export function usageOf(file: string, error: unknown): unknown {
+export function toUsageError(file: string, error: unknown): unknown {
   if (error instanceof TemporaryFileError) return new UsageError(error.message, { cause: error });
   if (!(error instanceof HistoryError)) return error;
   const line = error.line === undefined && error.index !== undefined ? ` (line ${error.index + 1})` : '';

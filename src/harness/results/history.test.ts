@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { recordOf } from '../../report/testing/rows.ts';
-import { addToHistory } from './history.ts';
-import { recordsIn } from './records.ts';
+import { addPastResult } from './history.ts';
+import { readRecordsIn } from './records.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-history-'));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -16,12 +16,12 @@ test('past results keep the newest records that fit, and all other files', () =>
   writeFileSync(join(folder, '20200102T000000.000Z-0000.json'), 'x'.repeat(50));
   writeFileSync(join(folder, 'notes.json'), 'x'.repeat(10_000));
   const size = Buffer.byteLength(JSON.stringify(nights[0])) + 1;
-  for (const night of nights) addToHistory(folder, night, 3 * size);
-  expect(recordsIn(folder)).toEqual(nights.slice(2));
+  for (const night of nights) addPastResult(folder, night, 3 * size);
+  expect(readRecordsIn(folder)).toEqual(nights.slice(2));
   expect(readdirSync(folder)).toContain('notes.json');
 });
 
 test('past results keep the newest record even if it exceeds the limit', () => {
-  for (const night of nights) addToHistory(folder, night, 1);
-  expect(recordsIn(folder)).toEqual(nights.slice(-1));
+  for (const night of nights) addPastResult(folder, night, 1);
+  expect(readRecordsIn(folder)).toEqual(nights.slice(-1));
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fakeRow } from '../../matrix/testing/rows.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
-import { copyStore } from './join.ts';
+import { copyResults } from './join.ts';
 import { readRecords, writeRecord } from './records.ts';
 import { createRunFolder, linkRuns } from './store.ts';
 
@@ -45,8 +45,8 @@ test('runs that started in the same millisecond on two machines are both kept, a
   const [one, two] = [storeWith('one', 'first'), storeWith('two', 'second')];
   const before = filesIn(two);
   const all = store('all');
-  expect(copyStore(one, all)).toEqual(new Map());
-  expect(copyStore(two, all)).toEqual(new Map([[`raft-kill/${time}`, 'raft-kill/20261202T000000.000Z']]));
+  expect(copyResults(one, all)).toEqual(new Map());
+  expect(copyResults(two, all)).toEqual(new Map([[`raft-kill/${time}`, 'raft-kill/20261202T000000.000Z']]));
   linkRuns(all);
   const histories = readRecords(all).map(({ rows: [row] }) =>
     readFileSync(join(all, row?.folder ?? '', 'history.jsonl'), 'utf8'),
@@ -61,9 +61,9 @@ test('merging a folder again adds nothing, and records of shards are skipped', (
   const one = storeWith('one', 'first');
   const part = storeWith('part', 'other', { shard: { index: 1, count: 2 } });
   const all = store('all');
-  for (const from of [one, part]) copyStore(from, all);
+  for (const from of [one, part]) copyResults(from, all);
   const before = filesIn(all);
-  for (const from of [one, part]) copyStore(from, all);
+  for (const from of [one, part]) copyResults(from, all);
   expect(filesIn(all)).toEqual(before);
   expect(readRecords(all).map(({ id }) => id)).toEqual([idOf('one')]);
 });
@@ -78,7 +78,7 @@ test('the record of a resumed matrix replaces the earlier one, in either merge o
     [after, before],
   ]) {
     const all = mkdtempSync(join(place, 'all-'));
-    for (const from of order) copyStore(from, all);
+    for (const from of order) copyResults(from, all);
     expect(readRecords(all)).toMatchObject([{ id, matrix: { left: [] } }]);
   }
 });

@@ -7,66 +7,66 @@ import { basename, dirname, join } from 'node:path';
 import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
 import { cellsLeft, readRecords, writeRecord } from './records.ts';
 import { type StoredRun, runFolders } from './run-folders.ts';
-import { folderTime } from './store.ts';
+import { formatFolderTime } from './store.ts';
 import { makeFolder } from './whole-file.ts';
 
 /** Maps the original name of a run to its new name, for runs whose name was already taken. */
 export type Moved = ReadonlyMap<string, string>;
 
-export function withFolders(row: RunSummary, moved: Moved): RunSummary {
-  const nameOf = (folder: string): string => moved.get(folder) ?? folder;
+export function withMovedFolders(row: RunSummary, moved: Moved): RunSummary {
+  const rename = (folder: string): string => moved.get(folder) ?? folder;
   return {
     ...row,
-    folder: row.folder === null ? null : nameOf(row.folder),
-    ...(row.others === undefined ? {} : { others: row.others.map(nameOf) }),
+    folder: row.folder === null ? null : rename(row.folder),
+    ...(row.others === undefined ? {} : { others: row.others.map(rename) }),
   };
 }
 
 /** Copies the runs and records that `to` lacks. Skips the records of shards, which are part of a larger command. */
-export function copyStore(from: string, to: string): Moved {
+export function copyResults(from: string, to: string): Moved {
   const moved = new Map<string, string>();
   for (const run of runFolders(from)) {
-    const name = freeName(join(from, run.name), to, run);
+    const name = findFreeName(join(from, run.name), to, run);
     if (name !== run.name) moved.set(run.name, name);
     if (!existsSync(join(to, name))) copyFolder(join(from, run.name), join(to, name));
   }
   const known = new Map(readRecords(to).map((record) => [record.id, cellsLeft(record)]));
   for (const record of readRecords(from))
     if (record.shard === undefined && cellsLeft(record) < (known.get(record.id) ?? Infinity))
-      writeRecord(to, recordWith(record, moved));
+      writeRecord(to, withMovedRows(record, moved));
   return moved;
 }
 
-const recordWith = (record: CommandRecord, moved: Moved): CommandRecord => ({
+const withMovedRows = (record: CommandRecord, moved: Moved): CommandRecord => ({
   ...record,
-  rows: record.rows.map((row) => withFolders(row, moved)),
+  rows: record.rows.map((row) => withMovedFolders(row, moved)),
 });
 
 /**
  * Finds a free name, because two machines may have started runs in the same millisecond. A run that was already copied
  * keeps its name.
  */
-function freeName(source: string, to: string, { name, startedAt }: StoredRun): string {
+function findFreeName(source: string, to: string, { name, startedAt }: StoredRun): string {
   for (let later = 0; ; later++) {
-    const free = `${dirname(name)}/${folderTime(new Date(startedAt + later))}`;
-    if (!existsSync(join(to, free)) || isSame(source, join(to, free))) return free;
+    const free = `${dirname(name)}/${formatFolderTime(new Date(startedAt + later))}`;
+    if (!existsSync(join(to, free)) || isSameRun(source, join(to, free))) return free;
   }
 }
 
-const isSame = (one: string, other: string): boolean =>
-  ['test.json', 'history.jsonl'].every((file) => contentOf(join(one, file)).equals(contentOf(join(other, file))));
+const isSameRun = (one: string, other: string): boolean =>
+  ['test.json', 'history.jsonl'].every((file) => readIfExists(join(one, file)).equals(readIfExists(join(other, file))));
 
-const contentOf = (path: string): Buffer => (existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
+const readIfExists = (path: string): Buffer => (existsSync(path) ? readFileSync(path) : Buffer.alloc(0));
 
 /** Copies to a temporary name first, so that an interrupted copy is never mistaken for a run. */
 function copyFolder(from: string, to: string): void {
-  const draft = join(dirname(to), `.${basename(to)}.${process.pid}`);
+  const temporary = join(dirname(to), `.${basename(to)}.${process.pid}`);
   makeFolder(dirname(to));
   try {
-    cpSync(from, draft, { recursive: true, verbatimSymlinks: true });
-    renameSync(draft, to);
+    cpSync(from, temporary, { recursive: true, verbatimSymlinks: true });
+    renameSync(temporary, to);
   } catch (error) {
-    rmSync(draft, { recursive: true, force: true });
+    rmSync(temporary, { recursive: true, force: true });
     throw error;
   }
 }

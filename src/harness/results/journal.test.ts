@@ -29,7 +29,7 @@ describe('the journal', () => {
 
   it('keeps all events in memory and reports the failure when its folder is deleted', () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
-    using journal = new Journal(fileSink(join(folder, 'history.jsonl'), { path: folder, otherwise: '' }));
+    using journal = new Journal(fileSink(join(folder, 'history.jsonl'), { path: folder, alternative: '' }));
     journal.append(entry(1));
     rmSync(folder, { recursive: true });
     journal.flush();
@@ -57,7 +57,7 @@ describe('the journal', () => {
     try {
       const path = join(folder, 'history.jsonl');
       {
-        using journal = new Journal(fileSink(path, { path: folder, otherwise: '' }));
+        using journal = new Journal(fileSink(path, { path: folder, alternative: '' }));
         journal.append(entry(1));
         expect(readFileSync(path, 'utf8')).toBe('');
       }

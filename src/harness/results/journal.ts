@@ -7,7 +7,7 @@ import { closeSync, openSync, statSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type HistoryEvent, RecordedHistory, formatJsonLine } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
-import { type Place, deletedFolder, machineError } from '../../core/machine-error.ts';
+import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
 
 export interface JournalSink {
   write(text: string): void;
@@ -74,23 +74,23 @@ export class Journal implements Disposable {
 /**
  * Opens a file for appending. `location` is used in error messages. Throws a MachineError if the file cannot be opened.
  */
-export function fileSink(path: string, place: Place): JournalSink {
+export function fileSink(path: string, location: ErrorLocation): JournalSink {
   const attempt = <T>(action: () => T): T => {
     try {
       return action();
     } catch (error) {
-      throw machineError(error, place) ?? error;
+      throw machineError(error, location) ?? error;
     }
   };
   const file = attempt(() => openSync(path, 'a'));
   const write = (text: string): void => {
-    writeWhole(file, Buffer.from(text));
+    writeAll(file, Buffer.from(text));
     // Writes to a deleted file succeed, but are lost.
     if (statSync(path, { throwIfNoEntry: false }) === undefined) throw deletedFolder(dirname(path));
   };
   return { write: (text) => attempt(() => write(text)), close: () => closeSync(file) };
 }
 
-function writeWhole(file: number, bytes: Buffer): void {
+function writeAll(file: number, bytes: Buffer): void {
   for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }

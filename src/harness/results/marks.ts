@@ -72,7 +72,7 @@ export type MarkOf<M extends Mark['mark']> = Extract<Mark, { mark: M }>;
 
 const text = v.string();
 const number = v.pipe(v.number(), v.finite());
-const share = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
+const probability = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 const nodeNames = v.array(text);
 const links = v.array(v.strictTuple([text, text]));
 const json: v.GenericSchema<unknown, Json> = v.lazy(() =>
@@ -83,12 +83,12 @@ const skew = v.variant('type', [
   v.object({ type: v.picklist(['strobe', 'rewind']), by: number, period: number }),
   v.object({ type: v.literal('drift'), rate: number }),
 ]);
-const only = v.optional(v.object({ share, draw: number, frames: v.optional(share) }));
+const only = v.optional(v.object({ share: probability, draw: number, frames: v.optional(probability) }));
 const weather = v.variant('type', [
   v.object({ type: v.literal('delay'), delay: number, jitter: number, only }),
-  v.object({ type: v.literal('loss'), share }),
-  v.object({ type: v.literal('duplicate'), share }),
-  v.object({ type: v.literal('reorder'), share, within: number }),
+  v.object({ type: v.literal('loss'), share: probability }),
+  v.object({ type: v.literal('duplicate'), share: probability }),
+  v.object({ type: v.literal('reorder'), share: probability, within: number }),
   v.object({ type: v.literal('hold'), only }),
   v.object({ type: v.literal('rate'), bytesPerSecond: number }),
 ]);
@@ -109,10 +109,10 @@ const faultSchema = v.variant('kind', [
 
 export const fault: v.GenericSchema<unknown, Fault> = v.custom<Fault>((value) => v.is(faultSchema, value));
 const answer = { id: number, kind: text, held: v.boolean(), text };
-const words = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
+const description = { nemesis: text, variant: text, targets: text, nodes: nodeNames };
 
 const markSchema: v.GenericSchema<unknown, Mark> = v.variant('mark', [
-  v.object({ mark: v.literal('begin'), id: number, ...words, fault }),
+  v.object({ mark: v.literal('begin'), id: number, ...description, fault }),
   v.object({ mark: v.literal('end'), id: number, kind: text }),
   v.object({ mark: v.picklist(['begun', 'ended']), ...answer }),
   v.object({
@@ -141,7 +141,7 @@ export const markEvent = (at: Instant, mark: Mark): Omit<HistoryEvent, 'index'> 
   time: at,
   process: 'nemesis',
   type: 'info',
-  f: functionOf(mark),
+  f: markFunction(mark),
   key: null,
   value: mark as unknown as Value,
 });
@@ -160,7 +160,7 @@ export function marksOf(events: readonly HistoryEvent[]): readonly MarkEvent[] {
 export const mainPhaseStart = (marks: readonly MarkEvent[]): Instant | null =>
   (marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'main')?.at ?? null) as Instant | null;
 
-function functionOf(mark: Mark): string {
+function markFunction(mark: Mark): string {
   if (mark.mark === 'begin') return `start-${mark.fault.kind}`;
   if (mark.mark === 'begun') return `start-${mark.kind}`;
   return mark.mark === 'end' || mark.mark === 'ended' ? `stop-${mark.kind}` : mark.mark;

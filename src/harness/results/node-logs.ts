@@ -8,15 +8,15 @@ import type { RunReport } from '../../report/run-report.ts';
 import { readLines } from './read-lines.ts';
 
 /** Calls `onLine` for every line of every log, one node at a time. */
-export type ReadLogs = (take: (line: LogLine) => void) => Promise<void>;
+export type ReadLogs = (onLine: (line: LogLine) => void) => Promise<void>;
 
 /** Longer logs are truncated, because reading them would delay the verdict. */
-const mostBytes = 2 ** 27;
+const maxBytes = 2 ** 27;
 
 const logPath = (node: string): string => `nodes/${node}/node.log`;
 
 /** Lists the node logs that exist, as entries for the report's file list. */
-export const logFilesIn = (folder: string, nodes: readonly string[]): RunReport['files'] =>
+export const listLogFiles = (folder: string, nodes: readonly string[]): RunReport['files'] =>
   nodes
     .filter((node) => existsSync(join(folder, logPath(node))))
     .map((node) => ({ path: logPath(node), summary: `the log of ${node}` }));
@@ -25,7 +25,7 @@ export const logFilesIn = (folder: string, nodes: readonly string[]): RunReport[
  * Returns a reader for the logs in a run's folder, which is null if the run is not saved. `startedAt` is in ISO 8601.
  * `warn` is called once for each log that is unreadable or truncated. The verdict does not depend on logs.
  */
-export function logsIn(
+export function createLogReader(
   folder: string | null,
   nodes: readonly string[],
   startedAt: string,
@@ -36,15 +36,15 @@ export function logsIn(
     if (!warned.has(text)) warn(text);
     warned.add(text);
   };
-  return async (take) => {
+  return async (onLine) => {
     if (folder === null) return;
     for (const node of nodes) {
       const path = join(folder, logPath(node));
       if (!existsSync(path)) continue;
       const read = logReader(nodeId(node), Date.parse(startedAt));
       try {
-        const isWhole = readLines(path, mostBytes, (line) => take(read(line)));
-        if (!isWhole) warnOnce(`${logPath(node)} is very long: only its first ${mostBytes / 2 ** 20} MB were read.`);
+        const isComplete = readLines(path, maxBytes, (line) => onLine(read(line)));
+        if (!isComplete) warnOnce(`${logPath(node)} is very long: only its first ${maxBytes / 2 ** 20} MB were read.`);
       } catch (error) {
         warnOnce(`${logPath(node)} could not be read: ${messageOf(error)}`);
       }

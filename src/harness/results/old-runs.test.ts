@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { type OldRuns, oldRuns, removeRun, sizeOf } from './old-runs.ts';
+import { type OldRunCriteria, findOldRuns, removeRun, runSize } from './old-runs.ts';
 import { createRunFolder } from './store.ts';
 
 let store: string;
@@ -26,9 +26,9 @@ const planOf = (system: string, seed: number): string => JSON.stringify({ schema
 const keep = (name: string, date: number, system = name): string =>
   createRunFolder(store, name, day(date), planOf(system, date)).name;
 
-const old = (more: Partial<OldRuns> = {}): readonly string[] =>
-  oldRuns({
-    store,
+const old = (more: Partial<OldRunCriteria> = {}): readonly string[] =>
+  findOldRuns({
+    resultsFolder: store,
     before: day(10).getTime(),
     includeNewest: false,
     isRunning: () => false,
@@ -72,14 +72,14 @@ test('deleting a run repairs the latest links and does not follow symlinks', () 
   symlinkSync(outside, join(store, latest, 'link'));
   mkdirSync(join(store, latest, 'nodes'));
   writeFileSync(join(store, latest, 'nodes', 'log'), 'x'.repeat(1000));
-  const all = oldRuns({
-    store,
+  const all = findOldRuns({
+    resultsFolder: store,
     before: day(10).getTime(),
     includeNewest: true,
     isRunning: () => false,
     shown: new Set(),
   });
-  expect(sizeOf(store, all[2]!)).toBe(1000 + planOf('b', 3).length + outside.length);
+  expect(runSize(store, all[2]!)).toBe(1000 + planOf('b', 3).length + outside.length);
   removeRun(store, all[2]!);
   expect([existsSync(join(store, latest)), readFileSync(outside, 'utf8')]).toEqual([false, 'mine']);
   expect([readlinkSync(join(store, 'latest')), readlinkSync(join(store, 'b', 'latest'))]).toEqual([

@@ -2,10 +2,10 @@
 import { type Dirent, lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type StoredRun, runFolders } from './run-folders.ts';
-import { correctLinks } from './store.ts';
+import { repairLinks } from './store.ts';
 
-export interface OldRuns {
-  readonly store: string;
+export interface OldRunCriteria {
+  readonly resultsFolder: string;
   /** Only runs that started before this time are deleted. In milliseconds since the Unix epoch. */
   readonly before: number;
   /** Whether the newest run of each plan may be deleted too. */
@@ -16,9 +16,15 @@ export interface OldRuns {
 }
 
 /** Returns the runs to delete, oldest first. A folder without a valid test.json is not a run, whatever its name. */
-export function oldRuns({ store, before, includeNewest, isRunning, shown }: OldRuns): readonly StoredRun[] {
-  const plans = runFolders(store).flatMap((run) => {
-    const plan = planIn(join(store, run.name, 'test.json'));
+export function findOldRuns({
+  resultsFolder,
+  before,
+  includeNewest,
+  isRunning,
+  shown,
+}: OldRunCriteria): readonly StoredRun[] {
+  const plans = runFolders(resultsFolder).flatMap((run) => {
+    const plan = readPlanKey(join(resultsFolder, run.name, 'test.json'));
     return plan === null ? [] : [{ run, plan }];
   });
   const newest = new Map(plans.map(({ run, plan }) => [plan, run]));
@@ -30,7 +36,7 @@ export function oldRuns({ store, before, includeNewest, isRunning, shown }: OldR
 }
 
 /** Returns a key that identifies the plan regardless of its seed, or null if the file is not a plan. */
-function planIn(path: string): string | null {
+function readPlanKey(path: string): string | null {
   try {
     if (!lstatSync(path).isFile()) return null;
     const { schema, plan } = JSON.parse(readFileSync(path, 'utf8')) as {
@@ -45,13 +51,13 @@ function planIn(path: string): string | null {
 }
 
 /** The number of bytes that deleting the run would free. */
-export const sizeOf = (store: string, run: StoredRun): number => sizeBelow(join(store, run.name));
+export const runSize = (resultsFolder: string, run: StoredRun): number => folderSize(join(resultsFolder, run.name));
 
-function sizeBelow(folder: string): number {
+function folderSize(folder: string): number {
   let size = 0;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
-    size += isFolder(entry) ? sizeBelow(path) : (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0);
+    size += isFolder(entry) ? folderSize(path) : (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0);
   }
   return size;
 }
@@ -60,10 +66,10 @@ function sizeBelow(folder: string): number {
 const isFolder = (entry: Dirent): boolean => entry.isDirectory();
 
 /** Deletes a run and repairs the `latest` links. Symlinks inside the run are removed, not followed. */
-export function removeRun(store: string, run: Pick<StoredRun, 'name'>): void {
-  const folder = join(store, run.name);
+export function removeRun(resultsFolder: string, run: Pick<StoredRun, 'name'>): void {
+  const folder = join(resultsFolder, run.name);
   // Delete test.json last, so that a partly deleted run is still recognized as a run.
   for (const name of readdirSync(folder)) if (name !== 'test.json') rmSync(join(folder, name), { recursive: true });
   rmSync(folder, { recursive: true });
-  correctLinks(store, dirname(run.name));
+  repairLinks(resultsFolder, dirname(run.name));
 }

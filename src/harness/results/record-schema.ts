@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
 import { upgradeCommand, upgradeFlags, upgradeSettings } from '../plan/aliases.ts';
-import { mostShards } from '../plan/shard.ts';
+import { maxShards } from '../plan/shard.ts';
 
 const number = v.pipe(v.number(), v.finite());
-const share = v.object({ ok: number, all: number });
+const ratio = v.object({ ok: number, all: number });
 const orNull = v.nullable(v.string());
 const exitCode = v.picklist([0, 1, 2]);
 
@@ -31,17 +31,17 @@ const row = v.object({
   folder: orNull,
   others: v.optional(v.array(v.string())),
   holds: v.array(v.string()),
-  figures: v.object({ operations: number, ok: number, worked: number, served: share, recovery: v.nullable(number) }),
+  figures: v.object({ operations: number, ok: number, worked: number, served: ratio, recovery: v.nullable(number) }),
 });
 
-const places = v.array(v.pipe(number, v.integer(), v.minValue(0)));
+const indexes = v.array(v.pipe(number, v.integer(), v.minValue(0)));
 
 const matrix = v.object({
   asked: v.record(v.string(), v.unknown()),
   cells: v.array(v.string()),
-  rows: places,
-  skipped: places,
-  left: places,
+  rows: indexes,
+  skipped: indexes,
+  left: indexes,
 });
 
 const gap = v.object({
@@ -67,7 +67,7 @@ const record = v.object({
 });
 
 function isShard({ index, count }: Shard): boolean {
-  return Number.isInteger(index) && Number.isInteger(count) && index >= 1 && index <= count && count <= mostShards;
+  return Number.isInteger(index) && Number.isInteger(count) && index >= 1 && index <= count && count <= maxShards;
 }
 
 function isInstant(text: string): boolean {
@@ -78,7 +78,7 @@ function isInstant(text: string): boolean {
  * Parses a record. Returns null for anything else, including a truncated record. Records are validated because they are
  * carried between machines and versions.
  */
-export function recordIn(text: string): CommandRecord | null {
+export function parseRecord(text: string): CommandRecord | null {
   try {
     const content: unknown = JSON.parse(text);
     return v.is(record, content) ? upgradeRecord(content as CommandRecord) : null;

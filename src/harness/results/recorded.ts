@@ -7,9 +7,9 @@ import type { Recording } from '../judge/run-analysis.ts';
 import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
 import type { Source } from '../plan/plan.ts';
-import { asUsage } from './history-errors.ts';
+import { withUsageErrors } from './history-errors.ts';
 import { type RunFolder, openRunFolder } from './store.ts';
-import { readStoredPlan, remedyFor } from './stored-plan.ts';
+import { readStoredPlan, repairAdvice } from './stored-plan.ts';
 
 /**
  * Reads the plan and the history of a run. `source`, if given, replaces the stored configuration file.
@@ -25,15 +25,15 @@ export function readRecording(
   const stored = readStoredPlan(folder);
   const file = join(folder, 'history.jsonl');
   if (!existsSync(file))
-    throw new UsageError(`${folder} has no history.jsonl, so this run cannot be checked. ${remedyFor(folder)}`);
-  const { events, torn } = asUsage(file, () => readEvents(file));
+    throw new UsageError(`${folder} has no history.jsonl, so this run cannot be checked. ${repairAdvice(folder)}`);
+  const { events, torn } = withUsageErrors(file, () => readEvents(file));
   const name = `${basename(dirname(folder))}/${basename(folder)}`;
   const { startedAt, versions, plan } = stored;
   const test = resolve({ ...plan, source: plan.source && (source ?? plan.source) }, catalogue);
-  const recording = { test, name, startedAt, versions, program, setup: setupOf(folder), events, torn };
+  const recording = { test, name, startedAt, versions, program, setup: readSetupTime(folder), events, torn };
   const shown = relative('.', folder);
-  const place = { path: folder, otherwise: 'analyze a copy of it elsewhere' };
-  return { recording, folder: openRunFolder(shown.startsWith('..') ? folder : shown, name, place) };
+  const location = { path: folder, alternative: 'analyze a copy of it elsewhere' };
+  return { recording, folder: openRunFolder(shown.startsWith('..') ? folder : shown, name, location) };
 }
 
 function readEvents(file: string): RecordedFile {
@@ -54,7 +54,7 @@ function realFolder(path: string): string {
 }
 
 /** Returns the setup time in seconds from an earlier report of the run, because the history does not contain it. */
-function setupOf(folder: string): number {
+function readSetupTime(folder: string): number {
   try {
     const { durations } = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')) as {
       durations?: { setup?: unknown };

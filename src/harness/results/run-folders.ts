@@ -11,11 +11,11 @@ export interface StoredRun {
 /**
  * Lists the runs, oldest first. Does not follow symlinks, so nothing outside the results folder is mistaken for a run.
  */
-export const runFolders = (store: string): readonly StoredRun[] =>
-  foldersIn(store)
+export const runFolders = (resultsFolder: string): readonly StoredRun[] =>
+  listFolders(resultsFolder)
     .flatMap((name) =>
-      foldersIn(join(store, name)).flatMap((time) => {
-        const startedAt = timeOf(time);
+      listFolders(join(resultsFolder, name)).flatMap((time) => {
+        const startedAt = parseFolderTime(time);
         return startedAt === null ? [] : [{ name: `${name}/${time}`, startedAt }];
       }),
     )
@@ -25,18 +25,20 @@ export const runFolders = (store: string): readonly StoredRun[] =>
  * Returns the path of the latest run: the `latest` link if it is valid, or else the newest folder. Returns the path of
  * the link if there is no run.
  */
-export function latestRun(store: string): string {
-  const link = join(store, 'latest');
-  return existsSync(link) && isLink(link) ? link : join(store, runFolders(store).at(-1)?.name ?? 'latest');
+export function latestRun(resultsFolder: string): string {
+  const link = join(resultsFolder, 'latest');
+  return existsSync(link) && isLink(link)
+    ? link
+    : join(resultsFolder, runFolders(resultsFolder).at(-1)?.name ?? 'latest');
 }
 
 export const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 
-function foldersIn(path: string): readonly string[] {
-  return entriesIn(path).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
+function listFolders(path: string): readonly string[] {
+  return listEntries(path).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
 }
 
-function entriesIn(path: string): readonly Dirent[] {
+function listEntries(path: string): readonly Dirent[] {
   try {
     return readdirSync(path, { withFileTypes: true });
   } catch {
@@ -45,7 +47,7 @@ function entriesIn(path: string): readonly Dirent[] {
 }
 
 /** Parses a folder name such as `20261120T134502.123Z`. Returns null for any other name. */
-function timeOf(name: string): number | null {
+function parseFolderTime(name: string): number | null {
   const parts = /^(\d{4})(\d{2})(\d{2}T\d{2})(\d{2})(\d{2}\.\d{3}Z)$/.exec(name);
   if (parts === null) return null;
   const [, year, month, hour, minute, second] = parts;

@@ -80,15 +80,15 @@ export function formatSchedule(marks: readonly MarkEvent[]): string {
 export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedule {
   let content: unknown;
   try {
-    content = JSON.parse(decoded(readFileSync(file)));
+    content = JSON.parse(decode(readFileSync(file)));
   } catch (error) {
     throw new UsageError(`Cannot read the schedule ${file}: ${messageOf(error)}. Example: ${example}`);
   }
   const parsed = v.safeParse(schema, content);
   if (!parsed.success) {
     const [issue] = parsed.issues;
-    const place = v.getDotPath(issue) ?? 'top level';
-    throw new UsageError(`${file} is not a schedule: ${place}: ${issue.message}. Example: ${example}`);
+    const location = v.getDotPath(issue) ?? 'top level';
+    throw new UsageError(`${file} is not a schedule: ${location}: ${issue.message}. Example: ${example}`);
   }
   const faults = parsed.output.faults
     .filter(({ nemesis }) => !hasLiveness || nemesis !== 'liveness')
@@ -98,17 +98,17 @@ export function readSchedule(file: string, hasLiveness: boolean): PlannedSchedul
       const { variant, targets = nodes.join(' ') } = one;
       return { nemesis, variant, targets, nodes, fault: one.fault, at: one.begunAt, until: one.endAt ?? openEnd };
     });
-  const problem = problemOf(faults);
+  const problem = findProblem(faults);
   if (problem !== null) throw new UsageError(`${file} ${problem}`);
   return { file, ...(parsed.output.timesFrom === undefined ? {} : { timesFrom: parsed.output.timesFrom }), faults };
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark as written by PowerShell. The decoder strips the mark. */
-const decoded = (bytes: Uint8Array): string =>
+const decode = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
 
 /** Detects mistakes that would leave the faults without effect. The returned message follows the file name. */
-function problemOf(faults: readonly ScriptedFault[]): string | null {
+function findProblem(faults: readonly ScriptedFault[]): string | null {
   if (faults.length === 0) return 'contains only faults of a liveness phase. Remove --liveness to inject them.';
   const reversed = faults.find(({ at, until }) => until < at);
   if (reversed !== undefined)

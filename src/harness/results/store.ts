@@ -5,9 +5,15 @@
 import { existsSync, mkdirSync, readdirSync, readlinkSync, renameSync, rmSync, rmdirSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
-import { MachineError, type Place, deletedFolder, inStore, machineError } from '../../core/machine-error.ts';
+import {
+  MachineError,
+  type ErrorLocation,
+  deletedFolder,
+  inResultsFolder,
+  machineError,
+} from '../../core/machine-error.ts';
 import { isLink, runFolders } from './run-folders.ts';
-import { type Content, makeFolder, writeWhole } from './whole-file.ts';
+import { type Content, makeFolder, writeAtomically } from './whole-file.ts';
 
 export interface RunFolder {
   /** Absolute or relative to the working directory, like the path of the results folder. */
@@ -22,41 +28,41 @@ export interface RunFolder {
 }
 
 /** Formats a time in the ISO 8601 basic format, with milliseconds: `20261120T134502.123Z`. */
-export const folderTime = (at: Date): string => at.toISOString().replaceAll(/[-:]/g, '');
+export const formatFolderTime = (at: Date): string => at.toISOString().replaceAll(/[-:]/g, '');
 
 /**
  * Creates a run folder with its test.json and points the `latest` links at it. Runs that start in the same millisecond
  * get different folders. If the results folder is not writable, throws a UsageError and leaves nothing behind.
  */
-export function createRunFolder(store: string, name: string, at: Date, plan: string): RunFolder {
-  makeStore(join(store, name), store);
+export function createRunFolder(resultsFolder: string, name: string, at: Date, plan: string): RunFolder {
+  makeResultsFolder(join(resultsFolder, name), resultsFolder);
   for (let attempt = 0; attempt < 1000; attempt++) {
-    const time = folderTime(new Date(at.getTime() + attempt));
-    const path = join(store, name, time);
+    const time = formatFolderTime(new Date(at.getTime() + attempt));
+    const path = join(resultsFolder, name, time);
     try {
-      if (!makeNew(path)) continue;
-      const folder = openRunFolder(path, `${name}/${time}`, inStore(store));
+      if (!tryMakeFolder(path)) continue;
+      const folder = openRunFolder(path, `${name}/${time}`, inResultsFolder(resultsFolder));
       folder.write('test.json', plan);
-      link(join(store, name, 'latest'), time);
-      link(join(store, 'latest'), join(name, time));
+      link(join(resultsFolder, name, 'latest'), time);
+      link(join(resultsFolder, 'latest'), join(name, time));
       return folder;
     } catch (error) {
       rmSync(path, { recursive: true, force: true });
-      throw refusal(error, store);
+      throw toUsageError(error, resultsFolder);
     }
   }
-  throw new HarnessError(`Could not find an unused name for the run in ${join(store, name)}.`);
+  throw new HarnessError(`Could not find an unused name for the run in ${join(resultsFolder, name)}.`);
 }
 
 /**
  * Moves a finished run to another name and updates the links. Returns the run unchanged if it cannot be moved, because
  * a wrong name must not prevent the verdict.
  */
-export function renameRun(store: string, run: RunFolder, name: string): RunFolder {
+export function renameRun(resultsFolder: string, run: RunFolder, name: string): RunFolder {
   const [old, time] = [dirname(run.name), basename(run.name)];
-  const path = join(store, name, time);
+  const path = join(resultsFolder, name, time);
   try {
-    makeFolder(join(store, name));
+    makeFolder(join(resultsFolder, name));
     // Another run may have started in the same millisecond.
     if (existsSync(path)) return run;
     renameSync(run.path, path);
@@ -64,24 +70,25 @@ export function renameRun(store: string, run: RunFolder, name: string): RunFolde
     return run;
   }
   try {
-    if (readlinkSync(join(store, 'latest')) === join(old, time)) link(join(store, 'latest'), join(name, time));
-    for (const changed of [old, name]) linkToNewest(join(store, changed));
+    if (readlinkSync(join(resultsFolder, 'latest')) === join(old, time))
+      link(join(resultsFolder, 'latest'), join(name, time));
+    for (const changed of [old, name]) linkToNewest(join(resultsFolder, changed));
   } catch {
     // The run is complete even without its links.
   }
-  return openRunFolder(path, `${name}/${time}`, inStore(store));
+  return openRunFolder(path, `${name}/${time}`, inResultsFolder(resultsFolder));
 }
 
 /**
  * Points dangling `latest` links at the newest remaining run, after a run was deleted. `name` is the folder that
  * contained the run; it is removed if it is empty.
  */
-export function correctLinks(store: string, name: string): void {
-  const left = runFolders(store);
+export function repairLinks(resultsFolder: string, name: string): void {
+  const left = runFolders(resultsFolder);
   const own = left.flatMap((run) => (dirname(run.name) === name ? [basename(run.name)] : []));
-  relink(join(store, name, 'latest'), own.at(-1));
-  relink(join(store, 'latest'), left.at(-1)?.name);
-  if (own.length === 0 && readdirSync(join(store, name)).length === 0) rmdirSync(join(store, name));
+  relink(join(resultsFolder, name, 'latest'), own.at(-1));
+  relink(join(resultsFolder, 'latest'), left.at(-1)?.name);
+  if (own.length === 0 && readdirSync(join(resultsFolder, name)).length === 0) rmdirSync(join(resultsFolder, name));
 }
 
 /** Repoints a dangling link, or removes it if there is no target. Valid links are left alone. */
@@ -92,11 +99,11 @@ function relink(path: string, target: string | undefined): void {
 }
 
 /** Points all `latest` links at the newest runs. Call it after copying runs in. */
-export function linkRuns(store: string): void {
-  const runs = runFolders(store);
-  for (const name of new Set(runs.map((run) => dirname(run.name)))) linkToNewest(join(store, name));
+export function linkRuns(resultsFolder: string): void {
+  const runs = runFolders(resultsFolder);
+  for (const name of new Set(runs.map((run) => dirname(run.name)))) linkToNewest(join(resultsFolder, name));
   const newest = runs.at(-1);
-  if (newest !== undefined) link(join(store, 'latest'), newest.name);
+  if (newest !== undefined) link(join(resultsFolder, 'latest'), newest.name);
 }
 
 /** Points the folder's `latest` link at its newest run, or removes the folder if it has no runs. */
@@ -111,15 +118,15 @@ function linkToNewest(folder: string): void {
 }
 
 /** Opens an existing run folder. `location` is used in the error message if a write fails. */
-export const openRunFolder = (path: string, name: string, place: Place): RunFolder => ({
+export const openRunFolder = (path: string, name: string, location: ErrorLocation): RunFolder => ({
   path,
   name,
   write(file, content) {
     if (!existsSync(path)) throw deletedFolder(path);
     try {
-      writeWhole(join(path, file), content);
+      writeAtomically(join(path, file), content);
     } catch (error) {
-      throw machineError(error, place) ?? error;
+      throw machineError(error, location) ?? error;
     }
   },
 });
@@ -128,22 +135,22 @@ export const openRunFolder = (path: string, name: string, place: Place): RunFold
  * Creates `path` in the results folder. Throws a UsageError if a file is in the way, permission is denied or the name
  * is too long.
  */
-function makeStore(path: string, store: string): void {
-  if (store === '') throw new UsageError('--store must be a folder, for example ./results; got an empty name.');
+function makeResultsFolder(path: string, resultsFolder: string): void {
+  if (resultsFolder === '') throw new UsageError('--store must be a folder, for example ./results; got an empty name.');
   try {
     makeFolder(path);
   } catch (error) {
-    throw refusal(error, store);
+    throw toUsageError(error, resultsFolder);
   }
 }
 
-function refusal(error: unknown, store: string): UsageError {
-  const known = error instanceof MachineError ? error : machineError(error, inStore(store));
-  const text = `Cannot store runs in ${store}: ${messageOf(error)}. Choose another folder with --store.`;
+function toUsageError(error: unknown, resultsFolder: string): UsageError {
+  const known = error instanceof MachineError ? error : machineError(error, inResultsFolder(resultsFolder));
+  const text = `Cannot store runs in ${resultsFolder}: ${messageOf(error)}. Choose another folder with --store.`;
   return new UsageError(known?.message ?? text, { cause: error });
 }
 
-function makeNew(path: string): boolean {
+function tryMakeFolder(path: string): boolean {
   try {
     mkdirSync(path);
     return true;
@@ -158,13 +165,13 @@ function makeNew(path: string): boolean {
  * systems have none. A run is complete without them, and `latestRun` still finds it.
  */
 function link(path: string, target: string): void {
-  const draft = `${path}.${process.pid}`;
+  const temporary = `${path}.${process.pid}`;
   try {
-    rmSync(draft, { force: true });
-    symlinkSync(target, draft);
-    renameSync(draft, path);
+    rmSync(temporary, { force: true });
+    symlinkSync(target, temporary);
+    renameSync(temporary, path);
   } catch {
     // Remove the old link, which would point at an older run.
-    for (const stale of [draft, path]) if (isLink(stale)) rmSync(stale, { force: true });
+    for (const stale of [temporary, path]) if (isLink(stale)) rmSync(stale, { force: true });
   }
 }

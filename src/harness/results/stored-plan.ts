@@ -9,8 +9,8 @@ import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import { plannedSchedule } from './schedule-file.ts';
-import { type StoredSource, locatedSource, storedSource } from './stored-source.ts';
-import type { PlannedWeather } from '../plan/weather.ts';
+import { type StoredSource, locateSource, toStoredSource } from './stored-source.ts';
+import type { PlannedNetwork } from '../plan/weather.ts';
 
 export interface StoredPlan {
   readonly schema: 1;
@@ -26,19 +26,19 @@ type PlanFile = Omit<StoredPlan, 'plan'> & {
 };
 
 const number = v.pipe(v.number(), v.finite());
-const count = (least: number) => v.pipe(v.number(), v.safeInteger(), v.minValue(least));
+const count = (min: number) => v.pipe(v.number(), v.safeInteger(), v.minValue(min));
 /** Rejects arrays, which valibot accepts as records and as objects with only optional fields. */
-const byName = v.pipe(
+const notArray = v.pipe(
   v.unknown(),
   v.check((given) => !Array.isArray(given), 'expected an object'),
 );
-const values = v.pipe(byName, v.record(v.string(), v.union([v.string(), number, v.boolean()])));
+const values = v.pipe(notArray, v.record(v.string(), v.union([v.string(), number, v.boolean()])));
 const duration = v.custom<Duration>((value) => typeof value === 'number' && value >= 0, 'expected nanoseconds');
 const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
 /** The network profile. Like `nodeLimits` and `liveness`, it is missing from the plans of older versions. */
 const weather = v.pipe(
-  byName,
+  notArray,
   v.partial(
     v.object({
       delay: v.strictTuple([duration, duration]),
@@ -54,7 +54,7 @@ const weather = v.pipe(
       echoWithin: duration,
     }),
   ),
-  v.transform((given) => given as PlannedWeather),
+  v.transform((given) => given as PlannedNetwork),
 );
 const source = v.object({
   flag: v.picklist(['system', 'config']),
@@ -102,12 +102,12 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
 
 /** `folder` is the run's folder, or any other path at the same depth in the results folder. */
 export function formatStoredPlan({ plan, ...rest }: StoredPlan, folder: string): string {
-  const file: PlanFile = { ...rest, plan: { ...plan, source: plan.source && storedSource(plan.source, folder) } };
+  const file: PlanFile = { ...rest, plan: { ...plan, source: plan.source && toStoredSource(plan.source, folder) } };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
 /** Returns advice for a run folder in which a file is missing or damaged. */
-export function remedyFor(folder: string): string {
+export function repairAdvice(folder: string): string {
   const history = ['history.jsonl', 'history.edn'].map((name) => join(folder, name)).find((file) => existsSync(file));
   const again = 'Copy the whole folder again, or repeat the run.';
   return history === undefined ? again : `${again} To check only the history: harness analyze ${history}`;
@@ -121,20 +121,20 @@ export function readStoredPlan(folder: string): StoredPlan {
     content = JSON.parse(readFileSync(path, 'utf8'));
   } catch (error) {
     if (error instanceof SyntaxError)
-      throw new UsageError(`${path} is damaged: ${error.message}. ${remedyFor(folder)}`, { cause: error });
+      throw new UsageError(`${path} is damaged: ${error.message}. ${repairAdvice(folder)}`, { cause: error });
     throw new UsageError(`Cannot read ${path}: ${messageOf(error)}. Pass a run folder, for example store/latest.`);
   }
   const parsed = v.safeParse(schema, content);
   if (parsed.success) {
     const { plan } = parsed.output;
-    return { ...parsed.output, plan: { ...plan, source: plan.source && locatedSource(plan.source, folder) } };
+    return { ...parsed.output, plan: { ...plan, source: plan.source && locateSource(plan.source, folder) } };
   }
   const [issue] = parsed.issues;
   throw new UsageError(`${path} is not a valid test plan: ${v.getDotPath(issue) ?? 'top level'}: ${issue.message}.`);
 }
 
 /** Returns the user's file that the run depended on. Null if there was none, or if the plan cannot be read. */
-export function sourceOfRun(folder: string): Source | null {
+export function readRunSource(folder: string): Source | null {
   try {
     return readStoredPlan(folder).plan.source;
   } catch {

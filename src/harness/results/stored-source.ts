@@ -14,14 +14,14 @@ export interface StoredSource extends Omit<Source, 'path'> {
 }
 
 /** Makes the path of a source relative. `runFolder` need not exist yet. */
-export const storedSource = (source: Source, runFolder: string): StoredSource => ({
+export const toStoredSource = (source: Source, runFolder: string): StoredSource => ({
   ...source,
   path: relative('.', source.path),
   startedIn: relative(realPath(resolve(runFolder)), '.'),
 });
 
 /** Looks for the file at its original position relative to the run, and then relative to the working directory. */
-export function locatedSource({ startedIn, ...source }: StoredSource, runFolder: string): Source {
+export function locateSource({ startedIn, ...source }: StoredSource, runFolder: string): Source {
   const besideRun = resolve(realPath(resolve(runFolder)), startedIn ?? '', source.path);
   return { ...source, path: existsSync(besideRun) ? besideRun : resolve(source.path) };
 }

@@ -9,35 +9,35 @@ export type Content = string | Uint8Array | Iterable<string>;
  * Writes to a temporary file and renames it. A crash may leave the temporary file behind, but never a partial file at
  * `path`.
  */
-export function writeWhole(path: string, content: Content): void {
+export function writeAtomically(path: string, content: Content): void {
   makeFolder(dirname(path));
-  const draft = `${path}.${process.pid}.part`;
+  const temporary = `${path}.${process.pid}.part`;
   try {
-    if (typeof content === 'string' || content instanceof Uint8Array) writeFileSync(draft, content);
-    else writeLines(draft, content);
-    renameSync(draft, path);
+    if (typeof content === 'string' || content instanceof Uint8Array) writeFileSync(temporary, content);
+    else writeLines(temporary, content);
+    renameSync(temporary, path);
   } catch (error) {
     // Do not let the temporary file take up space on a full disk.
-    rmSync(draft, { force: true });
+    rmSync(temporary, { force: true });
     throw error;
   }
 }
 
 /** The number of characters to buffer before each write. */
-const pieceLength = 1 << 20;
+const chunkLength = 1 << 20;
 
 /** Writes in chunks, so that the content may exceed the maximum string length. */
 function writeLines(path: string, lines: Iterable<string>): void {
   const file = openSync(path, 'w');
   try {
-    let piece = '';
+    let chunk = '';
     for (const line of lines) {
-      piece += `${line}\n`;
-      if (piece.length < pieceLength) continue;
-      writeFileSync(file, piece);
-      piece = '';
+      chunk += `${line}\n`;
+      if (chunk.length < chunkLength) continue;
+      writeFileSync(file, chunk);
+      chunk = '';
     }
-    writeFileSync(file, piece);
+    writeFileSync(file, chunk);
   } finally {
     closeSync(file);
   }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { nodeId } from '../../core/ids.ts';
-import { formatLogLine, lifeText, survivalText } from '../../core/log-lines.ts';
+import { formatLogLine, formatStart, formatRecovery } from '../../core/log-lines.ts';
 import { seeded } from '../../core/random.ts';
 import { instant } from '../../core/time.ts';
 import { Host } from '../../protocol/host.ts';
@@ -47,11 +47,11 @@ export async function runNode(argument: string, find: (name: string) => System |
     process.exit(code);
   };
   if (config.exitWithStdin) process.stdin.resume().on('close', () => exit(exitCodes.orphaned, 'the harness is gone'));
-  log(`${lifeText(config.life, config.system, config.options.bug)}, process ${process.pid}`);
+  log(`${formatStart(config.life, config.system, config.options.bug)}, process ${process.pid}`);
   const { disk, records, cut } = await RealDisk.open(config.directory, config.life > 1).catch((error: unknown) =>
     exit(exitCodes.diskFailed, messageOf(error)),
   );
-  log(survivalText(records.length, cut));
+  log(formatRecovery(records.length, cut));
   try {
     await start(config, system, { clock, disk, records, log, exit });
   } catch (error) {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { downText, lifeText, survivalText } from '../../core/log-lines.ts';
+import { downRoleText, formatStart, formatRecovery } from '../../core/log-lines.ts';
 import type { Random } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { instant, milliseconds } from '../../core/time.ts';
@@ -81,9 +81,9 @@ export class SimulatedNode {
     this.#life++;
     const fresh = random.fork(`life ${this.#life}`);
     this.clocks.restart(instant(random.fork(`monotonic ${this.#life}`).below(milliseconds(1000))));
-    log?.(lifeText(this.#life, protocol.name, options.bug));
+    log?.(formatStart(this.#life, protocol.name, options.bug));
     const { records, cut } = this.disk.read();
-    log?.(survivalText(records.length, cut, this.#written));
+    log?.(formatRecovery(records.length, cut, this.#written));
     this.#written = records.length;
     timeline.trace(self, 'start', `${this.#life}`);
     const context = { self, nodes, members: nodes, life: this.#life, random: fresh, options };
@@ -189,7 +189,7 @@ export class SimulatedNode {
   #gone(how: () => string): void {
     const { log } = this.#options;
     log?.(how());
-    log?.(downText);
+    log?.(downRoleText);
     // Without a host, it has crashed at its start and written nothing.
     this.#written = this.#host?.records ?? this.#written;
     this.#host = null;
