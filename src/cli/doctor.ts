@@ -4,7 +4,7 @@ import { dockerCapabilities } from '../environments/docker/capabilities/docker-c
 import { type PullPolicy, pullPolicyOf } from '../environments/docker/images/pull-policy.ts';
 import { type FaultSupport, type Capabilities, unusable } from '../environments/capabilities.ts';
 import { localCapabilities } from '../environments/local/local-capabilities.ts';
-import { simulatedCapabilities } from '../environments/simulation/simulated-fitness.ts';
+import { simulatedCapabilities } from '../environments/simulation/simulation.ts';
 import { wrap } from './columns.ts';
 import { type Texts, textOf } from './flags.ts';
 import { isWindows, noNodesOnWindows } from './platform.ts';

@@ -4,10 +4,10 @@
  * a link stays cut, and a node stays down or paused, until the last fault that affects it is healed.
  */
 import type { NodeId } from '../core/ids.ts';
-import type { Random } from '../core/random.ts';
-import type { Json } from '../core/json.ts';
-import type { Duration } from '../core/time.ts';
 import type { Inspection } from '../core/inspection.ts';
+import type { Json } from '../core/json.ts';
+import type { Random } from '../core/random.ts';
+import type { Duration } from '../core/time.ts';
 
 /** A one-way link from the first node to the second. The opposite direction is a separate link. */
 export type Link = readonly [from: NodeId, to: NodeId];
@@ -106,7 +106,7 @@ export type FaultId = number;
 
 export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
-export type Done<T> = (answer: Result<T>) => void;
+export type Done<T> = (result: Result<T>) => void;
 
 /** A node's step after which a fault is likely to expose a bug. */
 export type Trigger =
@@ -166,4 +166,15 @@ export const isOneWay = (fault: Fault): boolean =>
 export function formatElapsed(time: number): string {
   const ms = Number((time / 1e6).toPrecision(3));
   return Math.abs(ms) < 1000 ? `${ms} ms` : `${ms / 1000} s`;
+}
+
+export const failure = (error: string): { readonly ok: false; readonly error: string } => ({ ok: false, error });
+
+export const success = <T>(value: T): Result<T> => ({ ok: true, value });
+
+/** Combines the results for several nodes or links. Joins the errors if there are any, and the values otherwise. */
+export function combineResults(results: readonly Result<string>[]): Result<string> {
+  const errors = results.flatMap((result) => (result.ok ? [] : [result.error]));
+  if (errors.length > 0) return failure(errors.join('; '));
+  return success(results.flatMap((result) => (result.ok ? [result.value] : [])).join('; '));
 }

@@ -3,16 +3,15 @@
  * leadership to it. Like a human operator, the fault sends its request to a node, follows redirects, and retries until
  * a node reports success. It then confirms the change by inspecting the leader.
  */
+import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
-import type { Cancel, Instant } from '../core/time.ts';
-import { milliseconds, plus, seconds } from '../core/time.ts';
-import type { AnyProtocolSystem, System } from '../protocol/system.ts';
+import { type Cancel, type Instant, milliseconds, plus, seconds } from '../core/time.ts';
 import { classOf, codes } from '../protocol/outcomes.ts';
-import type { ClientId, ErrorBody, ResponseBody } from '../protocol/wire.ts';
+import type { AnyProtocolSystem, System } from '../protocol/system.ts';
+import type { ClientId, ErrorBody, ResponseBody, RequestBody } from '../protocol/wire.ts';
 import type { ClientConnection, World } from './environment.ts';
 import type { Result, Done, Fault, Faults } from './faults.ts';
-import { type Leader, type MembershipGoal, changeGoal, transferGoal } from './membership-goal.ts';
 
 export interface MembershipParts {
   readonly system: System;
@@ -78,8 +77,8 @@ export class Membership {
     const next = nodes[(nodes.indexOf(target) + 1) % nodes.length] ?? target;
     this.#request(
       (api) => transferGoal(api, target),
-      (answer) =>
-        answer.ok || until === null || world.now() > until ? done(answer) : this.#transfer(next, until, done),
+      (result) =>
+        result.ok || until === null || world.now() > until ? done(result) : this.#transfer(next, until, done),
     );
   }
 
@@ -155,13 +154,13 @@ class Operator {
   #pollForChange(attempt: number, count: number): void {
     this.#findLeader((leader) => {
       if (attempt !== this.#attempt) return;
-      const [answer, wait] = [this.#goal.check(leader, true), pollDelays[count]];
-      if (answer === null && wait !== undefined)
+      const [result, wait] = [this.#goal.check(leader, true), pollDelays[count]];
+      if (result === null && wait !== undefined)
         this.#parts.world.after(wait, () => this.#pollForChange(attempt, count + 1));
-      if (answer === null || count === 0 || leader?.node !== this.#target) return;
+      if (result === null || count === 0 || leader?.node !== this.#target) return;
       this.#attempt++;
       this.#cancel();
-      this.#finish(answer);
+      this.#finish(result);
     });
   }
 
@@ -196,8 +195,8 @@ class Operator {
   #retryUnlessDone(): void {
     if (!this.#goal.isOnce) return this.#request();
     this.#findLeader((leader) => {
-      const answer = this.#goal.check(leader, this.#mayHaveStarted);
-      if (answer !== null) this.#finish(answer);
+      const result = this.#goal.check(leader, this.#mayHaveStarted);
+      if (result !== null) this.#finish(result);
       else this.#request();
     });
   }
@@ -211,8 +210,8 @@ class Operator {
     this.#cancel();
     this.#findLeader((leader) => {
       const { world } = this.#parts;
-      const answer = this.#goal.check(leader, this.#mayHaveStarted);
-      if (answer !== null) return this.#finish(answer);
+      const result = this.#goal.check(leader, this.#mayHaveStarted);
+      if (result !== null) return this.#finish(result);
       if (world.now() >= this.#deadline)
         return this.#finish({
           ok: false,
@@ -223,9 +222,9 @@ class Operator {
     });
   }
 
-  #finish(answer: Result<string>): void {
+  #finish(result: Result<string>): void {
     this.#connection.close();
-    this.#done(answer);
+    this.#done(result);
   }
 
   /** Finds the node with the highest term that claims to lead, and the members that it reports. */
@@ -233,11 +232,73 @@ class Operator {
     const seen: Leader[] = [];
     let open = this.#parts.nodes.length;
     for (const node of this.#parts.nodes)
-      this.#parts.faults.inspect(node, (answer) => {
-        if (answer.ok && isLeading(answer.value))
-          seen.push({ node, term: answer.value.term ?? 0, members: this.#api.members(answer.value) });
+      this.#parts.faults.inspect(node, (result) => {
+        if (result.ok && isLeading(result.value))
+          seen.push({ node, term: result.value.term ?? 0, members: this.#api.members(result.value) });
         if (--open > 0) return;
         done(seen.toSorted((one, other) => other.term - one.term)[0] ?? null);
       });
   }
+}
+
+/** The leader with the highest term, and the members that it reports. */
+interface Leader {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly members: readonly NodeId[];
+}
+
+/** A request to change the members or the leader, and a way to check that it took effect. */
+interface MembershipGoal {
+  readonly request: RequestBody;
+  /** Whether the request must not be retried once the goal has been reached. */
+  readonly isOnce: boolean;
+  /** The error message for a timeout. The caller appends the duration. */
+  readonly failure: string;
+  /** Must be called with the current leader before the first request. Returns an error if there is nothing to do. */
+  start(leader: Leader | null): string | null;
+  /** Returns the result once the goal is reached or has become unreachable, and null until then. */
+  check(leader: Leader | null, mayHaveStarted: boolean): Result<string> | null;
+}
+
+/** Returns the goal of adding or removing a member. The request is sent even if it would change nothing. */
+function changeGoal(api: MembershipApi, type: 'add' | 'remove', node: NodeId): MembershipGoal {
+  const action = type === 'add' ? 'added' : 'removed';
+  return {
+    request: api.change({ type, node }),
+    isOnce: false,
+    failure: `${node} was not ${action}`,
+    start: () => null,
+    check(leader) {
+      if (leader === null || leader.members.includes(node) !== (type === 'add')) return null;
+      return {
+        ok: true,
+        value: `${node} was ${action}: leader ${leader.node} reports members ${leader.members.join(' ')}`,
+      };
+    },
+  };
+}
+
+/**
+ * Returns the goal of transferring leadership to a node. The goal fails if the node wins an election before any
+ * transfer can have started.
+ */
+function transferGoal(api: MembershipApi, node: NodeId): MembershipGoal {
+  let before: Leader | null = null;
+  invariant(api.transfer !== undefined, () => 'the system does not support leadership transfer');
+  return {
+    request: api.transfer(node),
+    isOnce: true,
+    failure: `leadership was not transferred to ${node}`,
+    start(leader) {
+      before = leader;
+      return leader?.node === node ? `${node} is already the leader, so no transfer was requested` : null;
+    },
+    check(leader, mayBeUnderWay) {
+      if (leader?.node !== node || leader.term <= (before?.term ?? -1)) return null;
+      if (!mayBeUnderWay) return { ok: false, error: `${node} became leader before the transfer started` };
+      const former = before === null ? '' : ` from ${before.node} (term ${before.term})`;
+      return { ok: true, value: `leadership was transferred${former} to ${node} (term ${leader.term})` };
+    },
+  };
 }

@@ -5,7 +5,7 @@ import { nodeId, nodeNames } from '../../src/core/ids.ts';
 import { milliseconds } from '../../src/core/time.ts';
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
 import type { Link } from '../../src/environments/faults.ts';
-import { ok, clusterFixture } from './stage.ts';
+import { ok, clusterFixture } from './test-cluster.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
@@ -14,57 +14,57 @@ export function environmentContract(name: string, environment: () => Environment
 
   describe(`the ${name} environment`, () => {
     test('every node responds, stores values and can be inspected', async () => {
-      await play(await deploy(), async (stage) => {
+      await play(await deploy(), async (driver) => {
         for (const node of [n1, n2, n3]) {
-          expect(await stage.inspect(node)).toEqual({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } });
-          expect(await stage.request(node, { type: 'enter', key: 'k', value: 7 })).toMatchObject({ type: 'enter_ok' });
-          expect(await stage.peek(node, 'k')).toEqual({ ok: true, value: 7 });
-          expect(await stage.peek(node, 'nobody wrote it')).toEqual({ ok: true, value: null });
+          expect(await driver.inspect(node)).toEqual({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } });
+          expect(await driver.request(node, { type: 'enter', key: 'k', value: 7 })).toMatchObject({ type: 'enter_ok' });
+          expect(await driver.peek(node, 'k')).toEqual({ ok: true, value: 7 });
+          expect(await driver.peek(node, 'nobody wrote it')).toEqual({ ok: true, value: null });
         }
       });
     });
 
     test('messages reach every other node, and a one-way cut blocks only that direction', async () => {
-      await play(await deploy(), async (stage) => {
-        await stage.connected();
-        const { id, answer } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
-        expect(answer).toEqual(ok(/^1 of 1 cut links dropped .*; 5 of 5 open links delivered/));
-        expect(await stage.reachedFrom(n1)).toEqual([n3]);
-        expect(await stage.reachedFrom(n2)).toEqual([n1, n3]);
-        expect(await stage.heal(id)).toEqual(ok(/^1 of 1 links deliver again/));
-        expect(await stage.reachedFrom(n1)).toEqual([n2, n3]);
+      await play(await deploy(), async (driver) => {
+        await driver.connected();
+        const { id, result } = await driver.inject({ kind: 'partition', cut: [[n1, n2]] });
+        expect(result).toEqual(ok(/^1 of 1 cut links dropped .*; 5 of 5 open links delivered/));
+        expect(await driver.reachedFrom(n1)).toEqual([n3]);
+        expect(await driver.reachedFrom(n2)).toEqual([n1, n3]);
+        expect(await driver.heal(id)).toEqual(ok(/^1 of 1 links deliver again/));
+        expect(await driver.reachedFrom(n1)).toEqual([n2, n3]);
       });
     });
 
     test('a link stays cut until both of two overlapping partitions are healed', async () => {
-      await play(await deploy(), async (stage) => {
-        await stage.connected();
+      await play(await deploy(), async (driver) => {
+        await driver.connected();
         const isolate = (node: NodeId, others: readonly NodeId[]): readonly Link[] =>
           others.flatMap((other): Link[] => [
             [node, other],
             [other, node],
           ]);
-        const first = await stage.inject({ kind: 'partition', cut: isolate(n1, [n2, n3]) });
-        const second = await stage.inject({ kind: 'partition', cut: isolate(n2, [n1, n3]) });
-        expect([first.answer.ok, second.answer.ok]).toEqual([true, true]);
-        await stage.heal(first.id);
-        expect(await stage.reachedFrom(n1)).toEqual([n3]);
-        await stage.heal(second.id);
-        expect(await stage.reachedFrom(n1)).toEqual([n2, n3]);
+        const first = await driver.inject({ kind: 'partition', cut: isolate(n1, [n2, n3]) });
+        const second = await driver.inject({ kind: 'partition', cut: isolate(n2, [n1, n3]) });
+        expect([first.result.ok, second.result.ok]).toEqual([true, true]);
+        await driver.heal(first.id);
+        expect(await driver.reachedFrom(n1)).toEqual([n3]);
+        await driver.heal(second.id);
+        expect(await driver.reachedFrom(n1)).toEqual([n2, n3]);
       });
     });
 
     test('a killed node refuses requests, and restarts with its durable state and a new random stream', async () => {
-      await play(await deploy(), async (stage) => {
-        await stage.request(n2, { type: 'enter', key: 'k', value: 'kept' });
-        const before = await stage.request(n2, { type: 'drawn' });
-        const { id, answer } = await stage.inject({ kind: 'kill', nodes: [n2] });
-        expect(answer).toEqual(ok(/n2/));
-        expect(await stage.request(n2, { type: 'drawn' })).toBe('undeliverable before');
-        expect(await stage.inspect(n2)).toMatchObject({ ok: false });
-        expect(await stage.heal(id)).toEqual(ok(/n2/));
-        expect(await stage.peek(n2, 'k')).toEqual({ ok: true, value: 'kept' });
-        const after = await stage.request(n2, { type: 'drawn' });
+      await play(await deploy(), async (driver) => {
+        await driver.request(n2, { type: 'enter', key: 'k', value: 'kept' });
+        const before = await driver.request(n2, { type: 'drawn' });
+        const { id, result } = await driver.inject({ kind: 'kill', nodes: [n2] });
+        expect(result).toEqual(ok(/n2/));
+        expect(await driver.request(n2, { type: 'drawn' })).toBe('undeliverable before');
+        expect(await driver.inspect(n2)).toMatchObject({ ok: false });
+        expect(await driver.heal(id)).toEqual(ok(/n2/));
+        expect(await driver.peek(n2, 'k')).toEqual({ ok: true, value: 'kept' });
+        const after = await driver.request(n2, { type: 'drawn' });
         expect(before).toMatchObject({ life: 1 });
         expect(after).toMatchObject({ life: 2 });
         expect((after as { drawn: number }).drawn).not.toBe((before as { drawn: number }).drawn);
@@ -72,63 +72,63 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a request that is in progress when its node is killed has an unknown outcome', async () => {
-      await play(await deploy(), async (stage) => {
-        const open = stage.request(n3, { type: 'never' });
-        await stage.sleep(50);
-        const { id } = await stage.inject({ kind: 'kill', nodes: [n3] });
+      await play(await deploy(), async (driver) => {
+        const open = driver.request(n3, { type: 'never' });
+        await driver.sleep(50);
+        const { id } = await driver.inject({ kind: 'kill', nodes: [n3] });
         expect(await open).toBe('undeliverable after');
-        await stage.heal(id);
+        await driver.heal(id);
       });
     });
 
     test('a node killed by two faults restarts when both are healed', async () => {
-      await play(await deploy(), async (stage) => {
-        const first = await stage.inject({ kind: 'kill', nodes: [n1, n2] });
-        const second = await stage.inject({ kind: 'kill', nodes: [n2] });
-        await stage.heal(first.id);
-        expect(await stage.inspect(n1)).toMatchObject({ ok: true });
-        expect(await stage.inspect(n2)).toMatchObject({ ok: false });
-        await stage.heal(second.id);
-        expect(await stage.inspect(n2)).toMatchObject({ ok: true });
+      await play(await deploy(), async (driver) => {
+        const first = await driver.inject({ kind: 'kill', nodes: [n1, n2] });
+        const second = await driver.inject({ kind: 'kill', nodes: [n2] });
+        await driver.heal(first.id);
+        expect(await driver.inspect(n1)).toMatchObject({ ok: true });
+        expect(await driver.inspect(n2)).toMatchObject({ ok: false });
+        await driver.heal(second.id);
+        expect(await driver.inspect(n2)).toMatchObject({ ok: true });
       });
     });
 
     test('a paused node is silent, and responds to pending requests when it resumes', async () => {
-      await play(await deploy(), async (stage) => {
-        await stage.request(n1, { type: 'drawn' });
-        const { id, answer } = await stage.inject({ kind: 'pause', nodes: [n1] });
-        expect(answer).toEqual(ok(/n1/));
-        const sent = stage.request(n1, { type: 'drawn' }, 10_000);
-        expect(await stage.request(n1, { type: 'drawn' }, 200)).toBe('silence');
-        expect(await stage.heal(id)).toEqual(ok(/n1/));
+      await play(await deploy(), async (driver) => {
+        await driver.request(n1, { type: 'drawn' });
+        const { id, result } = await driver.inject({ kind: 'pause', nodes: [n1] });
+        expect(result).toEqual(ok(/n1/));
+        const sent = driver.request(n1, { type: 'drawn' }, 10_000);
+        expect(await driver.request(n1, { type: 'drawn' }, 200)).toBe('silence');
+        expect(await driver.heal(id)).toEqual(ok(/n1/));
         expect(await sent).toMatchObject({ type: 'drawn_ok', life: 1 });
       });
     });
 
     test('a node that is killed while paused is still paused after its restart', async () => {
-      await play(await deploy(), async (stage) => {
-        const pause = await stage.inject({ kind: 'pause', nodes: [n1] });
-        const kill = await stage.inject({ kind: 'kill', nodes: [n1] });
-        await stage.heal(kill.id);
-        expect(await stage.request(n1, { type: 'drawn' }, 200)).toBe('silence');
-        expect(await stage.heal(pause.id)).toEqual(ok(/n1/));
-        expect(await stage.request(n1, { type: 'drawn' })).toMatchObject({ life: 2 });
+      await play(await deploy(), async (driver) => {
+        const pause = await driver.inject({ kind: 'pause', nodes: [n1] });
+        const kill = await driver.inject({ kind: 'kill', nodes: [n1] });
+        await driver.heal(kill.id);
+        expect(await driver.request(n1, { type: 'drawn' }, 200)).toBe('silence');
+        expect(await driver.heal(pause.id)).toEqual(ok(/n1/));
+        expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ life: 2 });
       });
     });
 
     test('a timer never fires early', async () => {
-      await play(await deploy(), async (stage) => {
-        const sent = stage.cluster.world.now();
-        expect(await stage.request(n1, { type: 'alarm', after: 40 })).toMatchObject({ type: 'alarm_ok' });
-        expect(stage.cluster.world.now() - sent).toBeGreaterThanOrEqual(milliseconds(40));
+      await play(await deploy(), async (driver) => {
+        const sent = driver.cluster.world.now();
+        expect(await driver.request(n1, { type: 'alarm', after: 40 })).toMatchObject({ type: 'alarm_ok' });
+        expect(driver.cluster.world.now() - sent).toBeGreaterThanOrEqual(milliseconds(40));
       });
     });
 
     test('an exception in a step is a finding for that node, and the other nodes keep running', async () => {
       const cluster = await deploy();
-      await play(cluster, async (stage) => {
-        expect(await stage.request(n2, { type: 'break' })).toBe('undeliverable after');
-        expect(await stage.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
+      await play(cluster, async (driver) => {
+        expect(await driver.request(n2, { type: 'break' })).toBe('undeliverable after');
+        expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
       });
       expect(cluster.findings()).toMatchObject([{ kind: 'crash', node: n2 }]);
       // The test image contains several compiled files, and only the first has a source map.
@@ -139,9 +139,9 @@ export function environmentContract(name: string, environment: () => Environment
 
     test('an exception at startup is a finding for that node, and the other nodes serve', async () => {
       const cluster = await deploy({ values: { unfit: n2 } });
-      await play(cluster, async (stage) => {
-        expect(await stage.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
-        expect(await stage.inspect(n2)).toMatchObject({ ok: false });
+      await play(cluster, async (driver) => {
+        expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
+        expect(await driver.inspect(n2)).toMatchObject({ ok: false });
       });
       expect(cluster.findings()).toMatchObject([{ kind: 'crash', node: n2 }]);
       expect(cluster.findings()[0]?.text).toMatch(
@@ -152,8 +152,8 @@ export function environmentContract(name: string, environment: () => Environment
     test('random draws differ between nodes, and between seeds', async () => {
       const drawn = async (cluster: Cluster, node: NodeId): Promise<number> => {
         let value = 0;
-        await play(cluster, async (stage) => {
-          value = ((await stage.request(node, { type: 'drawn' })) as { drawn: number }).drawn;
+        await play(cluster, async (driver) => {
+          value = ((await driver.request(node, { type: 'drawn' })) as { drawn: number }).drawn;
         });
         return value;
       };
@@ -164,10 +164,10 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a fault on an unknown node fails without side effects', async () => {
-      await play(await deploy(), async (stage) => {
-        const { answer } = await stage.inject({ kind: 'kill', nodes: [nodeId('n9')] });
-        expect(answer).toMatchObject({ ok: false, error: expect.stringContaining('n9') as unknown });
-        expect(await stage.inspect(n1)).toMatchObject({ ok: true });
+      await play(await deploy(), async (driver) => {
+        const { result } = await driver.inject({ kind: 'kill', nodes: [nodeId('n9')] });
+        expect(result).toMatchObject({ ok: false, error: expect.stringContaining('n9') as unknown });
+        expect(await driver.inspect(n1)).toMatchObject({ ok: true });
       });
     });
   });

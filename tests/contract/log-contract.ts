@@ -7,7 +7,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import { nodeNames } from '../../src/core/ids.ts';
 import { logReader } from '../../src/core/log-lines.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { clusterFixture } from './stage.ts';
+import { clusterFixture } from './test-cluster.ts';
 
 const [n1] = nodeNames(1) as [NodeId];
 
@@ -19,12 +19,12 @@ export function logContract(name: string, environment: () => Environment): void 
 
   test(`a node log in the ${name} environment records restarts, roles and the protocol's own events`, async () => {
     const cluster = await deploy({ directory });
-    await play(cluster, async (stage) => {
-      const pause = await stage.inject({ kind: 'pause', nodes: [n1] });
-      await stage.heal(pause.id);
-      const kill = await stage.inject({ kind: 'kill', nodes: [n1] });
-      await stage.heal(kill.id);
-      await stage.request(n1, { type: 'enter', key: 'k', value: 7 });
+    await play(cluster, async (driver) => {
+      const pause = await driver.inject({ kind: 'pause', nodes: [n1] });
+      await driver.heal(pause.id);
+      const kill = await driver.inject({ kind: 'kill', nodes: [n1] });
+      await driver.heal(kill.id);
+      await driver.request(n1, { type: 'enter', key: 'k', value: 7 });
     });
     await cluster[Symbol.asyncDispose]();
     const lines = readFileSync(join(directory, 'n1/node.log'), 'utf8').trimEnd().split('\n').map(logReader(n1, 0));

@@ -8,7 +8,7 @@ import type { Environment } from '../../src/environments/environment.ts';
 import { translateAddress } from '../../src/protocol/service.ts';
 import type { System } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { TestCluster } from '../contract/stage.ts';
+import { TestCluster } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { listeningSockets } from '../fixtures/listening-sockets.ts';
 import { ledgerNode } from '../local/programs.ts';

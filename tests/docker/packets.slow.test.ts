@@ -6,7 +6,7 @@ import { milliseconds } from '../../src/core/time.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import type { Fault, PacketInterference } from '../../src/environments/faults.ts';
-import { failed, ok, type TestCluster, clusterFixture } from '../contract/stage.ts';
+import { failed, ok, type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
 import { Workplace } from '../integration/harness-program.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';
@@ -45,7 +45,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
     await play(await deploy(), async (stage) => {
       await stage.connected();
       expect(await reached(stage, 40_000, 200)).toEqual([n2, n3]);
-      const { id, answer } = await stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
+      const { id, result: answer } = await stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       expect(answer).toEqual(
         ok(/^a volley of 8000 bytes over n1>n2 took \d{3,4} ms, while the link carried \d{4,5} bytes in \d{3,4} ms$/),
       );
@@ -62,7 +62,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
       await stage.connected();
       const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       for (let length = 40_003; length < 40_015; length++) await reached(stage, length, 50);
-      const { id, answer } = await begun;
+      const { id, result: answer } = await begun;
       expect(answer).toMatchObject({ ok: true });
       expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
@@ -75,7 +75,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
       const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       await stage.sleep(1_000);
       expect(await stage.heal(cut.id)).toMatchObject({ ok: true });
-      const { id, answer } = await begun;
+      const { id, result: answer } = await begun;
       expect(answer).toEqual(ok(/over n1>n2 took/));
       expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
@@ -87,7 +87,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
       await play(await deploy(), async (stage) => {
         await stage.connected();
         const delay = { type: 'delay', delay: milliseconds(200), jitter: milliseconds(20) } as const;
-        const { id, answer } = await stage.inject(weather(delay));
+        const { id, result: answer } = await stage.inject(weather(delay));
         expect(answer).toEqual(ok(/^a volley of 5 bytes over n1>n2 took [2-4]\d\d ms$/));
         expect(await stage.heal(id)).toMatchObject({ ok: true });
       });
@@ -112,7 +112,7 @@ describe.skipIf(engine === null)('packets between containers', () => {
 
   test('what containers cannot show is no fault of theirs', async () => {
     await play(await deploy({ count: 2 }), async (stage) => {
-      const { answer } = await stage.inject(weather({ type: 'loss', share: 0.5 }));
+      const { result: answer } = await stage.inject(weather({ type: 'loss', share: 0.5 }));
       expect(answer).toEqual(failed(/^containers know slow and narrow links only, for messages of every kind$/));
     });
   });

@@ -4,7 +4,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
 import { type Engine, requireEngine } from '../../src/environments/docker/engine.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { clusterFixture } from '../contract/stage.ts';
+import { clusterFixture } from '../contract/test-cluster.ts';
 import { splittingProxy } from '../fixtures/splitting-proxy.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';

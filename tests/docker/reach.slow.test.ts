@@ -8,7 +8,7 @@ import { type Engine, requireEngine } from '../../src/environments/docker/engine
 import { Holder } from '../../src/environments/docker/holder/holder.ts';
 import { TunnelEntrance } from '../../src/environments/docker/tunnel-entrance.ts';
 import type { Environment } from '../../src/environments/environment.ts';
-import { type TestCluster, clusterFixture } from '../contract/stage.ts';
+import { type TestCluster, clusterFixture } from '../contract/test-cluster.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine } from './engine.ts';
@@ -24,7 +24,7 @@ async function everythingWorks(stage: TestCluster): Promise<void> {
   expect(await stage.request(n1, { type: 'enter', key: 'k', value: 'x'.repeat(100_000) })).toMatchObject({
     type: 'enter_ok',
   });
-  const { id, answer } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
+  const { id, result: answer } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
   expect(answer).toMatchObject({ ok: true });
   expect(await stage.reachedFrom(n1)).toEqual([n3]);
   expect(await stage.heal(id)).toMatchObject({ ok: true });

@@ -18,7 +18,7 @@ import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { redisIn } from '../fixtures/redis.ts';
-import { TestCluster } from '../contract/stage.ts';
+import { TestCluster } from '../contract/test-cluster.ts';
 import { ledgerNode } from '../local/programs.ts';
 import { engine as possibleEngine, ledgers } from './engine.ts';
 
@@ -89,7 +89,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     const stage = await deploy();
     expect(await stage.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
     expect(await stage.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok', value: 7 });
-    const { id, answer } = await stage.inject({ kind: 'kill', nodes: [n1] });
+    const { id, result: answer } = await stage.inject({ kind: 'kill', nodes: [n1] });
     expect(answer).toMatchObject({ ok: true });
     expect(await stage.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
     expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
@@ -153,7 +153,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     expect(await stage.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
       answer: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
     });
-    const { id, answer } = await stage.inject({ kind: 'partition', cut });
+    const { id, result: answer } = await stage.inject({ kind: 'partition', cut });
     expect(answer).toMatchObject({ ok: true });
     expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
     await stage.sleep(1_000);

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import type { Result, Fault } from '../../src/environments/faults.ts';
 import { local } from '../../src/environments/local/local.ts';
-import { buildNodeConfig } from '../../src/environments/real/node-config-of.ts';
+import { buildNodeConfig } from '../../src/environments/real/build-node-config.ts';
 import { clientId } from '../../src/protocol/wire.ts';
 import { exitCodes } from '../../src/runtimes/real/exit-codes.ts';
 import { ledger } from '../fixtures/ledger.ts';

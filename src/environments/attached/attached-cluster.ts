@@ -9,14 +9,13 @@ import type { ClientId } from '../../protocol/wire.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
 import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.ts';
 import { Control } from '../real/control.ts';
-import { setUp, queryVersion } from '../real/service-start.ts';
 import { bypassProxy } from '../real/proxy-bypass.ts';
 import { RealWorld } from '../real/real-world.ts';
 import { serviceChannels } from '../real/service-channel.ts';
-import { poll } from '../real/waiting.ts';
+import { setUp, queryVersion } from '../real/service-start.ts';
+import { poll } from '../real/timeouts.ts';
 import { AttachedFaults } from './attached-faults.ts';
-import { ScriptedFaults } from './begun-faults.ts';
-import type { FaultScript, ScriptedKind } from './fault-script.ts';
+import { ScriptedFaults, type FaultScript, type ScriptedKind } from './fault-script.ts';
 import type { NodeAddress } from './node-addresses.ts';
 
 /** A node counts as paused if it does not respond to a read within this time. */
@@ -154,7 +153,7 @@ export class AttachedCluster implements Cluster {
   }
 }
 
-const noScript: Pick<ScriptedFaults, 'begin' | 'end'> = {
-  begin: async () => await Promise.reject(new HarnessError('there is no fault script')),
-  end: async () => '',
+const noScript: Pick<ScriptedFaults, 'inject' | 'heal'> = {
+  inject: async () => await Promise.reject(new HarnessError('there is no fault script')),
+  heal: async () => '',
 };

@@ -47,11 +47,11 @@ beforeEach(async () => {
     control: { inspect: async () => ({ role: 'node' }), peek: async () => null },
     kinds: new Set(['kill', 'pause', 'partition']),
     script: {
-      begin: async (kind, name, peers) => {
+      inject: async (kind, name, peers) => {
         await act(['begin', kind, name, ...peers].join(' '));
         return `${kind} seen`;
       },
-      end: async (kind, name) => {
+      heal: async (kind, name) => {
         await act(`end ${kind} ${name}`);
         return '';
       },
@@ -65,9 +65,9 @@ afterEach(() => {
 
 const addressOf = (name: string): NodeAddress => ({ text: name, host: '127.0.0.1', port: nodes.get(name)?.port ?? 0 });
 
-const begin = (id: number, fault: Fault): Promise<Result<string>> =>
+const inject = (id: number, fault: Fault): Promise<Result<string>> =>
   new Promise((resolve) => faults.inject(id, fault, resolve));
-const end = (id: number): Promise<Result<string>> => new Promise((resolve) => faults.heal(id, resolve));
+const heal = (id: number): Promise<Result<string>> => new Promise((resolve) => faults.heal(id, resolve));
 
 /** Returns the new calls, sorted because calls for different nodes are concurrent. */
 const called = (): readonly string[] => calls.splice(0).toSorted();
@@ -79,34 +79,34 @@ const bothWays = (one: NodeId, other: NodeId): readonly Link[] => [
 const alone: Fault = { kind: 'partition', cut: [...bothWays(n1, n2), ...bothWays(n1, n3)] };
 
 it('calls the script at both ends of each link', async () => {
-  expect(await begin(1, alone)).toEqual({
+  expect(await inject(1, alone)).toEqual({
     ok: true,
     value: 'n1: partition seen; n2: partition seen; n3: partition seen',
   });
   expect(called()).toEqual(['begin partition n1 n2 n3', 'begin partition n2 n1', 'begin partition n3 n1']);
-  expect((await end(1)).ok).toBe(true);
+  expect((await heal(1)).ok).toBe(true);
   expect(called()).toEqual(['end partition n1', 'end partition n2', 'end partition n3']);
 });
 
 it('passes the remaining peers when one of two partitions is healed', async () => {
-  await begin(1, alone);
-  await begin(2, { kind: 'partition', cut: bothWays(n2, n3) });
+  await inject(1, alone);
+  await inject(2, { kind: 'partition', cut: bothWays(n2, n3) });
   called();
-  await end(1);
+  await heal(1);
   expect(called()).toEqual(['begin partition n2 n3', 'begin partition n3 n2', 'end partition n1']);
 });
 
 it('cuts off a node after its restart, but not while it is down', async () => {
-  await begin(1, { kind: 'kill', nodes: [n1] });
+  await inject(1, { kind: 'kill', nodes: [n1] });
   expect(called()).toEqual(['begin kill n1']);
-  expect(await begin(2, alone)).toMatchInlineSnapshot(`
+  expect(await inject(2, alone)).toMatchInlineSnapshot(`
     {
       "ok": true,
       "value": "n1: is down; n2: is not cut off; n3: is not cut off",
     }
   `);
   expect(called()).toEqual([]);
-  expect(await end(1)).toEqual({ ok: true, value: 'n1: accepts connections again' });
+  expect(await heal(1)).toEqual({ ok: true, value: 'n1: accepts connections again' });
   expect(called()).toEqual([
     'begin partition n1 n2 n3',
     'begin partition n2 n1',
@@ -116,10 +116,10 @@ it('cuts off a node after its restart, but not while it is down', async () => {
 });
 
 it('resumes a paused node before killing it, and pauses it again afterwards', async () => {
-  await begin(1, { kind: 'pause', nodes: [n2] });
-  await begin(2, { kind: 'kill', nodes: [n2] });
-  await end(2);
-  await end(1);
+  await inject(1, { kind: 'pause', nodes: [n2] });
+  await inject(2, { kind: 'kill', nodes: [n2] });
+  await heal(2);
+  await heal(1);
   expect(calls).toEqual([
     'begin pause n2',
     'end pause n2',
@@ -132,9 +132,9 @@ it('resumes a paused node before killing it, and pauses it again afterwards', as
 
 it('heals a fault whose injection failed, and retries a failed heal on close', async () => {
   failing = 'begin pause n1';
-  expect(await begin(1, { kind: 'pause', nodes: [n1] })).toEqual({ ok: false, error: 'no access' });
+  expect(await inject(1, { kind: 'pause', nodes: [n1] })).toEqual({ ok: false, error: 'no access' });
   failing = 'end pause n1';
-  expect(await end(1)).toEqual({ ok: false, error: 'no access' });
+  expect(await heal(1)).toEqual({ ok: false, error: 'no access' });
   await expect(faults.close()).rejects.toThrow('no access');
   failing = null;
   await faults.close();
@@ -144,7 +144,7 @@ it('heals a fault whose injection failed, and retries a failed heal on close', a
 it('reports an error if the script leaves a killed node alive', { timeout: 60_000 }, async () => {
   const node = nodes.get(n3) as Node;
   node.stop = () => {};
-  expect(await begin(1, { kind: 'kill', nodes: [n3] })).toMatchInlineSnapshot(`
+  expect(await inject(1, { kind: 'kill', nodes: [n3] })).toMatchInlineSnapshot(`
     {
       "error": "n3 still has a connection from before it was killed. The script said: kill seen",
       "ok": false,

@@ -2,14 +2,23 @@
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import { combineResults, failure, success } from '../answers.ts';
-import { type Result, type Done, type Fault, type FaultId, type Faults, isOneWay, affectedNodes } from '../faults.ts';
-import { reportWithTimeout } from '../real/answer-in-time.ts';
+import {
+  combineResults,
+  failure,
+  success,
+  type Result,
+  type Done,
+  type Fault,
+  type FaultId,
+  type Faults,
+  isOneWay,
+  affectedNodes,
+} from '../faults.ts';
 import type { Control } from '../real/control.ts';
 import type { NodeState } from '../real/real-node.ts';
+import { reportWithTimeout } from '../real/timeouts.ts';
 import { AttachedNode } from './attached-node.ts';
-import type { ScriptedFaults } from './begun-faults.ts';
-import type { ScriptedKind } from './fault-script.ts';
+import type { ScriptedFaults, ScriptedKind } from './fault-script.ts';
 import type { NodeAddress } from './node-addresses.ts';
 
 /** The deadline for injecting or healing a fault, which covers the call of the script and the check of its effect. */
@@ -19,7 +28,7 @@ export interface AttachedParts {
   readonly nodes: ReadonlyMap<NodeId, NodeAddress>;
   readonly control: Pick<Control, 'inspect' | 'peek'>;
   readonly kinds: ReadonlySet<ScriptedKind>;
-  readonly script: Pick<ScriptedFaults, 'begin' | 'end'>;
+  readonly script: Pick<ScriptedFaults, 'inject' | 'heal'>;
   /** Reports whether the node responds to a read. */
   responds(node: NodeId): Promise<boolean>;
 }

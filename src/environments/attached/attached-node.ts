@@ -5,18 +5,16 @@
  */
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import { failure, success } from '../answers.ts';
-import type { Result } from '../faults.ts';
+import { failure, success, type Result } from '../faults.ts';
 import type { NodeState } from '../real/real-node.ts';
-import { withTimeout, poll } from '../real/waiting.ts';
-import type { ScriptedFaults } from './begun-faults.ts';
-import type { NodeAddress } from './node-addresses.ts';
-import { openConnection, acceptsConnections } from './open-connection.ts';
+import { withTimeout, poll } from '../real/timeouts.ts';
+import type { ScriptedFaults } from './fault-script.ts';
+import { type NodeAddress, openConnection, acceptsConnections } from './node-addresses.ts';
 
 export interface AttachedNodeOptions {
   readonly name: NodeId;
   readonly address: NodeAddress;
-  readonly script: Pick<ScriptedFaults, 'begin' | 'end'>;
+  readonly script: Pick<ScriptedFaults, 'inject' | 'heal'>;
   /** Returns the desired state under the active faults. */
   wanted(): NodeState;
   /** Returns the nodes whose packets this node must drop. */
@@ -95,7 +93,7 @@ export class AttachedNode {
     const closed = open === null ? true : new Promise<true>((resolve) => open.once('close', () => resolve(true)));
     try {
       this.#state = 'down';
-      const output = await script.begin('kill', address.text, []);
+      const output = await script.inject('kill', address.text, []);
       // A process manager may have restarted the node already, but an open connection cannot survive a kill.
       const isGone =
         (await withTimeout(killTimeoutMs, Promise.resolve(closed))) ?? !(await acceptsConnections(address));
@@ -108,7 +106,7 @@ export class AttachedNode {
 
   async #restart(): Promise<string> {
     const { script, address } = this.#options;
-    const output = await script.end('kill', address.text);
+    const output = await script.heal('kill', address.text);
     this.#state = 'running';
     this.#restarts++;
     const serves = await poll(restartTimeoutMs, async () => (await acceptsConnections(address)) || null);
@@ -119,14 +117,14 @@ export class AttachedNode {
   async #pause(): Promise<string> {
     const { script, address } = this.#options;
     this.#state = 'stopped';
-    const output = await script.begin('pause', address.text, []);
+    const output = await script.inject('pause', address.text, []);
     if (!(await this.#options.responds())) return output;
     throw new HarnessError(`${this.name} still responds to reads after the pause. Script output: ${output}`);
   }
 
   async #resume(): Promise<string> {
     const { script, address } = this.#options;
-    const output = await script.end('pause', address.text);
+    const output = await script.heal('pause', address.text);
     this.#state = 'running';
     return output === '' ? 'resumed' : output;
   }
@@ -147,7 +145,7 @@ export class AttachedNode {
     const { script, address } = this.#options;
     const peers = this.#reachable(this.#options.wantedCuts());
     if (peers.length === 0) {
-      const output = await script.end('partition', address.text);
+      const output = await script.heal('partition', address.text);
       this.#cuts.clear();
       return output === '' ? 'is no longer cut off' : output;
     }
@@ -155,7 +153,7 @@ export class AttachedNode {
     this.#cuts.clear();
     for (const peer of peers) this.#cuts.set(peer, this.#restartsWith(peer));
     const texts = peers.map((peer) => peer.address.text);
-    return await script.begin('partition', address.text, texts);
+    return await script.inject('partition', address.text, texts);
   }
 
   #reachable(peers: readonly AttachedNode[]): readonly AttachedNode[] {

@@ -1,7 +1,7 @@
 /** Parses the addresses in `--nodes` and checks them before the run starts, so that a mistake fails fast. */
 import { lookup as lookupName } from 'node:dns/promises';
+import { type Socket, connect } from 'node:net';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import { acceptsConnections } from './open-connection.ts';
 
 export interface NodeAddress {
   /** `host:port` as the user wrote it. Fault scripts receive the same text. */
@@ -46,4 +46,32 @@ async function checkAddress({ text, host, port }: NodeAddress, lookup: Lookup): 
   }
   if (await acceptsConnections({ host, port })) return null;
   return `Nothing is listening on ${text}. Start that node, or correct --nodes, which takes the client ports.`;
+}
+
+interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+const connectTimeoutMs = 2_000;
+
+/** Opens a TCP connection to check that a node is running. Returns null if it is not accepted in time. */
+export async function openConnection({ host, port }: Endpoint): Promise<Socket | null> {
+  const socket = connect({ host, port });
+  const opened = await new Promise<boolean>((resolve) => {
+    socket.setTimeout(connectTimeoutMs, () => resolve(false));
+    socket.once('connect', () => resolve(true));
+    // This listener also keeps later socket errors from crashing the process.
+    socket.on('error', () => resolve(false));
+  });
+  socket.setTimeout(0);
+  if (opened) return socket.resume();
+  socket.destroy();
+  return null;
+}
+
+export async function acceptsConnections(endpoint: Endpoint): Promise<boolean> {
+  const socket = await openConnection(endpoint);
+  socket?.destroy();
+  return socket !== null;
 }

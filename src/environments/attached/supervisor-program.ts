@@ -4,13 +4,13 @@
  */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
-import { ignoreTerminationSignals } from '../real/outlive.ts';
+import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import { identify } from '../real/process-table.ts';
-import { poll } from '../real/waiting.ts';
+import { poll } from '../real/timeouts.ts';
 
 export type SupervisorMessage =
   | {
-      readonly kind: 'begun';
+      readonly kind: 'injected';
       readonly name: string;
       readonly script: string;
       /** The script arguments that heal the fault. */
@@ -18,9 +18,9 @@ export type SupervisorMessage =
       /** The pid of the call that injects the fault, which may still be running. */
       readonly pid: number | null;
     }
-  | { readonly kind: 'ended'; readonly name: string };
+  | { readonly kind: 'healed'; readonly name: string };
 
-type ActiveFault = Extract<SupervisorMessage, { kind: 'begun' }>;
+type ActiveFault = Extract<SupervisorMessage, { kind: 'injected' }>;
 
 /** The timeout for one call, and for waiting on a call that the harness left running. */
 const timeoutMs = 60_000;
@@ -30,7 +30,7 @@ ignoreTerminationSignals();
 const left = new Map<string, ActiveFault>();
 for await (const line of createInterface({ input: process.stdin })) {
   const message = JSON.parse(line) as SupervisorMessage;
-  if (message.kind === 'begun') left.set(message.name, message);
+  if (message.kind === 'injected') left.set(message.name, message);
   else left.delete(message.name);
 }
 

@@ -1,9 +1,8 @@
 import { Readable } from 'node:stream';
-import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
-import { interruption } from '../real/exits.ts';
-import type { Exit } from '../real/exit.ts';
+import { interruption, type Exit } from '../real/exit.ts';
 import { exitOf } from './container-exit.ts';
+import type Docker from 'dockerode';
 
 interface Ending {
   /** Signals that were sent through the engine, by number. */

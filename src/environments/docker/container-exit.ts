@@ -3,11 +3,10 @@
  * with any code, often 0, and only the engine knows about the request.
  */
 import type { Readable } from 'node:stream';
-import type Docker from 'dockerode';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
-import { exitBySignal, interruption } from '../real/exits.ts';
-import type { Exit } from '../real/exit.ts';
-import { withTimeout, poll } from '../real/waiting.ts';
+import { exitBySignal, interruption, type Exit } from '../real/exit.ts';
+import { withTimeout, poll } from '../real/timeouts.ts';
+import type Docker from 'dockerode';
 
 export interface EndedContainer {
   readonly docker: Docker;

@@ -7,7 +7,7 @@ import { messageOf } from '../../core/errors.ts';
 import { appendToLog } from '../real/node-log.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import type { Exit } from '../real/exit.ts';
-import { withTimeout, poll } from '../real/waiting.ts';
+import { withTimeout, poll } from '../real/timeouts.ts';
 import type { Attached } from './attached.ts';
 import { attach } from './attached.ts';
 import type { EndedContainer } from './container-exit.ts';

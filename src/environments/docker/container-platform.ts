@@ -18,7 +18,7 @@ import type { FaultKind } from '../faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import { Supervisor } from '../real/supervisor.ts';
-import { withTimeout } from '../real/waiting.ts';
+import { withTimeout } from '../real/timeouts.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { ContainerFactory } from './container-factory.ts';

@@ -4,18 +4,17 @@ import type { Environment, Limitations } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
 import { compiledPath } from '../real/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
-import { startCluster } from '../real/start-cluster.ts';
+import { startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
 import { detectCapabilities } from './detect-capabilities.ts';
-import { packetLimitations } from './packet-faults.ts';
 import { DockerCluster } from './docker-cluster.ts';
-import type { Engine } from './engine.ts';
 import { awaitEngine } from './engine-return.ts';
-import type { ImageOptions } from './images/images.ts';
-import { ensureImages } from './images/images.ts';
+import type { Engine } from './engine.ts';
+import { type ImageOptions, ensureImages } from './images/images.ts';
 import { packageRoot } from './images/package-root.ts';
 import { pullPolicyOf } from './images/pull-policy.ts';
 import { reapDeadRuns } from './leftovers.ts';
+import { packetLimitations } from './packet-faults.ts';
 import type { DockerParts, NodeLimits, Reach } from './parts.ts';
 
 export interface DockerOptions extends Omit<ImageOptions, 'program'> {

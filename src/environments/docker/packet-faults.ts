@@ -7,11 +7,20 @@
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Limitations } from '../environment.ts';
-import type { Result, Fault, FaultId, FaultVariant, Link, PacketInterference } from '../faults.ts';
-import { linkName } from '../link-proof.ts';
-import { combineResults, failure, success } from '../answers.ts';
+import {
+  type Result,
+  type Fault,
+  type FaultId,
+  type FaultVariant,
+  type Link,
+  type PacketInterference,
+  combineResults,
+  failure,
+  success,
+} from '../faults.ts';
+import { linkName } from '../link-evidence.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
-import { poll } from '../real/waiting.ts';
+import { poll } from '../real/timeouts.ts';
 import type { Holder } from './holder/holder.ts';
 import type { SidecarCapabilities, Carried, ShapedWay } from './holder/requests.ts';
 

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ignoreTerminationSignals } from '../real/outlive.ts';
+import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import type { EnginePlace } from './engine-place.ts';
 
 type Message =

@@ -6,12 +6,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { inMilliseconds } from '../../core/time.ts';
-import { combineResults, failure, success } from '../answers.ts';
-import type { Result, DiskProblem, Fault, FaultId } from '../faults.ts';
+import {
+  combineResults,
+  failure,
+  success,
+  type Result,
+  type DiskProblem,
+  type Fault,
+  type FaultId,
+} from '../faults.ts';
 import type { Control } from '../real/control.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import type { RealNode } from '../real/real-node.ts';
-import { poll } from '../real/waiting.ts';
+import { poll } from '../real/timeouts.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 export interface DiskParts {

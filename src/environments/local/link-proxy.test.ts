@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Body } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import type { ProbeFate } from '../real/link-prover.ts';
+import type { ProbeFate } from '../real/link-checker.ts';
 import { LinkProxy } from './link-proxy.ts';
 
 let folder = '';

@@ -6,7 +6,7 @@
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { Lines, textsOf } from '../../runtimes/real/lines.ts';
-import type { ProbeFate } from '../real/link-prover.ts';
+import type { ProbeFate } from '../real/link-checker.ts';
 
 export interface LinkAddress {
   /** `n1>n2` */

@@ -4,10 +4,10 @@ import { HarnessError } from '../../core/errors.ts';
 import type { Link } from '../faults.ts';
 import type { Body } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import { linkName } from '../link-proof.ts';
+import { linkName } from '../link-evidence.ts';
 import { compiledPath } from '../real/compiled-path.ts';
-import type { ProbeFate, LinkObserver } from '../real/link-prover.ts';
-import { poll } from '../real/waiting.ts';
+import type { ProbeFate, LinkObserver } from '../real/link-checker.ts';
+import { poll } from '../real/timeouts.ts';
 import type { LinkAddress } from './link-proxy.ts';
 
 export type LinkCommand = { readonly id: number } & LinkRequest;

@@ -1,7 +1,7 @@
 import type { Environment } from '../environment.ts';
 import type { FaultKind, FaultVariant } from '../faults.ts';
 import { compiledPath } from '../real/compiled-path.ts';
-import { startCluster } from '../real/start-cluster.ts';
+import { startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
 import { whyNoIoLimits } from './io-group.ts';
 import { KeptProgram } from './kept-program.ts';

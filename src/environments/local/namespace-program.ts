@@ -5,9 +5,9 @@
  */
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';
-import { ignoreTerminationSignals } from '../real/outlive.ts';
-import { FirewallRules } from '../real/packet-rules.ts';
-import { dial } from '../real/trying.ts';
+import { ignoreTerminationSignals } from '../real/termination-signals.ts';
+import { FirewallRules } from '../real/firewall-rules.ts';
+import { dial } from '../real/tcp-probes.ts';
 
 export type NamespaceRequest =
   | { readonly kind: 'open' }

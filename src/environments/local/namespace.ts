@@ -5,8 +5,8 @@ import { HarnessError } from '../../core/errors.ts';
 import { compiledPath } from '../real/compiled-path.ts';
 import type { LinkEnd } from '../real/firewalled-links.ts';
 import { runTool } from '../real/run-tool.ts';
-import type { DialResult } from '../real/trying.ts';
-import { withTimeout } from '../real/waiting.ts';
+import type { DialResult } from '../real/tcp-probes.ts';
+import { withTimeout } from '../real/timeouts.ts';
 import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
 /** Milliseconds. A busy machine starts programs slowly. */

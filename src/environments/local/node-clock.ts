@@ -1,10 +1,7 @@
 /** The wall clock of a node that runs on this machine. libfaketime reads its offset from a file, and changes nobody else's. */
 import type { ClockSkew, FaultId } from '../faults.ts';
-import { measureClockOffset } from '../real/clock-ahead.ts';
-import { ClockFile } from '../real/clock-file.ts';
 import type { SkewedClock } from '../real/clock-faults.ts';
-import { clockVariables } from '../real/clock-variables.ts';
-import { findFaketime } from '../real/faketime-library.ts';
+import { measureClockOffset, ClockFile, clockVariables, findFaketime } from '../real/faketime.ts';
 
 /** Why no clock can be changed here, and what to do, in whole sentences. Null if it can. */
 export function whyNoClockFaults(): string | null {

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import { runTool } from '../real/run-tool.ts';
-import { withTimeout } from '../real/waiting.ts';
+import { withTimeout } from '../real/timeouts.ts';
 import type { IoGroup } from './io-group.ts';
 import type { Namespace } from './namespace.ts';
 

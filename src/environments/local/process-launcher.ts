@@ -5,12 +5,18 @@ import { execa } from 'execa';
 import { clauseOf } from '../../core/errors.ts';
 import { type ErrorLocation, deletedFolder, machineError } from '../../core/machine-error.ts';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
-import { exitBySignal } from '../real/exits.ts';
-import type { ProcessIdentity } from '../real/process-table.ts';
-import { findDescendants, identify, isAlive, isDead, killProcess, stoppedThreads } from '../real/process-table.ts';
+import { exitBySignal, type Exit } from '../real/exit.ts';
+import {
+  type ProcessIdentity,
+  findDescendants,
+  identify,
+  isAlive,
+  isDead,
+  killProcess,
+  stoppedThreads,
+} from '../real/process-table.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
-import type { Exit } from '../real/exit.ts';
-import { poll } from '../real/waiting.ts';
+import { poll } from '../real/timeouts.ts';
 
 /** How one life of a node is started. */
 export interface ProcessLaunch {

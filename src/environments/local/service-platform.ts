@@ -14,7 +14,7 @@ import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
-import { Roster } from '../real/roster.ts';
+import { Roster } from '../real/service-membership.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { freePorts } from './free-ports.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';

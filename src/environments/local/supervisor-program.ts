@@ -6,7 +6,7 @@
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ignoreTerminationSignals } from '../real/outlive.ts';
+import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 import { isDead, killProcess } from '../real/process-table.ts';
 import { controlGroups } from './io-group.ts';

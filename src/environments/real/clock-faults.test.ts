@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { milliseconds } from '../../core/time.ts';
 import type { ClockSkew, Fault, FaultId } from '../faults.ts';
 import { ClockFaults } from './clock-faults.ts';
-import { ClockFile } from './clock-file.ts';
+import { ClockFile } from './faketime.ts';
 
 const n1 = 'n1' as NodeId;
 const epoch = 1_000_000;

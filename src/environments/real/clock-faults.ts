@@ -5,15 +5,21 @@
  * same file is measured instead.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
-import type { Result, ClockSkew, Fault, FaultId } from '../faults.ts';
-import { combineResults, failure, success } from '../answers.ts';
-import { formatElapsed } from '../faults.ts';
+import type { NodeId } from '../../core/ids.ts';
+import {
+  type Result,
+  type ClockSkew,
+  type Fault,
+  type FaultId,
+  combineResults,
+  failure,
+  success,
+  formatElapsed,
+} from '../faults.ts';
+import { type Range, type Span, precisionMs, ClockModel } from './clock-model.ts';
 import type { FaultHandler, RealParts } from './real-faults.ts';
-import { poll } from './waiting.ts';
-import type { Range, Span } from './clock-account.ts';
-import { precisionMs, ClockModel } from './clock-account.ts';
+import { poll } from './timeouts.ts';
 
 /** Controls the wall clock of one node. */
 export interface SkewedClock {

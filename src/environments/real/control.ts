@@ -39,7 +39,7 @@ export class Control {
   async inspect(node: NodeId): Promise<Inspection> {
     let inspection: Inspection | null = null;
     try {
-      inspection = (await this.#ask(node, { type: 'harness/inspect' }))['inspection'] as unknown as Inspection;
+      inspection = (await this.#request(node, { type: 'harness/inspect' }))['inspection'] as unknown as Inspection;
       return inspection;
     } finally {
       this.#inspected(node, inspection);
@@ -48,50 +48,50 @@ export class Control {
 
   /** Resolves if a service node is ready to serve after its first start, and rejects otherwise. */
   async ready(node: NodeId): Promise<void> {
-    await this.#ask(node, { type: 'harness/ready' });
+    await this.#request(node, { type: 'harness/ready' });
   }
 
   /** Runs the setup function of a service, which prepares the store for its clients. */
   async setUp(node: NodeId): Promise<void> {
-    await this.#ask(node, { type: 'harness/set-up' }, setUpTimeoutMs);
+    await this.#request(node, { type: 'harness/set-up' }, setUpTimeoutMs);
   }
 
   /** Returns the version of a service node's program. */
   async version(node: NodeId): Promise<string> {
-    return (await this.#ask(node, { type: 'harness/version' }, changeTimeoutMs))['version'] as string;
+    return (await this.#request(node, { type: 'harness/version' }, changeTimeoutMs))['version'] as string;
   }
 
   /** Returns the cluster's members as this service node sees them. */
   async members(node: NodeId, all: readonly ServiceNode[]): Promise<readonly NodeId[]> {
-    const { members } = await this.#ask(node, { type: 'harness/members', nodes: all as unknown as Json });
+    const { members } = await this.#request(node, { type: 'harness/members', nodes: all as unknown as Json });
     return members as readonly NodeId[];
   }
 
   /** Asks a service node to replace the cluster's members with `members`. */
   async setMembers(node: NodeId, members: readonly ServiceNode[], all: readonly ServiceNode[]): Promise<void> {
     const lists = { nodes: members as unknown as Json, all: all as unknown as Json };
-    await this.#ask(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
+    await this.#request(node, { type: 'harness/set-members', ...lists }, changeTimeoutMs);
   }
 
   async peek(node: NodeId, key: string): Promise<Json> {
-    const { value } = await this.#ask(node, { type: 'harness/peek', key });
+    const { value } = await this.#request(node, { type: 'harness/peek', key });
     return value ?? null;
   }
 
   /** Reads the node's wall clock. */
   async wallClock(node: NodeId): Promise<Instant> {
-    const { wall } = await this.#ask(node, { type: 'harness/clock' });
+    const { wall } = await this.#request(node, { type: 'harness/clock' });
     return wall as Instant;
   }
 
   /** Makes the node send a probe to the peer. */
   async probe(node: NodeId, to: NodeId, nonce: number): Promise<void> {
-    await this.#ask(node, { type: 'harness/probe', to, nonce });
+    await this.#request(node, { type: 'harness/probe', to, nonce });
   }
 
   /** Returns the nonces of the probes that recently reached the node. */
   async probesSeen(node: NodeId): Promise<ReadonlySet<number>> {
-    const { seen } = await this.#ask(node, { type: 'harness/probes' });
+    const { seen } = await this.#request(node, { type: 'harness/probes' });
     return new Set(seen as readonly number[]);
   }
 
@@ -100,7 +100,7 @@ export class Control {
     for (const { reject } of this.#pending.values()) reject(new Error('the cluster was shut down'));
   }
 
-  async #ask(node: NodeId, body: RequestBody, within: number = timeoutMs): Promise<ResponseBody> {
+  async #request(node: NodeId, body: RequestBody, within: number = timeoutMs): Promise<ResponseBody> {
     const attempt = ++this.#attempts;
     let timer: NodeJS.Timeout | undefined;
     try {

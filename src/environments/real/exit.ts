@@ -1,5 +1,13 @@
-/** Describes how an incarnation of a node ended. */
+/**
+ * Decides whether a node's exit counts against the system under test. Only exceptions, exit codes and crashes of the
+ * node's own program do. Any other signal is external: it came from a service manager, a terminal, a user or the
+ * kernel's out-of-memory killer. Kills by the harness never get here, because it stops tracking a node before killing
+ * it.
+ */
+import type { NodeId } from '../../core/ids.ts';
+import { exitCodes } from '../../runtimes/real/exit-codes.ts';
 
+/** Describes how an incarnation of a node ended. */
 export interface Exit {
   readonly code: number | null;
   /** Completes the sentence "n2 ...": `exited with code 70`. */
@@ -10,4 +18,47 @@ export interface Exit {
   readonly isEnvironmentFailure?: boolean;
   /** The node was stopped externally, by a signal or through the container engine. Implies `isEnvironmentFailure`. */
   readonly isInterruption?: boolean;
+}
+
+/** Signals that a program causes by its own errors; see signal(7). */
+const crashes: ReadonlySet<string> = new Set([
+  'SIGABRT',
+  'SIGBUS',
+  'SIGFPE',
+  'SIGILL',
+  'SIGIOT',
+  'SIGSEGV',
+  'SIGSYS',
+  'SIGTRAP',
+]);
+
+export const interruption: Pick<Exit, 'isEnvironmentFailure' | 'isInterruption'> = {
+  isEnvironmentFailure: true,
+  isInterruption: true,
+};
+
+/** Describes an exit caused by a signal that the harness did not send. */
+export const exitBySignal = (signal: string, code: number | null = null): Exit =>
+  crashes.has(signal)
+    ? { code, how: `crashed with ${signal}` }
+    : { code, how: `was killed by ${signal}, which harness did not send`, ...interruption };
+
+/** Exit codes of the built-in node program that are not the system's fault; see exit-codes.ts. */
+const environmentExits: ReadonlyMap<number, (name: NodeId) => string> = new Map<number, (name: NodeId) => string>([
+  [exitCodes.cannotStart, (name) => `Harness could not start ${name}, through no fault of the system`],
+  [exitCodes.diskFailed, () => 'The disk failed'],
+  [exitCodes.orphaned, (name) => `${name} lost its connection to harness`],
+]);
+
+/**
+ * Explains in whole sentences why a node's exit does not count against the system. Returns null if it does count.
+ *
+ * `isBuiltIn` is set if the node ran the built-in node program, whose exit codes have a known meaning. `text` describes
+ * the exit and includes the tail of the log. `at` is in seconds since the start of the run.
+ */
+export function explainExit(name: NodeId, exit: Exit, isBuiltIn: boolean, text: string, at: number): string | null {
+  if (exit.isEnvironmentFailure === true) return `${name} ${exit.how} (${at.toFixed(1)} s into the run).`;
+  if (!isBuiltIn || exit.code === null) return null;
+  const explanation = environmentExits.get(exit.code);
+  return explanation === undefined ? null : `${explanation(name)}: ${text}`;
 }

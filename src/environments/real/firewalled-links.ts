@@ -6,8 +6,8 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
-import type { ProbeFate, LinkObserver } from './link-prover.ts';
-import type { DialResult } from './trying.ts';
+import type { ProbeFate, LinkObserver } from './link-checker.ts';
+import type { DialResult } from './tcp-probes.ts';
 
 /** The network sidecar of a node. */
 export interface LinkEnd {

@@ -9,7 +9,6 @@ import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
 import { crashIn } from '../../runtimes/crash-text.ts';
-import { lastError } from './last-error.ts';
 
 const tailLines = 15;
 const tailBytes = 16 * 1024;
@@ -68,4 +67,31 @@ export function appendToLog(folder: string, text: string | Buffer): void {
   } catch {
     // The folder may have been deleted or the disk may be full. A log should not fail the run.
   }
+}
+
+const errorPattern = /(?:error|exception)\b|\b(?:panic(?:ked)?|fatal|abort(?:ed|ing)?|terminate)\b/i;
+
+const isError = (line: string): boolean => errorPattern.test(line);
+
+/**
+ * Lines to skip: those written by the harness (time and node name), blank lines, and the version that Node.js prints
+ * after a crash.
+ */
+const noise = /^ *-?\d+\.\d{6} \S+ |^\s*$|^Node\.js v\d/;
+
+/**
+ * Finds the line in a program's log that explains why it exited, such as `Error: boom`.
+ *
+ * Falls back to the program's last line, or null if it
+ * printed nothing. Unindented lines take precedence, because stack frames and source excerpts are indented.
+ */
+export function lastError(log: string): string | null {
+  const lines = log.split(/[\r\n]+/).filter((line) => !noise.test(line));
+  const flush = lines.findLastIndex((line) => /^\S/.test(line) && isError(line));
+  const at = flush >= 0 ? flush : lines.findLastIndex(isError);
+  const line = lines.at(at)?.trim();
+  if (line === undefined) return null;
+  // Rust prints the location of a panic on one line and its message on the next.
+  const next = at < 0 || !line.endsWith(':') ? undefined : lines[at + 1]?.trim();
+  return next === undefined ? line : `${line} ${next}`;
 }

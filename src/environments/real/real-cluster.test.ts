@@ -6,10 +6,8 @@ import { HarnessError } from '../../core/errors.ts';
 import { nodeNames } from '../../core/ids.ts';
 import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { Result, Fault } from '../faults.ts';
-import type { NodePlatform } from './real-cluster.ts';
-import { RealCluster } from './real-cluster.ts';
-import { startCluster } from './start-cluster.ts';
 import type { Exit } from './exit.ts';
+import { type NodePlatform, RealCluster, startCluster } from './real-cluster.ts';
 import type { Incarnation } from './real-node.ts';
 
 const folder = join(tmpdir(), 'real-cluster-that-writes-nothing');
@@ -56,7 +54,7 @@ it('reports the cause of a failed start before any cleanup failure', async () =>
 
 it('reports a platform failure during startup as an environment failure instead of rejecting', async () => {
   await expect(start({})).rejects.toThrow(/^n1 did not start: it could not be started/);
-  const lost = 'Somebody stopped the network holder of n1.';
+  const lost = 'The network sidecar of n1 was stopped.';
   await using cluster = await start({ failures: () => [lost] });
   expect(cluster.failures()).toEqual([
     expect.stringMatching(/^n1 could not be started \(\d+\.\d s into the run\)\.$/),

@@ -1,30 +1,28 @@
 /** A cluster of real nodes. Disposing of it releases everything it acquired, even after a partial start. */
 import { join } from 'node:path';
-import { HarnessError, UsageError, messageOf } from '../../core/errors.ts';
+import { HarnessError, UsageError, messageOf, clauseOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { unknownName } from '../../core/suggest.ts';
 import { inMilliseconds, inSeconds } from '../../core/time.ts';
+import type { AddressMap } from '../../protocol/service.ts';
+import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import { realClock } from '../../runtimes/real/clock.ts';
 import { exitCodes } from '../../runtimes/real/exit-codes.ts';
-import { unknownName } from '../../core/suggest.ts';
-import type { AddressMap } from '../../protocol/service.ts';
-import type { ServiceSystem, System } from '../../protocol/system.ts';
 import type { Cluster, Deployment, Finding, StoreVersion } from '../environment.ts';
 import type { FaultKind, Link } from '../faults.ts';
 import { Membership } from '../membership.ts';
-import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
-import { buildAddressMap, explainStartFailure, setUp, queryVersion } from './service-start.ts';
 import { Control } from './control.ts';
-import { explainExit } from './exits.ts';
-import type { FaultHandler, RealParts } from './real-faults.ts';
-import { bypassProxy } from './proxy-bypass.ts';
-import { RealFaults } from './real-faults.ts';
+import { explainExit } from './exit.ts';
 import { readCrash } from './node-log.ts';
-import type { NodeLauncher } from './real-node.ts';
-import { RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
+import { bypassProxy } from './proxy-bypass.ts';
+import { type FaultHandler, type RealParts, RealFaults } from './real-faults.ts';
+import { type NodeLauncher, RealNode, type RealNodeOptions, defaultTimeoutsMs } from './real-node.ts';
 import { frameChannels, RealWorld } from './real-world.ts';
 import { serviceChannels } from './service-channel.ts';
-import { poll } from './waiting.ts';
+import { type ServiceMembers, ServiceMembership } from './service-membership.ts';
+import { buildAddressMap, explainStartFailure, setUp, queryVersion } from './service-start.ts';
+import { poll } from './timeouts.ts';
 
 /** The infrastructure that a cluster's nodes run on: processes and proxies, or containers and their networks. */
 export interface NodePlatform {
@@ -271,9 +269,9 @@ export class RealCluster implements Cluster {
       now: () => this.world.now(),
       launcher: this.#platform.createLauncher(name, folder),
       wanted: () => this.faults.wanted(name),
-      responds: async (life) => {
+      responds: async (incarnation) => {
         if (isBuiltIn) await this.#control.inspect(name);
-        else if (life > 1 || this.#served.has(name)) return false;
+        else if (incarnation > 1 || this.#served.has(name)) return false;
         else
           await this.#control.ready(name).catch((error: unknown) => {
             throw this.#usageError ?? error;
@@ -299,4 +297,26 @@ export class RealCluster implements Cluster {
 function startTimeout(system: System): Pick<RealNodeOptions, 'timeoutsMs'> {
   if (system.kind === 'protocol' || system.startWithin === undefined) return {};
   return { timeoutsMs: { ...defaultTimeoutsMs, start: inMilliseconds(system.startWithin) } };
+}
+
+/** Creates a cluster with `make` and starts it. Disposes of it if the start fails or is aborted. */
+export async function startCluster<C extends RealCluster>(make: () => C, signal: AbortSignal): Promise<C> {
+  signal.throwIfAborted();
+  const cluster = make();
+  const dispose = (): void => void cluster[Symbol.asyncDispose]().catch(() => null);
+  signal.addEventListener('abort', dispose);
+  try {
+    await cluster.start(signal);
+    signal.throwIfAborted();
+    return cluster;
+  } catch (error) {
+    const left = await cluster[Symbol.asyncDispose]().then(() => null, messageOf);
+    if (signal.aborted) throw signal.reason;
+    // A cleanup failure is often just a consequence, and must not hide why the cluster did not start.
+    if (left !== null && error instanceof HarnessError)
+      throw new HarnessError(`${clauseOf(error)}. ${left}`, { cause: error });
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', dispose);
+  }
 }

@@ -2,18 +2,27 @@
  * Faults on real nodes (processes or containers) and their links. The desired state of a node or link depends only on
  * the set of active faults, so overlapping faults can be healed in any order. Each result describes what was observed.
  */
-import type { NodeId } from '../../core/ids.ts';
 import { messageOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Json } from '../../core/json.ts';
-import type { Result, Done, Fault, FaultId, FaultKind, Faults, Link } from '../faults.ts';
-import { isOneWay, affectedNodes } from '../faults.ts';
-import { linkName, openLinks } from '../link-proof.ts';
+import {
+  type Result,
+  type Done,
+  type Fault,
+  type FaultId,
+  type FaultKind,
+  type Faults,
+  type Link,
+  isOneWay,
+  affectedNodes,
+  failure,
+  success,
+} from '../faults.ts';
+import { linkName, openLinks } from '../link-evidence.ts';
+import { reportWithTimeout } from './timeouts.ts';
 import type { Control } from './control.ts';
-import { failure, success } from '../answers.ts';
-import { reportWithTimeout } from './answer-in-time.ts';
-import type { LinkObserver } from './link-prover.ts';
-import { LinkChecker } from './link-prover.ts';
+import { type LinkObserver, LinkChecker } from './link-checker.ts';
 import type { RealNode, NodeState } from './real-node.ts';
 
 /** The fault kinds that every environment with real nodes supports. */

@@ -25,8 +25,8 @@ class ManualIncarnation implements Incarnation {
   isOver = false;
   isPaused = false;
 
-  constructor(begun: Promise<unknown>) {
-    this.started = begun;
+  constructor(launched: Promise<unknown>) {
+    this.started = launched;
     this.exited = new Promise((resolve) => {
       this.exit = (exit) => {
         this.isOver = true;
@@ -57,7 +57,7 @@ class ManualIncarnation implements Incarnation {
   }
 }
 
-function setUp(begun: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
+function setUp(launched: Promise<unknown> = Promise.resolve(), more: { service?: string } = {}) {
   const incarnations: ManualIncarnation[] = [];
   const exits: Exit[] = [];
   const texts: string[] = [];
@@ -68,7 +68,7 @@ function setUp(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
     checks: 0,
   };
   const launch = (): ManualIncarnation => {
-    const incarnation = new ManualIncarnation(begun);
+    const incarnation = new ManualIncarnation(launched);
     incarnations.push(incarnation);
     return incarnation;
   };
@@ -94,7 +94,7 @@ function setUp(begun: Promise<unknown> = Promise.resolve(), more: { service?: st
     state.wanted = wanted;
     return node.settle();
   };
-  return { node, lives: incarnations, exits, texts, become, state };
+  return { node, incarnations, exits, texts, become, state };
 }
 
 it('does not retry after a usage error', async () => {
@@ -107,7 +107,7 @@ it('does not retry after a usage error', async () => {
 
 describe('a node that is slow to die', () => {
   it('is not restarted until the old incarnation is gone, whose late exit is not reported', async () => {
-    const { node, lives: incarnations, exits, become } = setUp();
+    const { node, incarnations, exits, become } = setUp();
     expect(await become('running')).toBe('started (incarnation 1) and responding');
     await expect(become('down')).rejects.toThrow('n1 still exists 60 ms after SIGKILL');
     expect(await node.observe()).toBe('running');
@@ -120,7 +120,7 @@ describe('a node that is slow to die', () => {
   });
 
   it('is killed again, and fails to start as long as the old incarnation exists', async () => {
-    const { lives: incarnations, exits, become } = setUp();
+    const { incarnations, exits, become } = setUp();
     await become('running');
     await expect(become('down')).rejects.toThrow('n1 still exists 60 ms after SIGKILL');
     await expect(become('running')).rejects.toThrow('n1 still exists 300 ms after SIGKILL');
@@ -136,7 +136,7 @@ describe('a node that is slow to die', () => {
 
 describe('a node that starts and stays silent', () => {
   it('is killed, fails to start, and can be started again', async () => {
-    const { lives: incarnations, exits, become, state } = setUp();
+    const { incarnations, exits, become, state } = setUp();
     state.answers = false;
     const started = become('running');
     await expect.poll(() => incarnations[0]?.kills, { interval: 5 }).toBe(1);
@@ -152,7 +152,7 @@ describe('a node that starts and stays silent', () => {
 
 describe('a node that is paused externally before it has responded', () => {
   it('is reported as interrupted rather than as a finding', async () => {
-    const { lives: incarnations, exits, become, state } = setUp();
+    const { incarnations, exits, become, state } = setUp();
     state.answers = false;
     const started = become('running');
     await expect.poll(() => incarnations.length, { interval: 5 }).toBe(1);
@@ -180,7 +180,7 @@ describe('a node whose program is slow to launch', () => {
   });
 
   it('is reported immediately if it exits before launching', async () => {
-    const { lives: incarnations, state, become } = setUp(new Promise(() => {}));
+    const { incarnations, state, become } = setUp(new Promise(() => {}));
     const started = become('running');
     await expect.poll(() => incarnations, { interval: 5 }).toHaveLength(1);
     incarnations[0]?.exit(died);
@@ -191,7 +191,7 @@ describe('a node whose program is slow to launch', () => {
 
 describe('a node that exits unexpectedly', () => {
   it('is reported with all details of its exit', async () => {
-    const { lives: incarnations, exits, become } = setUp();
+    const { incarnations, exits, become } = setUp();
     await become('running');
     const failure: Exit = { code: null, how: 'was lost sight of', isEnvironmentFailure: true };
     incarnations[0]?.exit(failure);
@@ -199,7 +199,7 @@ describe('a node that exits unexpectedly', () => {
   });
 
   it('is reported with its error in the first line, because most reports show only that line', async () => {
-    const { lives: incarnations, texts, become } = setUp();
+    const { incarnations, texts, become } = setUp();
     await become('running');
     writeFileSync(join(folder, 'node.log'), 'ready\nError: boom at commit\n    at store.mjs:19:9\n');
     incarnations[0]?.exit({ code: 1, how: 'exited with code 1' });

@@ -8,10 +8,9 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import { downRoleText, formatExternalStart, formatRole, upRoleText } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
-import { interruption } from './exits.ts';
+import { interruption, type Exit } from './exit.ts';
 import { logEvents, withLog } from './node-log.ts';
-import { withTimeout, poll } from './waiting.ts';
-import type { Exit } from './exit.ts';
+import { withTimeout, poll } from './timeouts.ts';
 
 export type NodeState = 'running' | 'stopped' | 'down';
 

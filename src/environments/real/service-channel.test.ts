@@ -51,8 +51,8 @@ it('passes the options and the run name to connect', async () => {
 it('does not reuse a connection that has been silent for a second', async () => {
   const { channel, opened, closed, seen } = channelTo(silent, answers);
   channel.request(1, { type: 'read' });
-  const begun = performance.now();
-  await expect.poll(() => performance.now() - begun > 1_010).toBe(true);
+  const startedAt = performance.now();
+  await expect.poll(() => performance.now() - startedAt > 1_010).toBe(true);
   channel.request(2, { type: 'read' });
   await expect.poll(() => seen).toEqual([[2, 'read_ok']]);
   expect([opened.length, closed]).toEqual([2, [0]]);

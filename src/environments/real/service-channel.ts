@@ -21,7 +21,7 @@ import type { RequestBody, ResponseBody } from '../../protocol/wire.ts';
 import { errorBody } from '../../protocol/wire.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Channel, ChannelEnds } from './real-world.ts';
-import { withTimeout } from './waiting.ts';
+import { withTimeout } from './timeouts.ts';
 
 /** Timeout for connecting, in milliseconds. */
 const connectTimeout = 1_000;

@@ -2,8 +2,7 @@ import { expect, it } from 'vitest';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Result } from '../faults.ts';
 import type { MembershipFault } from './real-faults.ts';
-import { Roster } from './roster.ts';
-import { ServiceMembership } from './service-membership.ts';
+import { Roster, ServiceMembership } from './service-membership.ts';
 
 const names = nodeNames(3);
 const [, n2, n3] = names as [NodeId, NodeId, NodeId];

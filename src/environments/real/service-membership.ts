@@ -3,17 +3,16 @@
  * asked to remove it, its program is stopped, and it rejoins with an empty data folder. A change is confirmed by the
  * members that another node reports. Only one change runs at a time.
  */
+import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { ServiceNode } from '../../protocol/service.ts';
-import { failure, success } from '../answers.ts';
-import type { Result, Done } from '../faults.ts';
-import { reportWithTimeout } from './answer-in-time.ts';
+import type { ServiceNode, ServicePlace } from '../../protocol/service.ts';
+import { failure, success, type Result, type Done } from '../faults.ts';
 import type { Control } from './control.ts';
 import type { MembershipFault, MembershipFaults } from './real-faults.ts';
 import type { RealNode } from './real-node.ts';
-import type { Roster } from './roster.ts';
+import { reportWithTimeout } from './timeouts.ts';
 
 export interface ServiceMembers {
   /** Returns all nodes, with the addresses at which they reach each other. */
@@ -89,9 +88,9 @@ export class ServiceMembership implements MembershipFaults {
 
   #answer(change: Promise<Result<string>>, done: Done<string>): void {
     this.#lastError = null;
-    reportWithTimeout(change, this.#timeoutMs, (answer) => {
-      const why = answer.ok || answer.error === this.#lastError ? null : this.#lastError;
-      done(answer.ok || why === null ? answer : failure(`${answer.error}: ${why}`));
+    reportWithTimeout(change, this.#timeoutMs, (result) => {
+      const why = result.ok || result.error === this.#lastError ? null : this.#lastError;
+      done(result.ok || why === null ? result : failure(`${result.error}: ${why}`));
     });
   }
 
@@ -165,5 +164,42 @@ export class ServiceMembership implements MembershipFaults {
       }
     }
     return failure(this.#lastError ?? 'the cluster was shut down');
+  }
+}
+
+/**
+ * Tracks the initial members and the data folder of each service node. Both change when a node is removed and added
+ * back.
+ */
+export class Roster {
+  readonly #nodes: readonly NodeId[];
+  /** The nodes that rejoined without their data, and how many times each did. */
+  readonly #joined = new Map<NodeId, { readonly members: readonly NodeId[]; readonly times: number }>();
+  /** The nodes whose data folder has not been created yet. */
+  readonly #fresh: Set<NodeId>;
+
+  constructor(nodes: readonly NodeId[]) {
+    this.#nodes = nodes;
+    this.#fresh = new Set(nodes);
+  }
+
+  /**
+   * `folder` is the node's data folder. A rejoined node gets a subfolder, so that its old data remains for inspection.
+   */
+  placement(self: NodeId, folder: string): Pick<ServicePlace, 'self' | 'nodes' | 'joins' | 'directory'> {
+    const joined = this.#joined.get(self);
+    if (joined === undefined) return { self, nodes: this.#nodes, joins: false, directory: folder };
+    return { self, nodes: joined.members, joins: true, directory: posix.join(folder, `again-${joined.times}`) };
+  }
+
+  /** Records that the node restarts without data and joins these members, which include the node itself. */
+  renew(node: NodeId, members: readonly NodeId[]): void {
+    this.#joined.set(node, { members, times: (this.#joined.get(node)?.times ?? 0) + 1 });
+    this.#fresh.add(node);
+  }
+
+  /** Reports whether the node's data folder must be created. Returns true only once per folder. */
+  takeFresh(node: NodeId): boolean {
+    return this.#fresh.delete(node);
   }
 }

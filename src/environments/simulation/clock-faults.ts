@@ -36,7 +36,7 @@ interface Reading {
   readonly wall: Instant;
   readonly monotonic: Instant;
   readonly true: Instant;
-  readonly life: number;
+  readonly incarnation: number;
   readonly rate: number;
 }
 
@@ -178,7 +178,7 @@ export class ClockFaults implements FaultHandler<ClockFault> {
     return {
       ...node.clocks.now(),
       true: this.#parts.timeline.now(),
-      life: node.life,
+      incarnation: node.life,
       rate: this.#rate(id),
     };
   }
@@ -190,7 +190,8 @@ export class ClockFaults implements FaultHandler<ClockFault> {
       const passed = last.true - first.true;
       const gained = last.monotonic - first.monotonic - passed;
       const gainedByWall = last.wall - first.wall - passed;
-      const isDisturbed = last.life !== first.life || last.rate !== first.rate || Math.abs(gained - gainedByWall) > 2;
+      const isDisturbed =
+        last.incarnation !== first.incarnation || last.rate !== first.rate || Math.abs(gained - gainedByWall) > 2;
       if (isDisturbed && left > 1) return this.#measure(node, left - 1, done);
       const expected = (last.rate - 1) * passed;
       const text = `${node}'s clocks ${formatGain(gained)} in ${formatElapsed(measureTime)}`;

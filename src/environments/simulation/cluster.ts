@@ -15,7 +15,7 @@ import { TriggerDetector } from './triggers.ts';
 import { Echoes } from './echoes.ts';
 import { SimulatedFaults } from './faults.ts';
 import { InputCount } from './input-count.ts';
-import { InputWaiter } from './moments.ts';
+import { InputWaiter } from './input-waiter.ts';
 import { NodeLogs } from './node-logs.ts';
 import { withWatchers } from './node-step.ts';
 import { StormDetector } from './storm.ts';
@@ -51,14 +51,14 @@ export class SimulatedCluster implements Cluster {
     this.#logs = logs;
     this.nodes = deployment.nodes;
     const find = (id: NodeId): SimulatedNode | undefined => this.#nodes.get(id);
-    const weather = resolveProfile(deployment);
-    const echoes = new Echoes(timeline, random.fork('echoes'), weather, (to, frame) => find(to)?.receivePeer(frame));
-    const network = new SimulatedNetwork(timeline, random.fork('network'), weather, (to, frame) =>
+    const profile = resolveProfile(deployment);
+    const echoes = new Echoes(timeline, random.fork('echoes'), profile, (to, frame) => find(to)?.receivePeer(frame));
+    const network = new SimulatedNetwork(timeline, random.fork('network'), profile, (to, frame) =>
       echoes.deliver(to, frame),
     );
     const [inputWaiter, triggers] = [new InputWaiter(), new TriggerDetector(random.fork('cues'))];
-    const watchers = [this.#inputs, inputWaiter, triggers, ...(weather.echoShare > 0 ? [echoes] : [])];
-    const clients = new SimulatedClients(timeline, random.fork('clients'), find, weather);
+    const watchers = [this.#inputs, inputWaiter, triggers, ...(profile.echoShare > 0 ? [echoes] : [])];
+    const clients = new SimulatedClients(timeline, random.fork('clients'), find, profile);
     const onCrash = (self: NodeId, crash: Crash): void => {
       clients.reset(self);
       if (crash.finding)
@@ -149,6 +149,6 @@ export class SimulatedCluster implements Cluster {
 /** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
 function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const weather = { ...ordinaryWeather, ...punctual, ...deployment.networkProfile };
-  return { ...weather, slowest: Math.max(weather.slowest, weather.delay[1]) as Duration };
+  const profile = { ...ordinaryWeather, ...punctual, ...deployment.networkProfile };
+  return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

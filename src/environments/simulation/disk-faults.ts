@@ -3,17 +3,14 @@
  * crashes the node, but the host does not count the crash as a finding. When the fault is healed, the node restarts
  * from the contents of its disk. Only a full disk affects more than one write.
  */
-import type { NodeId } from '../../core/ids.ts';
 import { pluralize } from '../../core/format.ts';
-import type { Cancel, Duration } from '../../core/time.ts';
-import { milliseconds, seconds } from '../../core/time.ts';
+import type { NodeId } from '../../core/ids.ts';
+import { type Cancel, type Duration, milliseconds, seconds } from '../../core/time.ts';
 import { readRecords } from '../../protocol/record-log.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
-import { formatElapsed } from '../faults.ts';
-import type { Result, Done, Fault, FaultId } from '../faults.ts';
-import { FullDisks } from './full-disks.ts';
+import { formatElapsed, type Result, type Done, type Fault, type FaultId } from '../faults.ts';
 import type { NodeFaults } from './node-faults.ts';
-import { type FaultHandler, collectResults, getNode, type SimulatedParts } from './parts.ts';
+import { type FaultHandler, collectResults, getNode, type SimulatedParts, endedEarly } from './parts.ts';
 
 type DiskFault = Extract<Fault, { kind: 'disk' }>;
 
@@ -76,14 +73,14 @@ export class DiskFaults implements FaultHandler<DiskFault> {
    */
   #awaitWrite(
     name: NodeId,
-    set: (node: SimulatedNode) => (fired: (answer: Result<string>) => void) => Cancel,
+    set: (node: SimulatedNode) => (fired: (result: Result<string>) => void) => Cancel,
     done: Done<string>,
   ): Cancel {
     let open = true;
-    const settle = (answer: Result<string>): void => {
+    const settle = (result: Result<string>): void => {
       if (!open) return;
       open = false;
-      done(answer);
+      done(result);
     };
     const cancel = set(getNode(this.#parts, name))(settle);
     this.#parts.timeline.after(timeout, () => {
@@ -93,7 +90,7 @@ export class DiskFaults implements FaultHandler<DiskFault> {
     return cancel;
   }
 
-  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (answer: Result<string>) => void) => Cancel {
+  #tear(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (result: Result<string>) => void) => Cancel {
     return (fired) =>
       node.disk.interruptNext(() => {
         this.#nodes.keepDown(id, name);
@@ -106,7 +103,7 @@ export class DiskFaults implements FaultHandler<DiskFault> {
       });
   }
 
-  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (answer: Result<string>) => void) => Cancel {
+  #fail(id: FaultId, name: NodeId, node: SimulatedNode): (fired: (result: Result<string>) => void) => Cancel {
     return (fired) =>
       node.disk.failNext(new Error(syncError), () => {
         this.#nodes.keepDown(id, name);
@@ -179,5 +176,83 @@ export class DiskFaults implements FaultHandler<DiskFault> {
       this.#parts.timeline.after(pollInterval, again);
     };
     again();
+  }
+}
+
+const noSpaceError = 'ENOSPC: no space is left on the disk';
+const restartAfter = seconds(1);
+/** How long to wait for a probe. A write takes half a second on the slowest disk. */
+const probeTimeout = seconds(1);
+
+type Space = 'free' | 'none';
+
+/**
+ * Full disks. Until the fault is healed, every write fails and leaves nothing on disk, so earlier records stay intact.
+ * A failed write crashes the node. It is restarted a second later, as a process supervisor would do, recovers from its
+ * records, and crashes again at its next write.
+ */
+class FullDisks {
+  readonly #parts: SimulatedParts;
+  readonly #nodes: NodeFaults;
+
+  constructor(parts: SimulatedParts, nodes: NodeFaults) {
+    this.#parts = parts;
+    this.#nodes = nodes;
+  }
+
+  /** Fills the disk. Calls `onFailure` with the node's reaction after every failed write. */
+  fill(id: FaultId, name: NodeId, node: SimulatedNode, onFailure: (result: Result<string>) => void): Cancel {
+    let full = true;
+    const cancel = node.disk.fillUp(new Error(noSpaceError), () => {
+      if (node.running)
+        return onFailure({ ok: false, error: `${name} kept running after a failed write (${noSpaceError})` });
+      this.#nodes.keepDown(id, name);
+      const startAgain = (): void => this.#nodes.release(id, [name], () => {});
+      // A paused node may only notice its failed write after the fault has been healed.
+      if (full) this.#parts.timeline.after(restartAfter, () => full && startAgain());
+      else startAgain();
+      onFailure({ ok: true, value: `${name} crashed after a failed write (${noSpaceError})` });
+    });
+    return () => {
+      full = false;
+      cancel();
+    };
+  }
+
+  /**
+   * Confirms that the disks are still full. Must be called before healing. Skips nodes that are down, because the fault
+   * itself crashes them.
+   */
+  confirmFull(names: readonly NodeId[], done: Done<string>): void {
+    this.#probe(names, (space) => {
+      const empty = names.filter((name) => space.get(name) === 'free');
+      if (empty.length === 0) done({ ok: true, value: '' });
+      else done({ ok: false, error: `${empty.join(', ')} could write` });
+    });
+  }
+
+  /**
+   * Confirms that the disks accept writes again. Must be called after healing. `lasted` is the result of `confirmFull`.
+   */
+  confirmWritable(names: readonly NodeId[], lasted: Result<string>, started: Result<string>, done: Done<string>): void {
+    if (!lasted.ok || !started.ok) return done(endedEarly(lasted) ?? started);
+    this.#probe(names, (space) => {
+      const full = names.filter((name) => space.get(name) === 'none' && !getNode(this.#parts, name).disk.isFull);
+      if (full.length === 0) done(started);
+      else done({ ok: false, error: `${full.join(', ')} still cannot write` });
+    });
+  }
+
+  /**
+   * Performs an empty write on the disk of each running node. Nodes whose write does not finish in time are left out of
+   * the result.
+   */
+  #probe(names: readonly NodeId[], done: (space: ReadonlyMap<NodeId, Space>) => void): void {
+    const space = new Map<NodeId, Space>();
+    for (const name of names) {
+      const node = getNode(this.#parts, name);
+      if (node.running) node.disk.probe((failed) => void space.set(name, failed === null ? 'free' : 'none'));
+    }
+    this.#parts.timeline.after(probeTimeout, () => done(space));
   }
 }

@@ -14,9 +14,9 @@ const n1 = 'n1' as NodeId;
  */
 function setUp() {
   const timeline = new Timeline();
-  const weather = { delay: [milliseconds(1), milliseconds(2)], echoShare: 1, echoWithin: milliseconds(1000) } as const;
+  const profile = { delay: [milliseconds(1), milliseconds(2)], echoShare: 1, echoWithin: milliseconds(1000) } as const;
   let got: string[] = [];
-  const echoes: Echoes = new Echoes(timeline, seeded(1), weather, (_to, frame) => {
+  const echoes: Echoes = new Echoes(timeline, seeded(1), profile, (_to, frame) => {
     got.push(frame);
     echoes.onStep(makeStep({ type: frame.slice(0, 4) }));
   });

@@ -51,12 +51,12 @@ export class Echoes implements StepWatcher {
   constructor(
     timeline: Timeline,
     random: Random,
-    weather: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>,
+    profile: Pick<NetworkProfile, 'delay' | 'echoShare' | 'echoWithin'>,
     receive: (to: NodeId, frame: string) => void,
   ) {
     this.#timeline = timeline;
     this.#random = random;
-    this.#profile = weather;
+    this.#profile = profile;
     this.#receive = receive;
   }
 

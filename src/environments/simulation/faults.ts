@@ -71,14 +71,14 @@ export class SimulatedFaults implements Faults {
   }
 
   inspect(node: NodeId, done: Done<Inspection>): void {
-    this.#nodes.ask(node, (it) => it.inspect(), done);
+    this.#nodes.query(node, (it) => it.inspect(), done);
   }
 
   awaitInput(random: Random, done: (nodes: readonly NodeId[]) => void): void {
     this.#parts.inputWaiter.await(random, this.#afterStep(done));
   }
 
-  watchTriggers(favoured: number, done: (cue: Trigger) => void): void {
+  watchTriggers(favoured: number, done: (trigger: Trigger) => void): void {
     this.#parts.triggers.watch(favoured, this.#afterStep(done));
   }
 
@@ -90,7 +90,7 @@ export class SimulatedFaults implements Faults {
     // Null is also the value of a key that was never written, so a node that is down needs a separate check.
     const held = (it: SimulatedNode): { readonly value: Json } | null =>
       it.inspect() === null ? null : { value: it.peek(key) };
-    this.#nodes.ask(node, held, (answer) => done(answer.ok ? { ok: true, value: answer.value.value } : answer));
+    this.#nodes.query(node, held, (result) => done(result.ok ? { ok: true, value: result.value.value } : result));
   }
 
   /** Defers the callback until the current step has finished, so that no fault hits a node in the middle of a step. */

@@ -6,7 +6,7 @@
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, microseconds, nanoseconds } from '../../core/time.ts';
 import type { Done, Fault, FaultId, Link } from '../faults.ts';
-import { confirmHealed, confirmCut, openLinks } from '../link-proof.ts';
+import { confirmHealed, confirmCut, openLinks } from '../link-evidence.ts';
 import { maxArrivalTime, LinkProbes, type ProbePlan } from './link-probes.ts';
 import { endedEarly, type FaultHandler, type SimulatedParts } from './parts.ts';
 
@@ -64,12 +64,12 @@ export class LinkFaults implements FaultHandler<Partition> {
   }
 
   #confirmCut(cut: readonly Link[], done: Done<string>): void {
-    const { network, nodes, quickChecks: quickProofs = false } = this.#parts;
+    const { network, nodes, quickChecks = false } = this.#parts;
     // A quick check is too short for probes to arrive, so it covers only the cut links. Delivery is checked on healing.
-    const isClosed = (from: NodeId, to: NodeId): boolean => quickProofs || !this.#shouldDeliver([from, to]);
+    const isClosed = (from: NodeId, to: NodeId): boolean => quickChecks || !this.#shouldDeliver([from, to]);
     const mayDeliver = openLinks([...nodes.keys()], isClosed);
     const before = cut.map(([from, to]) => network.dropped(from, to));
-    this.#probe([...cut, ...mayDeliver], quickProofs ? quickWait : maxArrivalTime(this.#parts), (arrived) => {
+    this.#probe([...cut, ...mayDeliver], quickChecks ? quickWait : maxArrivalTime(this.#parts), (arrived) => {
       const dropped = cut.filter(([from, to], index) => network.dropped(from, to) > (before[index] ?? 0)).length;
       const through = cut.filter((link) => arrived.has(link)).length;
       const open = mayDeliver.filter((link) => this.#shouldDeliver(link));

@@ -96,34 +96,34 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /** Reads a value from a node. Fails if the node is down, or stays paused until the timeout. */
-  ask<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>): void {
-    let answered = false;
-    const answer: Done<T> = (value) => {
-      if (answered) return;
-      answered = true;
+  query<T>(id: NodeId, read: (node: SimulatedNode) => T | null, done: Done<T>): void {
+    let responded = false;
+    const report: Done<T> = (value) => {
+      if (responded) return;
+      responded = true;
       done(value);
     };
     const node = getNode(this.#parts, id);
     node.whenRunning(() => {
       const value = read(node);
       this.#parts.timeline.after(0 as Duration, () =>
-        answer(value === null ? { ok: false, error: `${id} is down` } : { ok: true, value }),
+        report(value === null ? { ok: false, error: `${id} is down` } : { ok: true, value }),
       );
     });
-    this.#parts.timeline.after(this.#timing.timeout, () => answer({ ok: false, error: `${id} did not respond` }));
+    this.#parts.timeline.after(this.#timing.timeout, () => report({ ok: false, error: `${id} did not respond` }));
   }
 
   #confirmSilent(ids: readonly NodeId[], words: string, done: Done<string>): void {
     const nonce = --this.#nonce;
     for (const id of ids) getNode(this.#parts, id).receivePeer(encodeFrame(id, id, { type: 'harness/probe', nonce }));
-    this.#askAll(ids, (asked) => {
-      const answered = ids.filter((id) => asked.includes(id) || getNode(this.#parts, id).sawProbe(nonce));
-      if (answered.length === 0)
+    this.#inspectAll(ids, (inspected) => {
+      const responded = ids.filter((id) => inspected.includes(id) || getNode(this.#parts, id).sawProbe(nonce));
+      if (responded.length === 0)
         done({
           ok: true,
           value: `${ids.join(', ')} ${words}: no response within ${inMilliseconds(this.#timing.timeout)} ms`,
         });
-      else done({ ok: false, error: `${answered.join(', ')} still responded` });
+      else done({ ok: false, error: `${responded.join(', ')} still responded` });
     });
   }
 
@@ -132,8 +132,8 @@ export class NodeFaults implements FaultHandler<NodeFault> {
     const free = (id: NodeId): boolean => !this.#down.has(id) && !this.#paused.has(id);
     const expected = ids.filter(free);
     if (expected.length === 0) return done({ ok: true, value: `${ids.join(', ')} still affected by another fault` });
-    this.#askAll(expected, (answered) => {
-      const silent = expected.filter((id) => !answered.includes(id) && free(id));
+    this.#inspectAll(expected, (responded) => {
+      const silent = expected.filter((id) => !responded.includes(id) && free(id));
       if (silent.length === 0) done({ ok: true, value: `${expected.join(', ')} ${words}` });
       else if (left > 1) this.confirmResponding(ids, words, done, left - 1);
       else done({ ok: false, error: `${silent.join(', ')} did not respond` });
@@ -141,16 +141,16 @@ export class NodeFaults implements FaultHandler<NodeFault> {
   }
 
   /** Reports the nodes that responded in time. */
-  #askAll(ids: readonly NodeId[], done: (answered: readonly NodeId[]) => void): void {
-    const answered: NodeId[] = [];
+  #inspectAll(ids: readonly NodeId[], done: (responded: readonly NodeId[]) => void): void {
+    const responded: NodeId[] = [];
     let open = ids.length;
     for (const id of ids)
-      this.ask(
+      this.query(
         id,
         (node) => node.inspect(),
-        (answer) => {
-          if (answer.ok) answered.push(id);
-          if (--open === 0) done(answered);
+        (result) => {
+          if (result.ok) responded.push(id);
+          if (--open === 0) done(responded);
         },
       );
   }

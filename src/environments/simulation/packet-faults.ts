@@ -43,30 +43,30 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     this.#parts = parts;
   }
 
-  inject(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
-    if (weather.type === 'rate') return done({ ok: false, error: 'the simulation cannot limit bandwidth' });
-    const { network, timeline, quickChecks: quickProofs = false } = this.#parts;
-    if (quickProofs && (weather.type === 'delay' || weather.type === 'hold'))
-      return this.#injectQuickly(id, links, weather, done);
+  inject(id: FaultId, { links, weather: effect }: PacketFault, done: Done<string>): void {
+    if (effect.type === 'rate') return done({ ok: false, error: 'the simulation cannot limit bandwidth' });
+    const { network, timeline, quickChecks = false } = this.#parts;
+    if (quickChecks && (effect.type === 'delay' || effect.type === 'hold'))
+      return this.#injectQuickly(id, links, effect, done);
     const open = this.#open(links);
-    const detector = createDetector(weather, network.weather, Math.max(1, open.length));
+    const detector = createDetector(effect, network.weather, Math.max(1, open.length));
     const before = new LinkProbes(this.#parts, open, detector.plan);
     // A frame's delay is fixed when it is sent, so the fault does not affect the baseline probes.
     timeline.after(sendDuration(detector.plan), () => {
-      this.#apply(id, links, weather, null);
-      this.#confirmEffect({ id, links, weather, before }, maxAttempts, done);
+      this.#apply(id, links, effect, null);
+      this.#confirmEffect({ id, links, effect, before }, maxAttempts, done);
     });
   }
 
-  heal(id: FaultId, { links, weather }: PacketFault, done: Done<string>): void {
+  heal(id: FaultId, { links, weather: effect }: PacketFault, done: Done<string>): void {
     const active = this.#active.get(id);
     this.#active.delete(id);
     active?.cancel();
-    if (weather.type === 'rate') return done({ ok: true, value: 'nothing was changed' });
+    if (effect.type === 'rate') return done({ ok: true, value: 'nothing was changed' });
     const { network, timeline } = this.#parts;
     const free = this.#open(links).filter((link) => !network.isTroubled(...link));
     if (free.length === 0) return done({ ok: true, value: 'its links are still affected by another fault' });
-    const detector = createDetector(weather, network.weather, free.length);
+    const detector = createDetector(effect, network.weather, free.length);
     const after = new LinkProbes(this.#parts, free, detector.plan);
     timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const isDisturbed = free.some((link) => network.isTroubled(...link));
@@ -79,8 +79,8 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     });
   }
 
-  #apply(id: FaultId, links: readonly Link[], weather: SimulatedInterference, during: LinkProbes | null): void {
-    const cancels = links.map((link) => this.#parts.network.trouble(...link, linkEffect(weather, link)));
+  #apply(id: FaultId, links: readonly Link[], effect: SimulatedInterference, during: LinkProbes | null): void {
+    const cancels = links.map((link) => this.#parts.network.trouble(...link, linkEffect(effect, link)));
     const cancel = (): void => {
       for (const each of cancels) each();
     };
@@ -91,20 +91,20 @@ export class PacketFaults implements FaultHandler<PacketFault> {
    * Injects a delay or hold with a quick check: most probes must still be in flight when normal frames would have
    * arrived.
    */
-  #injectQuickly(id: FaultId, links: readonly Link[], weather: SimulatedInterference, done: Done<string>): void {
+  #injectQuickly(id: FaultId, links: readonly Link[], effect: SimulatedInterference, done: Done<string>): void {
     const { network, timeline } = this.#parts;
-    this.#apply(id, links, weather, null);
+    this.#apply(id, links, effect, null);
     const open = this.#open(links);
     const probes = new LinkProbes(
       this.#parts,
       open,
-      createDetector(weather, network.weather, Math.max(1, open.length)).plan,
+      createDetector(effect, network.weather, Math.max(1, open.length)).plan,
     );
     const wait = (network.weather.delay[1] + microseconds(100)) as Duration;
     timeline.after(wait, () => {
       const { sent, lost } = probes.counts();
       const active = this.#active.get(id);
-      if (active !== undefined && weather.type === 'hold') this.#active.set(id, { ...active, during: probes });
+      if (active !== undefined && effect.type === 'hold') this.#active.set(id, { ...active, during: probes });
       if (sent === 0) return done({ ok: true, value: 'not observable, because other faults cut its links' });
       const text = `${lost} of ${sent} probes were still in flight after ${formatElapsed(wait)}`;
       done(lost * 2 > sent ? { ok: true, value: text } : { ok: false, error: `only ${text}` });
@@ -116,7 +116,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     it: {
       readonly id: FaultId;
       readonly links: readonly Link[];
-      readonly weather: SimulatedInterference;
+      readonly effect: SimulatedInterference;
       readonly before: LinkProbes;
     },
     left: number,
@@ -124,7 +124,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   ): void {
     const { network, timeline } = this.#parts;
     const open = this.#open(it.links);
-    const detector = createDetector(it.weather, network.weather, Math.max(1, open.length));
+    const detector = createDetector(it.effect, network.weather, Math.max(1, open.length));
     const during = new LinkProbes(this.#parts, open, detector.plan);
     timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const counts = during.counts();
@@ -133,7 +133,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
       if (tooFew && left > 1) return void timeline.after(retryDelay, () => this.#confirmEffect(it, left - 1, done));
       if (tooFew) return done({ ok: false, error: 'not observable, because other faults cut its links' });
       const active = this.#active.get(it.id);
-      if (active !== undefined && it.weather.type === 'hold') this.#active.set(it.id, { ...active, during });
+      if (active !== undefined && it.effect.type === 'hold') this.#active.set(it.id, { ...active, during });
       const before = it.before.counts();
       const base = before.sent === 0 ? baselineCounts(network.weather) : before;
       const text = detector.describe(counts, base);
@@ -158,15 +158,15 @@ function confirmReleased(held: LinkProbes | null, free: readonly Link[], text: s
   return lost * 2 > sent ? { ok: false, error: `only ${words}` } : { ok: true, value: `${words}; ${text}` };
 }
 
-function linkEffect(weather: SimulatedInterference, link: Link): LinkTrouble {
-  if (weather.type === 'delay') {
-    const { delay, jitter, only } = weather;
+function linkEffect(effect: SimulatedInterference, link: Link): LinkTrouble {
+  if (effect.type === 'delay') {
+    const { delay, jitter, only } = effect;
     return { ...noTrouble, delay, jitter, concerns: createFilter(only, link) };
   }
-  if (weather.type === 'loss') return { ...noTrouble, loss: weather.share };
-  if (weather.type === 'duplicate') return { ...noTrouble, duplication: weather.share };
-  if (weather.type === 'reorder') return { ...noTrouble, reordering: weather.share, within: weather.within };
-  return { ...noTrouble, hold: true, concerns: createFilter(weather.only, link) };
+  if (effect.type === 'loss') return { ...noTrouble, loss: effect.share };
+  if (effect.type === 'duplicate') return { ...noTrouble, duplication: effect.share };
+  if (effect.type === 'reorder') return { ...noTrouble, reordering: effect.share, within: effect.within };
+  return { ...noTrouble, hold: true, concerns: createFilter(effect.only, link) };
 }
 
 function createFilter(only: MessageFilter | undefined, link: Link): LinkTrouble['concerns'] {
@@ -184,25 +184,25 @@ function createFilter(only: MessageFilter | undefined, link: Link): LinkTrouble[
 
 const minProbes = 40;
 
-function createDetector(weather: SimulatedInterference, ordinary: NetworkWeather, links: number): Detector {
-  const { loss, duplication, slowShare, delay } = ordinary;
+function createDetector(effect: SimulatedInterference, normal: NetworkWeather, links: number): Detector {
+  const { loss, duplication, slowShare, delay } = normal;
   const atOnce = nanoseconds(0);
-  if (weather.type === 'loss') return fractionDetector('lost', [loss, weather.share], atOnce, links);
-  if (weather.type === 'duplicate') return fractionDetector('duplicated', [duplication, weather.share], atOnce, links);
-  if (weather.type === 'reorder') {
-    // Far enough apart that ordinary frames keep their order.
+  if (effect.type === 'loss') return fractionDetector('lost', [loss, effect.share], atOnce, links);
+  if (effect.type === 'duplicate') return fractionDetector('duplicated', [duplication, effect.share], atOnce, links);
+  if (effect.type === 'reorder') {
+    // Far enough apart that normal frames keep their order.
     const spacing = nanoseconds(delay[1] - delay[0]);
-    const seen = weather.share * Math.max(0, 1 - spacing / weather.within) * (1 - weather.share / 2);
+    const seen = effect.share * Math.max(0, 1 - spacing / effect.within) * (1 - effect.share / 2);
     return fractionDetector('overtaken', [slowShare, seen], spacing, links);
   }
   const plan: ProbePlan = { perLink: Math.ceil(minProbes / links), spacing: atOnce };
-  if (weather.type === 'hold')
+  if (effect.type === 'hold')
     return {
       plan,
       describe: ({ sent, lost }) => `${lost === sent ? 'none' : sent - lost} of ${sent} probes arrived`,
       isAffected: ({ sent, lost }) => lost === sent,
     };
-  const later = weather.delay + weather.jitter / 2;
+  const later = effect.delay + effect.jitter / 2;
   return {
     plan,
     describe: ({ median }, before) =>
@@ -227,16 +227,16 @@ const outcomeText = {
  */
 function fractionDetector(
   what: keyof typeof outcomeText,
-  [ordinary, added]: readonly [number, number],
+  [normal, added]: readonly [number, number],
   spacing: Duration,
   links: number,
 ): Detector {
-  const troubled = 1 - (1 - ordinary) * (1 - added);
-  const both = deviation(ordinary) + deviation(troubled);
-  const wanted = Math.max(minProbes, ((4.5 * both) / added) ** 2, 30 / troubled);
+  const withFault = 1 - (1 - normal) * (1 - added);
+  const both = deviation(normal) + deviation(withFault);
+  const wanted = Math.max(minProbes, ((4.5 * both) / added) ** 2, 30 / withFault);
   const perLink = Math.ceil(Math.min(wanted, maxProbes) / links);
   const threshold = (sent: number): number =>
-    Math.max(ordinary * sent + 6, sent * (ordinary + (added * deviation(ordinary)) / both));
+    Math.max(normal * sent + 6, sent * (normal + (added * deviation(normal)) / both));
   return {
     plan: { perLink, spacing },
     describe: (counts, before) =>

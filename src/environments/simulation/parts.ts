@@ -4,10 +4,9 @@ import type { SimulatedClients } from '../../runtimes/simulated/clients.ts';
 import type { SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import type { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import type { Timeline } from '../../runtimes/simulated/timeline.ts';
-import { combineResults } from '../answers.ts';
+import { combineResults, type Result, type Done, type FaultId } from '../faults.ts';
+import type { InputWaiter } from './input-waiter.ts';
 import type { TriggerDetector } from './triggers.ts';
-import type { InputWaiter } from './moments.ts';
-import type { Result, Done, FaultId } from '../faults.ts';
 
 export interface SimulatedParts {
   readonly timeline: Timeline;
@@ -38,9 +37,9 @@ export const endedEarly = (lasted: Result<string>): Result<string> | null =>
 
 /** Returns a callback that collects `count` results and then reports them combined (see `combineResults`). */
 export function collectResults(count: number, done: Done<string>): Done<string> {
-  const answers: Result<string>[] = [];
-  return (answer) => {
-    answers.push(answer);
-    if (answers.length === count) done(combineResults(answers));
+  const results: Result<string>[] = [];
+  return (result) => {
+    results.push(result);
+    if (results.length === count) done(combineResults(results));
   };
 }

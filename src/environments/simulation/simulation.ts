@@ -1,11 +1,12 @@
 /**
  * The simulated environment, which runs a whole cluster in memory on virtual time. The same seed produces the same run.
  */
+import type { StepObserver } from '../../runtimes/simulated/timeline.ts';
+import { type Capabilities, supported } from '../capabilities.ts';
 import type { Environment } from '../environment.ts';
 import { SimulatedCluster } from './cluster.ts';
 import { simulatedFaultKinds } from './faults.ts';
 import { defaultStormLimit } from './storm.ts';
-import type { StepObserver } from '../../runtimes/simulated/timeline.ts';
 
 /** Number of events after which the loop lets the process handle signals and files. */
 const defaultYieldEvery = 20_000;
@@ -28,4 +29,14 @@ export const simulation = ({
   faults: simulatedFaultKinds,
   limitations: new Map([['packets:rate', 'The simulation cannot limit bandwidth. Use --env docker for packets:rate.']]),
   deploy: async (deployment) => new SimulatedCluster(deployment, { yieldEvery, stormLimit, observe }),
+});
+
+/** Returns the capabilities of the simulation, which are the same on every machine. */
+export const simulatedCapabilities = (): Capabilities => ({
+  environment: 'sim',
+  usable: true,
+  summary: 'Nodes, network, clocks and disks are simulated, so there is nothing to install.',
+  advice: null,
+  facts: [],
+  faults: [...simulatedFaultKinds].map((kind) => supported(kind, 'simulated')),
 });

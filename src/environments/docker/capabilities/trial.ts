@@ -6,10 +6,9 @@
 import type Docker from 'dockerode';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { clockVariables } from '../../real/faketime.ts';
 import { type Engine, within } from '../engine.ts';
-import { clockVariables } from '../../real/clock-variables.ts';
-import type { Images } from '../images/images.ts';
-import { dataDirectory } from '../images/images.ts';
+import { type Images, dataDirectory } from '../images/images.ts';
 import { labelsOf, ownOwner } from '../labels.ts';
 import { removeRun } from '../leftovers.ts';
 import { clockFile, trialClient, trialHolder, trialServer } from './trial-program.ts';

@@ -6,12 +6,9 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../../core/errors.ts';
-import { measureClockOffset } from '../../real/clock-ahead.ts';
-import { ClockFile } from '../../real/clock-file.ts';
-import type { Push } from '../../real/trying.ts';
-import { answerPushes, dial, push } from '../../real/trying.ts';
-import { Tunnels } from './tunnels.ts';
-import { collect, write } from './volume.ts';
+import { measureClockOffset, ClockFile } from '../../real/faketime.ts';
+import { FirewallRules } from '../../real/firewall-rules.ts';
+import { type Push, answerPushes, dial, push } from '../../real/tcp-probes.ts';
 import type {
   SidecarCapabilities,
   HolderMessage,
@@ -20,8 +17,9 @@ import type {
   Pushed,
   TunnelMessage,
 } from './requests.ts';
-import { FirewallRules } from '../../real/packet-rules.ts';
 import { count, shape, shapingCapabilities } from './shaping.ts';
+import { Tunnels } from './tunnels.ts';
+import { collect, write } from './volume.ts';
 
 /** Its arguments: the clock file of its node, and the path of libfaketime. */
 const [clockPath = '', library = ''] = process.argv.slice(2);

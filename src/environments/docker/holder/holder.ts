@@ -3,8 +3,8 @@ import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
 import { HarnessError } from '../../../core/errors.ts';
 import type { ClockSkew, FaultId } from '../../faults.ts';
-import type { DialResult } from '../../real/trying.ts';
-import { withTimeout } from '../../real/waiting.ts';
+import type { DialResult } from '../../real/tcp-probes.ts';
+import { withTimeout } from '../../real/timeouts.ts';
 import type { Attached } from '../attached.ts';
 import { attach } from '../attached.ts';
 import type {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Engine } from '../engine.ts';
 import { type Building, identityOf, pull } from './build.ts';
 import { debianImage, ensureDebian } from './debootstrap.ts';
-import { findFaketime } from '../../real/faketime-library.ts';
+import { findFaketime } from '../../real/faketime.ts';
 import { hostNode, hostTools, script } from './host-recipes.ts';
 import { inImage } from './host-programs.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';

@@ -1,4 +1,7 @@
+/** Polling and deadlines in real time. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '../../core/errors.ts';
+import { failure, type Result, type Done } from '../faults.ts';
 
 /** Milliseconds between two calls of `check`. */
 const pollIntervalMs = 10;
@@ -21,4 +24,10 @@ export async function withTimeout<T>(within: number, promise: Promise<T>): Promi
   } finally {
     timer.abort();
   }
+}
+
+/** Calls `done` exactly once, with the promise's result or with an error after `within` milliseconds. */
+export function reportWithTimeout<T>(promise: Promise<Result<T>>, within: number, done: Done<T>): void {
+  const safe = promise.catch((error: unknown): Result<T> => failure(messageOf(error)));
+  void withTimeout(within, safe).then((settled) => done(settled ?? failure(`timed out after ${within / 1000} s`)));
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { milliseconds } from '../../core/time.ts';
-import { ClockFile } from './clock-file.ts';
+import { ClockFile } from './faketime.ts';
 
 let folder = '';
 let now = 0;

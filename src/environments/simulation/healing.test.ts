@@ -12,7 +12,7 @@ import type { Result, Fault } from '../faults.ts';
 import { DiskFaults } from './disk-faults.ts';
 import { LinkFaults } from './link-faults.ts';
 import { TriggerDetector } from './triggers.ts';
-import { InputWaiter } from './moments.ts';
+import { InputWaiter } from './input-waiter.ts';
 import { NodeFaults } from './node-faults.ts';
 import type { SimulatedParts } from './parts.ts';
 import { getNode } from './parts.ts';
@@ -64,11 +64,11 @@ beforeEach(() => {
 });
 
 /** Advances virtual time until the action reports its result. */
-function settle(action: (done: (answer: Result<string>) => void) => void): Result<string> {
-  const answers: Result<string>[] = [];
-  action((answer) => answers.push(answer));
-  while (answers.length === 0 && parts.timeline.advance());
-  return answers[0] ?? { ok: false, error: 'no answer' };
+function settle(action: (done: (result: Result<string>) => void) => void): Result<string> {
+  const results: Result<string>[] = [];
+  action((result) => results.push(result));
+  while (results.length === 0 && parts.timeline.advance());
+  return results[0] ?? { ok: false, error: 'no answer' };
 }
 
 describe('a simulated partition', () => {

@@ -6,7 +6,9 @@
  * from the start of the process, so the clock would jump immediately and again at every restart. Drift is therefore
  * made of many small steps.
  */
-import { renameSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { renameSync, writeFileSync, existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ClockSkew, FaultId } from '../faults.ts';
 
 /** Milliseconds between two steps of a drift. The steps are too small to be noticed as jumps. */
@@ -82,4 +84,43 @@ export class ClockFile {
     writeFileSync(`${this.#path}.next`, `${seconds.startsWith('-') ? '' : '+'}${seconds}s x1.0\n`);
     renameSync(`${this.#path}.next`, this.#path);
   }
+}
+
+/** Returns the path of libfaketime on this machine, or null if it is not installed. */
+export function findFaketime(): string | null {
+  const folders = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
+  const triplets = existsSync('/usr/lib') ? readdirSync('/usr/lib').map((name) => join('/usr/lib', name)) : [];
+  const libraries = [...folders, ...triplets].map((folder) => join(folder, 'faketime', 'libfaketimeMT.so.1'));
+  return libraries.find((path) => existsSync(path)) ?? null;
+}
+
+/**
+ * Returns the environment variables that load libfaketime into a program. With NO_CACHE, the file is read on every
+ * clock access, so a step takes effect immediately. The monotonic clock is left alone, because timers would jump too.
+ */
+export const clockVariables = (library: string, file: string): { readonly [name: string]: string } => ({
+  LD_PRELOAD: library,
+  FAKETIME_TIMESTAMP_FILE: file,
+  FAKETIME_NO_CACHE: '1',
+  FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  NO_FAKE_STAT: '1',
+});
+
+/**
+ * Returns how many milliseconds a node's clock is ahead of this process's clock. It runs a helper process with the
+ * node's clock file, so it works even while the node is paused or down.
+ */
+export function measureClockOffset(library: string, path: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const env = { ...process.env, ...clockVariables(library, path) };
+    // Both processes share the machine's monotonic clock, which shows when the child read its wall clock.
+    const script =
+      'const [wall, monotonic] = process.argv.slice(1).map(Number);' +
+      'process.stdout.write(String(Date.now() - wall - (Number(process.hrtime.bigint()) / 1e6 - monotonic)))';
+    const wall = Date.now();
+    const monotonic = Number(process.hrtime.bigint()) / 1e6;
+    execFile(process.execPath, ['-e', script, String(wall), String(monotonic)], { env }, (error, stdout) =>
+      error === null ? resolve(Number(stdout)) : reject(error),
+    );
+  });
 }

@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { RealNetwork } from '../../runtimes/real/network.ts';
-import { answerPushes, dial, push } from './trying.ts';
+import { answerPushes, dial, push } from './tcp-probes.ts';
 
 /** Returns a port that was free a moment ago. */
 async function freePort(): Promise<number> {

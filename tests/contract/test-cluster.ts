@@ -46,9 +46,9 @@ export class TestCluster {
     });
   }
 
-  inject(fault: Fault): Promise<{ readonly id: number; readonly answer: Result<string> }> {
+  inject(fault: Fault): Promise<{ readonly id: number; readonly result: Result<string> }> {
     const id = ++this.#fault;
-    return new Promise((resolve) => this.cluster.faults.inject(id, fault, (answer) => resolve({ id, answer })));
+    return new Promise((resolve) => this.cluster.faults.inject(id, fault, (result) => resolve({ id, result })));
   }
 
   heal(id: number): Promise<Result<string>> {
@@ -102,7 +102,7 @@ export interface ClusterFixture {
   /** Deploys a cluster, by default of three ledger nodes. It is disposed of after the test. */
   readonly deploy: (options?: DeployOptions) => Promise<Cluster>;
   /** Runs a scenario in the cluster's time. */
-  readonly run: (cluster: Cluster, scenario: (stage: TestCluster) => Promise<void>) => Promise<void>;
+  readonly run: (cluster: Cluster, scenario: (driver: TestCluster) => Promise<void>) => Promise<void>;
 }
 
 export function clusterFixture(environment: () => Environment): ClusterFixture {
@@ -123,10 +123,10 @@ export function clusterFixture(environment: () => Environment): ClusterFixture {
     run: async (cluster, scenario) => {
       let failure: unknown = null;
       await cluster.run((finish) => {
-        const stage = new TestCluster(cluster);
+        const driver = new TestCluster(cluster);
         const keepAlive = (): void => void cluster.world.after(milliseconds(5), keepAlive);
         keepAlive();
-        void scenario(stage)
+        void scenario(driver)
           .catch((error: unknown) => (failure = error ?? new Error('the scenario failed')))
           .finally(finish);
       });

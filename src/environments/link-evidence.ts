@@ -1,8 +1,7 @@
 /** Confirms partitions and their healing from probe counts, and formats the evidence. Shared by all environments. */
-import { failure, success } from './answers.ts';
 import { pluralize } from '../core/format.ts';
 import type { NodeId } from '../core/ids.ts';
-import type { Result, Link } from './faults.ts';
+import { failure, success, type Result, type Link } from './faults.ts';
 
 export interface LinkCounts {
   /** Number of links that the fault cuts. */

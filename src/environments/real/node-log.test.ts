@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lastError } from './last-error.ts';
+import { lastError } from './node-log.ts';
 
 const incarnation = '    0.512345 n1 incarnation 1 of mystore, started at 2026-12-22T02:00:00.000Z';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
-import { InputWaiter } from './moments.ts';
+import { InputWaiter } from './input-waiter.ts';
 import { makeStep } from './testing/steps.ts';
 
 test('waits for rare and common inputs equally often, and notifies only the latest caller', () => {

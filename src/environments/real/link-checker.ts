@@ -6,9 +6,9 @@
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Result, Link } from '../faults.ts';
-import { confirmHealed, confirmCut } from '../link-proof.ts';
+import { confirmHealed, confirmCut } from '../link-evidence.ts';
 import type { Control } from './control.ts';
-import { poll } from './waiting.ts';
+import { poll } from './timeouts.ts';
 
 /** `cut` means that the fault dropped the probe, and `lost` that the receiver did not accept it. */
 export type ProbeFate = 'cut' | 'lost' | 'forwarded';

@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Link } from '../faults.ts';
-import { linkName } from '../link-proof.ts';
-import type { ProbeFate, ProbedLinks } from './link-prover.ts';
-import { LinkChecker } from './link-prover.ts';
+import { linkName } from '../link-evidence.ts';
+import type { ProbeFate, ProbedLinks } from './link-checker.ts';
+import { LinkChecker } from './link-checker.ts';
 
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 const there: Link = [n1, n2];
