@@ -1,5 +1,5 @@
-# Completes the command line of harness in bash and zsh. `harness completion` prints this file.
-# The program that is being typed is asked, so that ./bin/harness and an installed harness complete what they know.
+# Completion for harness in bash and zsh. `harness completion` prints this file.
+# It calls the program named on the command line, so a checkout and an installed copy each offer their own names.
 if [ -n "${ZSH_VERSION-}" ]; then
   _harness() {
     local IFS=$'\n'

@@ -1,6 +1,6 @@
-/** The public face of the package: what configuration files, and parts that are written in other repositories, import. */
+/** The public API, for configuration files and for systems, workloads, nemeses and reports in other repositories. */
 
-// A store of your own.
+// Testing your own store.
 export { defineConfig, type Configuration } from './stores/define-config.ts';
 export { defineStore } from './stores/define-store.ts';
 export type {
@@ -16,17 +16,17 @@ export { program } from './stores/program.ts';
 export { Refused } from './stores/refused.ts';
 export { translateAddress } from './protocol/service.ts';
 
-// A history that existing tests record.
+// Recording a history from existing tests.
 export { type Recorder, recorder } from './stores/recorder.ts';
 
-// Values that all parts use.
+// Shared types and values.
 export { type NodeId, type ProcessId, nodeId, nodeNames, processId } from './core/ids.ts';
 export type { Inspection } from './core/inspection.ts';
 export type { Json } from './core/json.ts';
 export { type Random, seeded } from './core/random.ts';
 export { type Duration, type Instant, type Now, instant, milliseconds, seconds } from './core/time.ts';
 
-// A system as a protocol, which also runs in the simulation.
+// Writing a system as a protocol, which can also be simulated.
 export { Attempts } from './protocol/attempts.ts';
 export type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './protocol/client.ts';
 export { answerOf, requestOf } from './protocol/key-value.ts';
@@ -36,18 +36,18 @@ export type { Dialect, Effects, Input, Machine, Protocol } from './protocol/prot
 export type { Claim, ProtocolSystem, System } from './protocol/system.ts';
 export { errorBody } from './protocol/wire.ts';
 
-// A workload.
+// Writing a workload.
 export { calls } from './generators/calls.ts';
 export { finalReads } from './generators/final-reads.ts';
 export type { Generator, GeneratorContext, GeneratorStep } from './generators/generator.ts';
 export { KeyRotation, keyName } from './generators/key-rotation.ts';
 export type { Workload } from './generators/workload.ts';
 
-// A nemesis.
+// Writing a nemesis.
 export { noLimits } from './nemesis/bounds.ts';
 export type { Nemesis } from './nemesis/nemesis.ts';
 export { describeNodes, primary, untouchedBy } from './nemesis/targets.ts';
 
-// A report.
+// Writing a report.
 export type { Reporter } from './report/reporter.ts';
 export type { RunReport } from './report/run-report.ts';

@@ -1,2 +1,2 @@
-/** The checkers, for those who installed harness and not the library by itself. */
+/** Re-exports the checkers, so that users of the harness need not install knossos-ts separately. */
 export * from 'knossos-ts';

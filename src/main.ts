@@ -1,2 +1,2 @@
-/** The entry of the command line; bin/harness calls it. */
+/** The entry point of the command line, called by bin/harness. */
 export { guardProcess, main } from './cli/main.ts';

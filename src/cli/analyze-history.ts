@@ -1,11 +1,11 @@
 /** Checks a history file that does not belong to a run, with the same code as `knossos-ts check`. */
 import { type CheckFlags, TemporaryFileError, UsageError as CheckUsageError, checkCommand } from 'knossos-ts';
 import { UsageError } from '../core/errors.ts';
-import { type Texts, secondsOf, textOf } from './flags.ts';
+import { type FlagValues, readSeconds, readString } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Prints the result and returns the exit code. A `path` of `-` means standard input. */
-export async function analyzeHistory(path: string, flags: Texts, terminal: Terminal): Promise<number> {
+export async function analyzeHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
   const context = {
     // Accessing process.stdin opens it, so do that only if it is read.
     input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
@@ -23,15 +23,15 @@ export async function analyzeHistory(path: string, flags: Texts, terminal: Termi
   }
 }
 
-function toCheckFlags(flags: Texts): CheckFlags {
+function toCheckFlags(flags: FlagValues): CheckFlags {
   const boolean = (flag: string): boolean | undefined => (typeof flags[flag] === 'boolean' ? flags[flag] : undefined);
   return {
-    model: textOf(flags, 'model'),
-    models: textOf(flags, 'models'),
-    format: textOf(flags, 'format'),
-    init: textOf(flags, 'init'),
-    ties: textOf(flags, 'ties'),
-    'time-limit': secondsOf(flags, 'time-limit')?.toString(),
+    model: readString(flags, 'model'),
+    models: readString(flags, 'models'),
+    format: readString(flags, 'format'),
+    init: readString(flags, 'init'),
+    ties: readString(flags, 'ties'),
+    'time-limit': readSeconds(flags, 'time-limit')?.toString(),
     output: flags['json'] === true ? 'json' : 'text',
     witness: boolean('witness'),
     independent: boolean('independent'),

@@ -11,7 +11,7 @@ import { formatBatch } from './campaign-text.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
 import { type RemainingSeeds, savedRunRow, campaignRow } from './campaign-row.ts';
-import { type RunCommand, type TestCommand, namedStoreOf, testOf } from './test-command.ts';
+import { type RunCommand, type TestCommand, customResultsFolder, planTest } from './test-command.ts';
 import { requireFolder } from './writable.ts';
 
 export interface BatchOptions extends Pick<Campaign<BatchReport>, 'onResult' | 'printSummary'> {
@@ -38,7 +38,7 @@ export async function runBatch(
   const campaign: Campaign<BatchReport> = {
     seeds: { first: request.seed, count },
     requestFor: (seed) => ({ ...request, seed }),
-    judge: (totals) => batchReport(totals, count, faultNemesisNames(testOf(command, request.seed))),
+    judge: (totals) => batchReport(totals, count, faultNemesisNames(planTest(command, request.seed))),
     selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first],
     ...callbacks,
   };
@@ -63,7 +63,11 @@ export async function runBatch(
 function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total: number): RemainingSeeds | null {
   const count = total - done;
   if (count === 0) return null;
-  const next = repeatCommand(testOf(command, command.request.seed + done), programName(), namedStoreOf(command));
+  const next = repeatCommand(
+    planTest(command, command.request.seed + done),
+    programName(),
+    customResultsFolder(command),
+  );
   return { count, why: '', repeat: count === 1 ? next : `${next} --seeds ${count}` };
 }
 
@@ -78,8 +82,8 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const { report, totals, run, saveError } = batch;
   if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
   else print(formatBatch(report, seconds, request.nemesis ?? 'none', run));
-  const test = testOf(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
-  const repeat = repeatCommand(test, programName(), namedStoreOf(command));
+  const test = planTest(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
+  const repeat = repeatCommand(test, programName(), customResultsFolder(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
   const identity = identityOf({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
   rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));

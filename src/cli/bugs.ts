@@ -37,10 +37,10 @@ import {
   scoreTable,
 } from '../explore/track-record.ts';
 import { writeAtomically } from '../harness/results/whole-file.ts';
-import { builtCode } from './code-hash.ts';
+import { hashBuiltCode } from './code-hash.ts';
 import { simulated } from './environments.ts';
-import { type Texts, countOf, defaultStore, numberOf, secondsOf, textOf } from './flags.ts';
-import { refuseOwnStore } from './own-store.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readNumber, readSeconds, readString } from './flags.ts';
+import { requireSimulatable } from './own-store.ts';
 import { type Planted, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from './program.ts';
 import { SeedPool, SeedWorker } from './seed-pool.ts';
@@ -53,24 +53,24 @@ import { requireFile, requireFolder } from './writable.ts';
  */
 const trackRecordPath = join('docs', 'generated', 'track-record.md');
 
-export async function bugsCommand(flags: Texts, terminal: Terminal): Promise<number> {
-  await refuseOwnStore(flags);
+export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  await requireSimulatable(flags);
   const wanted: BugFilter = {
-    system: textOf(flags, 'system'),
-    bug: textOf(flags, 'bug'),
-    nemesis: textOf(flags, 'nemesis'),
+    system: readString(flags, 'system'),
+    bug: readString(flags, 'bug'),
+    nemesis: readString(flags, 'nemesis'),
   };
   const planted = plantedBugs(wanted);
-  const campaigns = countOf(flags, 'campaigns', defaultEffort.campaigns);
+  const campaigns = readCount(flags, 'campaigns', defaultEffort.campaigns);
   const effort = {
-    campaignSeconds: countOf(flags, 'campaign-seconds', defaultEffort.campaignSeconds, secondsOf),
-    twinRuns: countOf(flags, 'control-runs', defaultEffort.twinRuns),
+    campaignSeconds: readCount(flags, 'campaign-seconds', defaultEffort.campaignSeconds, readSeconds),
+    twinRuns: readCount(flags, 'control-runs', defaultEffort.twinRuns),
   };
-  const [store, output] = [textOf(flags, 'store') ?? defaultStore, textOf(flags, 'output')];
+  const [store, output] = [readString(flags, 'store') ?? defaultResultsFolder, readString(flags, 'output')];
   requireFolder(store, '--store');
   if (output !== undefined) requireFile(output, '--output');
   const path = join(store, 'bugs', 'scoreboard.json');
-  const code = builtCode();
+  const code = hashBuiltCode();
   const fresh = flags['fresh'] === true;
   const { settings, entries, note } = resume(loadScoreboard(path, code, fresh), {
     code,
@@ -136,11 +136,11 @@ function loadScoreboard(path: string, code: string, fresh: boolean): FoundScoreb
 }
 
 /** Reads `--seed`. Throws a UsageError unless the seeds of all campaigns are safe integers. */
-function parseSeed(flags: Texts, campaigns: number): number | undefined {
-  const seed = numberOf(flags, 'seed');
+function parseSeed(flags: FlagValues, campaigns: number): number | undefined {
+  const seed = readNumber(flags, 'seed');
   const max = Number.MAX_SAFE_INTEGER - campaigns * seedsPerCampaign;
   if (seed === undefined || (Number.isInteger(seed) && seed >= 0 && seed <= max)) return seed;
-  throw new UsageError(`--seed must be a whole number from 0 to ${max}; got ${textOf(flags, 'seed')}.`);
+  throw new UsageError(`--seed must be a whole number from 0 to ${max}; got ${readString(flags, 'seed')}.`);
 }
 
 interface Publication {

@@ -14,7 +14,7 @@ import { type SeedResult, isFailing, seedResult } from '../harness/seed-result.t
 import type { SeedTotals } from '../harness/seed-totals.ts';
 import { reporters, reportersOfBatches } from './reporters.ts';
 import type { SeedPool } from './seed-pool.ts';
-import { type RunCommand, runTest, showRun, testOf } from './test-command.ts';
+import { type RunCommand, runTest, showRun, planTest } from './test-command.ts';
 
 export interface Campaign<Report extends BatchReport> {
   readonly seeds: Seeds;
@@ -135,7 +135,7 @@ async function rerun(
   const { terminal, json } = command;
   const run = await runTest(
     command,
-    testOf({ ...command, request: requestFor(seed) }, seed),
+    planTest({ ...command, request: requestFor(seed) }, seed),
     new AbortController().signal,
   );
   if (isFirstFailure && printSummary !== null) {
@@ -162,7 +162,7 @@ async function runOnRealNodes(
   let firstError: string | null = null;
   const stop = new AbortController();
   const runSeed = async (seed: number): Promise<SeedResult> => {
-    const test = testOf({ ...command, request: requestFor(seed) }, seed);
+    const test = planTest({ ...command, request: requestFor(seed) }, seed);
     const run = await runTest(command, test, signal).catch((error: unknown) => {
       // The earlier seeds still count if, for example, the disk fills up overnight.
       if (selected !== null && (error instanceof UsageError || error instanceof MachineError)) {

@@ -1,6 +1,6 @@
 /**
- * The registries of systems, workloads and nemeses, for the harness, `list` and `--help`. Existing stores are apart, because
- * they are separate programs, which cannot be simulated.
+ * The built-in systems, workloads and nemeses. The existing stores are not included, because they are separate programs
+ * that cannot be simulated.
  */
 import { nemeses } from '../../nemeses/index.ts';
 import { systems } from '../../systems/index.ts';
@@ -14,7 +14,10 @@ type Unknown<Name extends string> = string extends Name
   ? never
   : Exclude<Name, NemesisName | `${NemesisName}:${string}`>;
 
-/** The compiler checks that planted bugs name nemeses that exist. Systems whose bugs are a plain `Bug[]` are not checked. */
+/**
+ * Makes the compiler verify that planted bugs name existing nemeses. Systems whose bugs are a plain `Bug[]` are not
+ * checked.
+ */
 type Checked<S extends Pick<System, 'bugs'>> = [Unknown<NamedBy<S>>] extends [never]
   ? S
   : `There is no nemesis ${Unknown<NamedBy<S>>}`;

@@ -13,33 +13,33 @@ beforeEach(() => {
   return () => rmSync(store, { recursive: true, force: true });
 });
 
-const run = async (...words: readonly string[]): Promise<readonly [code: number, said: string]> => {
-  const said: string[] = [];
-  const say = (text: string): void => void said.push(text.replaceAll(store, 'STORE'));
-  return [await main([...words], { print: say, note: say, colour: false }), said.join('\n')];
+const run = async (...words: readonly string[]): Promise<readonly [code: number, output: string]> => {
+  const lines: string[] = [];
+  const collect = (text: string): void => void lines.push(text.replaceAll(store, 'STORE'));
+  return [await main([...words], { print: collect, note: collect, colour: false }), lines.join('\n')];
 };
 
 const daysAgo = (days: number): Date => new Date(Date.now() - days * 86_400_000);
-const keep = (days: number): string =>
+const createRun = (days: number): string =>
   createRunFolder(store, 'a', daysAgo(days), JSON.stringify({ schema: 1, plan: { system: 'raft' } })).name;
 
 describe('harness clean --runs', () => {
-  test('deletes old runs but not the newest, and says how much space came free', async () => {
-    const [first, second, third] = [keep(20), keep(16), keep(15)];
+  test('deletes old runs except the newest, and reports the space freed', async () => {
+    const [first, second, third] = [createRun(20), createRun(16), createRun(15)];
     const given = ['clean', '--runs', '--older-than', '14d', '--store', store];
     expect(await run(...given, '--dry-run')).toEqual([
       0,
-      `Would delete STORE/${first}\nWould delete STORE/${second}\n2 runs: 74 bytes would come free.`,
+      `Would delete STORE/${first}\nWould delete STORE/${second}\n2 runs: 74 bytes would be freed.`,
     ]);
     expect(await run(...given)).toEqual([
       0,
-      `Deleted STORE/${first}\nDeleted STORE/${second}\n2 runs: 74 bytes came free.`,
+      `Deleted STORE/${first}\nDeleted STORE/${second}\n2 runs: 74 bytes freed.`,
     ]);
     expect([first, second, third].map((name) => existsSync(join(store, name)))).toEqual([false, false, true]);
     expect(await run(...given)).toMatchInlineSnapshot(`
       [
         0,
-        "No run to delete.",
+        "No runs to delete.",
       ]
     `);
     expect(await run(...given, '--include-newest', '--json')).toEqual([
@@ -52,19 +52,19 @@ describe('harness clean --runs', () => {
     ]);
   });
 
-  test('leaves the report that the list shows for a plan, though a newer run of the same row is there', async () => {
-    const [shown, passed, last] = [keep(20), keep(16), keep(15)];
+  test('keeps the run that the index links to, even if its row has a newer run', async () => {
+    const [shown, passed, last] = [createRun(20), createRun(16), createRun(15)];
     writeRecord(store, recordOf(1, [{ exitCode: 1, folder: shown, others: [passed, last] }]));
     expect(await run('clean', '--runs', '--older-than', '14d', '--store', store)).toEqual([
       0,
-      `Deleted STORE/${passed}\n1 run: 37 bytes came free.`,
+      `Deleted STORE/${passed}\n1 run: 37 bytes freed.`,
     ]);
   });
 
   test.each([
-    ['Say which runs are old: harness clean --runs --older-than 14d.', ['--runs']],
+    ['--runs needs --older-than, as in harness clean --runs --older-than 14d.', ['--runs']],
     ['--older-than needs a unit, for example 14d or 12h; got "14".', ['--runs', '--older-than', '14']],
-    ['--older-than works only with --runs. Add --runs, or leave --older-than out.', ['--older-than', '14d']],
+    ['--older-than needs --runs. Add --runs, or remove --older-than.', ['--older-than', '14d']],
     [
       '--runs and --images cannot be used together. Run harness clean once for each.',
       ['--runs', '--images', '--older-than', '14d'],
@@ -83,7 +83,7 @@ describe('harness runs', () => {
     sentence: 'Process 1 read 2.',
   } as const;
 
-  test('lists the newest results first, with what changed', async () => {
+  test('lists the newest results first, with changes from earlier runs', async () => {
     const folder = 'craq-register-kill/20270102T020000.000Z';
     mkdirSync(join(store, folder), { recursive: true });
     writeFileSync(join(store, folder, 'index.html'), '');
@@ -102,7 +102,7 @@ describe('harness runs', () => {
       '    Process 1 read 2.',
       `    report: STORE/${folder}/index.html`,
       '',
-      '1 older result: show more with --limit.',
+      '1 older result not shown. Raise --limit to see more.',
     ]);
     const shown = async (...flags: readonly string[]): Promise<readonly string[]> => {
       const rows = JSON.parse((await run('runs', '--store', store, '--json', ...flags))[1]) as {
@@ -116,7 +116,7 @@ describe('harness runs', () => {
     expect(await shown('--system', 'craq', '--limit', '1')).toEqual(['03 craq']);
   });
 
-  test('says what is wrong with the arguments', async () => {
+  test('explains bad arguments', async () => {
     expect(await run('runs', '--store', store)).toMatchInlineSnapshot(`
       [
         254,

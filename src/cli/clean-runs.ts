@@ -1,4 +1,4 @@
-/** `harness clean --runs`: deletes old runs of a store. */
+/** `harness clean --runs`: deletes old runs from the results folder. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildListing } from '../../reports/site/listing.ts';
@@ -6,79 +6,85 @@ import { latestPerPlan } from '../../reports/site/status.ts';
 import { pluralize } from '../core/format.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { findOldRuns, removeRun, runSize } from '../harness/results/old-runs.ts';
-import { type Texts, defaultStore, secondsOf, textOf } from './flags.ts';
-import { knownRecords } from './known-records.ts';
-import { runningTests } from './running-tests.ts';
-import { writeStorePage } from './store-page.ts';
+import { type FlagValues, defaultResultsFolder, readSeconds, readString } from './flags.ts';
+import { loadRecords } from './known-records.ts';
+import { listRunningTests } from './running-tests.ts';
+import { writeIndexPage } from './store-page.ts';
 import type { Terminal } from './terminal.ts';
 import { requireFolder } from './writable.ts';
 
-const needsRuns = ['older-than', 'include-newest', 'dry-run', 'store'];
+const flagsNeedingRuns = ['older-than', 'include-newest', 'dry-run', 'store'];
 
-/** @throws UsageError for flags that would change nothing, or delete what nobody meant. */
-export function checkCleanFlags(flags: Texts): void {
-  const unused = needsRuns.find((flag) => flags[flag] !== undefined);
+/** @throws UsageError if a flag would have no effect, or if `--runs` is combined with `--images`. */
+export function checkCleanFlags(flags: FlagValues): void {
+  const unused = flagsNeedingRuns.find((flag) => flags[flag] !== undefined);
   if (flags['runs'] !== true && unused !== undefined)
-    throw new UsageError(`--${unused} works only with --runs. Add --runs, or leave --${unused} out.`);
+    throw new UsageError(`--${unused} needs --runs. Add --runs, or remove --${unused}.`);
   if (flags['runs'] === true && flags['images'] !== undefined)
     throw new UsageError('--runs and --images cannot be used together. Run harness clean once for each.');
 }
 
 /** Resolves to exit code 255 if a run could not be deleted. */
-export async function cleanRuns(flags: Texts, { print, note }: Terminal): Promise<number> {
-  const store = textOf(flags, 'store') ?? defaultStore;
-  const isDry = flags['dry-run'] === true;
-  const running = Math.min(...runningTests(store).map(({ startedAt }) => Date.parse(startedAt)));
+export async function cleanRuns(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const isDryRun = flags['dry-run'] === true;
+  const oldestRunningStart = Math.min(...listRunningTests(store).map(({ startedAt }) => Date.parse(startedAt)));
   const found = findOldRuns({
     resultsFolder: store,
-    before: Date.now() - ageIn(flags) * 1000,
+    before: Date.now() - readAge(flags) * 1000,
     includeNewest: flags['include-newest'] === true,
-    shown: shownRuns(store),
-    // Also a run whose test does not say which folder it has.
-    isRunning: (run) => run.startedAt >= running,
+    shown: findLinkedRuns(store),
+    // Compares start times, because a running test does not record its folder.
+    isRunning: (run) => run.startedAt >= oldestRunningStart,
   });
-  if (!isDry && found.length > 0) requireFolder(store, '--store');
+  if (!isDryRun && found.length > 0) requireFolder(store, '--store');
   const deleted: { readonly run: string; readonly bytes: number }[] = [];
   const failures: string[] = [];
   for (const run of found) {
     try {
       const bytes = runSize(store, run);
-      if (!isDry) removeRun(store, run);
+      if (!isDryRun) removeRun(store, run);
       deleted.push({ run: run.name, bytes });
     } catch (error) {
       failures.push(`${run.name}: ${messageOf(error)}`);
     }
   }
   const bytes = deleted.reduce((sum, one) => sum + one.bytes, 0);
-  if (flags['json'] === true) print(JSON.stringify({ store, dryRun: isDry, deleted, bytes, failures }, null, 2));
+  if (flags['json'] === true) print(JSON.stringify({ store, dryRun: isDryRun, deleted, bytes, failures }, null, 2));
   else {
-    for (const { run } of deleted) print(`${isDry ? 'Would delete' : 'Deleted'} ${store}/${run}`);
-    const freed = isDry ? 'would come free' : 'came free';
+    for (const { run } of deleted) print(`${isDryRun ? 'Would delete' : 'Deleted'} ${store}/${run}`);
+    const freed = isDryRun ? 'would be freed' : 'freed';
     print(
-      found.length === 0 ? 'No run to delete.' : `${pluralize(deleted.length, 'run')}: ${sizeText(bytes)} ${freed}.`,
+      found.length === 0 ? 'No runs to delete.' : `${pluralize(deleted.length, 'run')}: ${formatSize(bytes)} ${freed}.`,
     );
   }
   for (const failure of failures) note(`Could not delete ${failure}`);
-  // Its links would lead to runs that are gone.
-  if (!isDry && deleted.length > 0 && existsSync(join(store, 'index.html'))) writeStorePage({ store });
+  // Rewrites the index, which would otherwise link to deleted runs.
+  if (!isDryRun && deleted.length > 0 && existsSync(join(store, 'index.html'))) writeIndexPage({ store });
   return failures.length === 0 ? 0 : 255;
 }
 
-/** The runs that say how each plan stands. The first of several failures is shown, and not the newest. */
-const shownRuns = (store: string): ReadonlySet<string | null> =>
-  new Set(latestPerPlan(buildListing(knownRecords({ store }), () => true)).map(({ row }) => row.folder));
+/**
+ * Returns the run that the index links to for each plan. If several seeds failed, that is the first failure, not the
+ * newest run.
+ */
+const findLinkedRuns = (store: string): ReadonlySet<string | null> =>
+  new Set(latestPerPlan(buildListing(loadRecords({ store }), () => true)).map(({ row }) => row.folder));
 
-/** In seconds. A plain number could mean days to one user and seconds to the next. */
-function ageIn(flags: Texts): number {
-  const given = textOf(flags, 'older-than');
-  if (given === undefined) throw new UsageError('Say which runs are old: harness clean --runs --older-than 14d.');
-  const seconds = Number.isFinite(Number(given)) ? undefined : secondsOf(flags, 'older-than');
+/**
+ * Reads `--older-than` in seconds. Requires a unit, because users might mean either days or seconds by a plain number.
+ */
+function readAge(flags: FlagValues): number {
+  const given = readString(flags, 'older-than');
+  if (given === undefined)
+    throw new UsageError('--runs needs --older-than, as in harness clean --runs --older-than 14d.');
+  const seconds = Number.isFinite(Number(given)) ? undefined : readSeconds(flags, 'older-than');
   if (seconds === undefined || seconds < 0)
     throw new UsageError(`--older-than needs a unit, for example 14d or 12h; got "${given}".`);
   return seconds;
 }
 
-function sizeText(bytes: number): string {
+function formatSize(bytes: number): string {
   const units = ['bytes', 'kB', 'MB', 'GB', 'TB'];
   const unit = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
   const size = bytes / 1000 ** unit;

@@ -1,16 +1,16 @@
 /**
- * `harness clean`: removes what crashed runs left on the Docker engine, and with `--images` the images. With `--runs`, it
- * deletes old runs of a store instead, and needs no engine.
+ * `harness clean`: removes the Docker resources that crashed runs left behind and, with `--images`, the images. With
+ * `--runs`, it deletes old runs from the results folder instead, and does not need Docker.
  */
 import { requireEngine } from '../environments/docker/engine.ts';
 import { removeImages } from '../environments/docker/images/images.ts';
 import { type RunRemains, reapDeadRuns } from '../environments/docker/leftovers.ts';
 import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
-import type { Texts } from './flags.ts';
+import type { FlagValues } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Resolves to exit code 255 if something could not be removed. */
-export async function cleanCommand(flags: Texts, terminal: Terminal): Promise<number> {
+export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   checkCleanFlags(flags);
   if (flags['runs'] === true) return cleanRuns(flags, terminal);
   const { print, note } = terminal;
@@ -21,25 +21,27 @@ export async function cleanCommand(flags: Texts, terminal: Terminal): Promise<nu
   else {
     if (removed.length + images.length + folders.length === 0) print('Nothing to remove.');
     for (const image of images) print(`Removed the image ${image}.`);
-    for (const remains of removed) print(`Removed ${amounts(remains)} of run ${remains.run}, whose harness has died.`);
-    for (const folder of folders) print(`Removed the folder ${folder}, whose harness has died.`);
-    for (const remains of left) print(`Kept ${amounts(remains)} of run ${remains.run}: ${why(remains)}.`);
+    for (const remains of removed)
+      print(`Removed ${formatResources(remains)} of run ${remains.run}, left by a harness process that has exited.`);
+    for (const folder of folders) print(`Removed the folder ${folder}, left by a harness process that has exited.`);
+    for (const remains of left)
+      print(`Kept ${formatResources(remains)} of run ${remains.run}: ${explainKept(remains)}.`);
   }
-  for (const failure of failures) note(`Could not remove: ${failure}`);
+  for (const failure of failures) note(`Removal failed: ${failure}`);
   return failures.length === 0 ? 0 : 255;
 }
 
-function why({ fate, owner, run }: RunRemains): string {
-  if (owner === null) return 'its labels do not name its harness';
-  const whose = `its harness, process ${owner.process.pid} on ${owner.host}`;
-  if (fate === 'alive') return `${whose}, is still running`;
+function explainKept({ fate, owner, run }: RunRemains): string {
+  if (owner === null) return 'its labels do not identify the harness process that created it';
+  const ownerProcess = `its harness process (PID ${owner.process.pid} on ${owner.host})`;
+  if (fate === 'alive') return `${ownerProcess} is still running`;
   return (
-    `${whose}, cannot be checked from here. Run harness clean there. If it has died, use docker to remove everything ` +
+    `${ownerProcess} cannot be checked from here. Run harness clean on that host. If the process has exited, use docker to remove everything ` +
     `with the label harness.run=${run}`
   );
 }
 
-const amounts = ({ containers, networks, volumes }: RunRemains): string =>
+const formatResources = ({ containers, networks, volumes }: RunRemains): string =>
   [
     [containers.length, 'container'],
     [networks.length, 'network'],

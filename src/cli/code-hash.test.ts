@@ -2,38 +2,38 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { codeHash } from './code-hash.ts';
+import { hashCode } from './code-hash.ts';
 
-let place = '';
-const write = (name: string, content: string): void => writeFileSync(join(place, name), content);
+let root = '';
+const write = (name: string, content: string): void => writeFileSync(join(root, name), content);
 beforeEach(() => {
-  place = mkdtempSync(join(tmpdir(), 'code-'));
-  for (const folder of ['one/inner', 'two']) mkdirSync(join(place, folder), { recursive: true });
+  root = mkdtempSync(join(tmpdir(), 'code-'));
+  for (const folder of ['one/inner', 'two']) mkdirSync(join(root, folder), { recursive: true });
   write('one/inner/a.js', 'a();');
   write('two/b.js', 'b();');
 });
-afterEach(() => rmSync(place, { recursive: true }));
+afterEach(() => rmSync(root, { recursive: true }));
 
-const hash = (): string => codeHash([join(place, 'one'), join(place, 'two')]);
+const hash = (): string => hashCode([join(root, 'one'), join(root, 'two')]);
 
-it('is the same for the same code, whatever lies beside it', () => {
+it('ignores files other than compiled modules', () => {
   const before = hash();
   write('one/inner/a.js.map', '{}');
   write('two/b.d.ts', 'export {};');
   expect(hash()).toBe(before);
 });
 
-it('is another when a module changes, moves, comes or goes', () => {
+it('changes when a module is edited, moved, added or removed', () => {
   const seen = [hash()];
   write('one/inner/a.js', 'a(1);');
   seen.push(hash());
-  renameSync(join(place, 'one/inner/a.js'), join(place, 'one/a.js'));
+  renameSync(join(root, 'one/inner/a.js'), join(root, 'one/a.js'));
   seen.push(hash());
   write('two/c.js', '');
   seen.push(hash());
-  rmSync(join(place, 'two/b.js'));
+  rmSync(join(root, 'two/b.js'));
   seen.push(hash());
-  renameSync(join(place, 'one/a.js'), join(place, 'two/a.js'));
+  renameSync(join(root, 'one/a.js'), join(root, 'two/a.js'));
   seen.push(hash());
   expect(new Set(seen).size).toBe(seen.length);
 });

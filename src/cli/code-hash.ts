@@ -1,11 +1,11 @@
-/** Identifies the code that runs, because measurements of one build say nothing about another. */
+/** Computes a hash of the running code, because measurements of one build do not apply to another. */
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Hashes the names and contents of all compiled modules below these folders. */
-export function codeHash(folders: readonly string[]): string {
+export function hashCode(folders: readonly string[]): string {
   const hash = createHash('sha256');
   for (const [index, folder] of folders.entries()) {
     const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js'));
@@ -17,9 +17,9 @@ export function codeHash(folders: readonly string[]): string {
   return hash.digest('hex');
 }
 
-/** The hash of all code that decides what a simulated run does and how it is judged. Reports are left out. */
-export function builtCode(): string {
+/** Hashes all code that determines how a simulated run behaves and how it is checked. The reports are not included. */
+export function hashBuiltCode(): string {
   const root = join(dirname(fileURLToPath(new URL('./node.js', import.meta.url))), '..', '..');
-  const rooms = ['src', 'systems', 'workloads', 'nemeses'].map((room) => join(root, room));
-  return codeHash([...rooms, join(root, '..', 'knossos-ts', 'dist')]);
+  const folders = ['src', 'systems', 'workloads', 'nemeses'].map((name) => join(root, name));
+  return hashCode([...folders, join(root, '..', 'knossos-ts', 'dist')]);
 }

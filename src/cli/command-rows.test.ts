@@ -6,7 +6,7 @@ import { readRecords } from '../harness/results/records.ts';
 import { rowOf } from '../report/testing/rows.ts';
 import { CommandRows } from './command-rows.ts';
 
-test('the list of the store has the rows so far, in case that the command is killed', async () => {
+test('saving writes the rows so far to the index, in case the command is killed', async () => {
   const store = mkdtempSync(join(tmpdir(), 'harness-rows-'));
   const notes: string[] = [];
   const note = (text: string): void => void notes.push(text);

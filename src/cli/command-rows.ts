@@ -1,4 +1,6 @@
-/** The rows of a command: shows each when it is there, and keeps all of them in the store. */
+/**
+ * Collects the result rows of a command. Passes each row to the reporters, and saves all of them in the results folder.
+ */
 import { messageOf } from '../core/errors.ts';
 import { inResultsFolder, machineError } from '../core/machine-error.ts';
 import { addPastResult } from '../harness/results/history.ts';
@@ -6,37 +8,37 @@ import { newRecordId, writeRecord } from '../harness/results/records.ts';
 import { changesOf } from '../report/changes.ts';
 import type { RowReporter } from '../report/row-reporter.ts';
 import type { CommandRecord, Gap, RunSummary } from '../report/run-summary.ts';
-import { knownRecords, newestRecords } from './known-records.ts';
+import { loadRecords, maxRecentRecords } from './known-records.ts';
 
 export interface CommandRowsSettings {
   readonly command: CommandRecord['command'];
   readonly store: string;
-  /** The folder of `--past-results`. */
+  /** The folder given with `--past-results`. */
   readonly history: string | undefined;
   readonly reporters: readonly RowReporter[];
-  /** Those that `--reporter` names. */
+  /** The files requested with `--reporter`. */
   readonly files: readonly ResultFile[];
-  /** Whether the log shows rows instead of long texts. */
+  /** Whether the log shows only one line per row, without the detailed output. */
   readonly isQuiet: boolean;
   readonly note: (text: string) => void;
 }
 
-/** What a command leaves behind at its end. */
+/** A file that is written when the command ends. */
 export interface ResultFile {
-  /** `junit file` */
+  /** The name used in error messages, such as `junit file`. */
   readonly name: string;
   readonly write: (record: CommandRecord) => void | Promise<void>;
 }
 
-/** Adds to a record what only one command knows. */
+/** Adds the command-specific fields to a record. */
 export type CompleteRecord = (record: CommandRecord) => CommandRecord;
 
 export class CommandRows {
   readonly #settings: CommandRowsSettings;
   readonly #startedAt = new Date();
-  /** Of the record. */
+  /** The ID of the command's record. */
   readonly id: string = newRecordId(this.#startedAt);
-  readonly #begun = performance.now();
+  readonly #start = performance.now();
   readonly #rows: RunSummary[] = [];
   readonly #lost: Gap[] = [];
   #text: string[] = [];
@@ -50,45 +52,47 @@ export class CommandRows {
     return this.#settings.isQuiet;
   }
 
-  /** Milliseconds between two lines about the progress of a run, where the log is no terminal. */
+  /** The interval between progress lines in milliseconds, if the output is not a terminal. */
   get progressEvery(): number {
     return this.#settings.isQuiet ? 60_000 : 5_000;
   }
 
-  /** A part of the long text of the next row. */
+  /** Prints part of the detailed output that belongs to the next row. */
   print(text: string): void {
     this.#text.push(text);
     for (const reporter of this.#settings.reporters) reporter.text?.(text);
   }
 
-  /** `details`: the long text of a run among several at once, none of which can be printed part by part. */
+  /**
+   * Adds a row. Runs that execute concurrently cannot print as they go, so they pass their whole output as `details`.
+   */
   add(row: RunSummary, details: string = this.#text.join('\n')): void {
     this.#text = [];
     this.#rows.push(row);
     for (const reporter of this.#settings.reporters) reporter.row(row, details);
   }
 
-  /** Keeps what there is so far, because the command may be killed. */
+  /** Saves the rows so far, in case the command is killed. */
   save(exitCode: number, complete: CompleteRecord): void {
     const { store, note } = this.#settings;
     try {
       writeRecord(store, complete({ ...this.#record(exitCode), isOpen: true }));
     } catch (error) {
-      note(`The record of this command could not be kept: ${messageOf(error)}`);
+      note(`The record of this command could not be saved: ${messageOf(error)}`);
     }
-    // If the list cannot be written at the end either, the user is told then.
-    this.#list().catch(() => undefined);
+    // If the index still cannot be written when the command ends, `end` reports the error.
+    this.#writeIndex().catch(() => undefined);
   }
 
-  /** Names something that was asked for and could not be kept. `why`: in whole sentences. */
-  lose(title: string, why: string): void {
-    this.#settings.note(`The ${title} could not be kept: ${why}`);
-    this.#lost.push({ title, brief: 'not kept', sentence: why, repeat: null });
+  /** Reports that a requested output could not be saved. `reason` consists of full sentences. */
+  lose(title: string, reason: string): void {
+    this.#settings.note(`The ${title} could not be saved: ${reason}`);
+    this.#lost.push({ title, brief: 'not kept', sentence: reason, repeat: null });
   }
 
   /**
-   * Writes and shows the results. What cannot be written does not cost the verdict of a run that failed, but a command that
-   * lost something has not passed: its record says so, with the exit code.
+   * Writes and reports the results. If an output cannot be saved, the record lists it as a gap and exit code 0 becomes
+   * 2. Other exit codes stay as they are.
    */
   async end(exitCode: number, complete: CompleteRecord = (record) => record): Promise<CommandRecord> {
     const { store, history, reporters, files, note } = this.#settings;
@@ -97,17 +101,17 @@ export class CommandRows {
       { name: 'record of this command', write: (record) => writeRecord(store, record) },
       ...(history === undefined
         ? []
-        : [{ name: 'history', write: (record: CommandRecord) => addPastResult(history, record) }]),
-      { name: 'list of the store', write: () => this.#list() },
+        : [{ name: 'past results', write: (record: CommandRecord) => addPastResult(history, record) }]),
+      { name: 'results index', write: () => this.#writeIndex() },
       ...files,
     ];
     const failed = new Set<ResultFile>();
     let record = whole;
     let lost = -1;
-    // Once more after a loss, so that everything that was kept names it.
+    // After a failed write, write the other files again so that they list the gap.
     while (lost < this.#lost.length) {
       lost = this.#lost.length;
-      record = lacking(whole, this.#lost);
+      record = withGaps(whole, this.#lost);
       for (const file of wanted.filter((one) => !failed.has(one))) {
         try {
           await file.write(record);
@@ -117,7 +121,7 @@ export class CommandRows {
         }
       }
     }
-    const earlier = knownRecords({ store, history }, newestRecords).filter(({ id }) => id !== record.id);
+    const earlier = loadRecords({ store, history }, maxRecentRecords).filter(({ id }) => id !== record.id);
     const changes = changesOf([...earlier, record]);
     for (const reporter of reporters)
       await reporter
@@ -126,10 +130,10 @@ export class CommandRows {
     return record;
   }
 
-  async #list(): Promise<void> {
+  async #writeIndex(): Promise<void> {
     const { store, history } = this.#settings;
-    const { writeStorePage } = await import('./store-page.ts');
-    writeStorePage({ store, history });
+    const { writeIndexPage } = await import('./store-page.ts');
+    writeIndexPage({ store, history });
   }
 
   #record(exitCode: number): CommandRecord {
@@ -138,7 +142,7 @@ export class CommandRows {
       id: this.id,
       command: this.#settings.command,
       startedAt: this.#startedAt.toISOString(),
-      seconds: (performance.now() - this.#begun) / 1000,
+      seconds: (performance.now() - this.#start) / 1000,
       exitCode,
       rows: this.#rows,
       skipped: [],
@@ -146,7 +150,7 @@ export class CommandRows {
   }
 }
 
-const lacking = (record: CommandRecord, lost: readonly Gap[]): CommandRecord =>
+const withGaps = (record: CommandRecord, lost: readonly Gap[]): CommandRecord =>
   lost.length === 0
     ? record
     : { ...record, exitCode: record.exitCode === 0 ? 2 : record.exitCode, gaps: [...(record.gaps ?? []), ...lost] };

@@ -19,7 +19,7 @@ import {
   serveFlags,
   testFlags,
 } from './flag-definitions.ts';
-import type { Texts } from './flags.ts';
+import type { FlagValues } from './flags.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface Command {
@@ -30,7 +30,7 @@ export interface Command {
   /** Each line starts after the name of the program. */
   readonly examples: readonly (readonly [line: string, comment: string])[];
   /** Resolves to the exit code. */
-  readonly run: (flags: Texts, terminal: Terminal) => Promise<number>;
+  readonly run: (flags: FlagValues, terminal: Terminal) => Promise<number>;
 }
 
 interface Positional {

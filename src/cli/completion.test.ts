@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { catalogue } from './catalogue.ts';
-import { completionsOf } from './completion.ts';
+import { complete } from './completion.ts';
 
 const variants = (nemesis: string): readonly string[] =>
   catalogue.nemeses[nemesis]?.variants.map(({ name }) => `${nemesis}:${name}`) ?? [];
@@ -45,11 +45,11 @@ const cases: readonly (readonly [line: string, offers: readonly string[]])[] = [
   ['harness check s', []],
 ];
 it.each(cases)('%s', async (line, offers) => {
-  expect(await completionsOf(line)).toEqual(offers);
+  expect(await complete(line)).toEqual(offers);
 });
 
 it('offers the bugs of the chosen system', async () => {
   const names = catalogue.systems['quorum']?.bugs.map(({ name }) => name);
-  expect(await completionsOf('harness explore --system quorum --bug ')).toEqual(names);
-  expect(await completionsOf('harness explore --system=quorum --bug ')).toEqual(names);
+  expect(await complete('harness explore --system quorum --bug ')).toEqual(names);
+  expect(await complete('harness explore --system=quorum --bug ')).toEqual(names);
 });

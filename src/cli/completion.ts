@@ -1,32 +1,35 @@
-/** What a shell offers while a command line is typed. The catalogue is loaded only for its names. */
+/** Shell completion. Loads the catalogue only if a name has to be completed. */
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { currentFlagName } from '../harness/plan/aliases.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices, visibleFlags } from './flag-definitions.ts';
 
-/** `line`: the command line up to the cursor. Returns what can replace its last word; nothing where a file belongs. */
-export async function completionsOf(line: string): Promise<readonly string[]> {
+/**
+ * Returns the completions for the last word of `line`, the command line up to the cursor. Returns none if a file name
+ * is expected.
+ */
+export async function complete(line: string): Promise<readonly string[]> {
   const words = line.trimStart().split(/\s+/).slice(1);
   const word = words.pop() ?? '';
-  return (await offers(words, word)).filter((offer) => offer.startsWith(word));
+  return (await findCandidates(words, word)).filter((offer) => offer.startsWith(word));
 }
 
-async function offers(words: readonly string[], word: string): Promise<readonly string[]> {
+async function findCandidates(words: readonly string[], word: string): Promise<readonly string[]> {
   const name = words.find((one) => one !== 'help');
   if (name === undefined) return word.startsWith('-') ? ['--help', '--version'] : [...Object.keys(commands), 'help'];
   const command = findCommand(name)?.[1];
   if (command === undefined) return [];
   const flags = await command.flags(noChoices);
-  // As in --system=raft.
+  // Matches the prefix of a word such as --system=raft.
   const assigned = /^--[^=]+=/.exec(word)?.[0] ?? '';
   const previous = assigned === '' ? (words.at(-1) ?? '') : assigned.slice(0, -1);
   const flag = previous.startsWith('--') ? currentFlagName(previous.slice(2)) : '';
   if (flags[flag]?.value !== undefined) {
-    const values = (await valuesOf[flag]?.({ name, words, value: word.slice(assigned.length) })) ?? [];
+    const values = (await valueCompleters[flag]?.({ name, words, value: word.slice(assigned.length) })) ?? [];
     return values.map((value) => `${assigned}${value}`);
   }
-  if (command.positional !== undefined && !word.startsWith('-')) return name === 'list' ? await everyName() : [];
+  if (command.positional !== undefined && !word.startsWith('-')) return name === 'list' ? await loadAllNames() : [];
   return visibleFlags(flags)
     .filter(([spelling, { isRepeatable }]) => isRepeatable === true || !words.includes(spelling))
     .map(([spelling]) => spelling);
@@ -36,35 +39,35 @@ const catalogue = async (): Promise<Catalogue> => (await import('./catalogue.ts'
 
 const stores = async (): Promise<readonly string[]> => Object.keys((await import('../../stores/index.ts')).stores);
 
-const everyName = async (): Promise<readonly string[]> => [
+const loadAllNames = async (): Promise<readonly string[]> => [
   ...Object.values(await catalogue()).flatMap(Object.keys),
   ...(await stores()),
 ];
 
-interface Typed {
-  /** Of the command. */
+interface CompletionContext {
+  /** The name of the command. */
   readonly name: string;
   readonly words: readonly string[];
   readonly value: string;
 }
 
-/** The flags whose values have names. Those of `matrix` are lists. */
-const valuesOf: { readonly [flag: string]: (typed: Typed) => Promise<readonly string[]> } = {
+/** Completes the values of flags that take names. In `matrix`, several of them take lists. */
+const valueCompleters: { readonly [flag: string]: (typed: CompletionContext) => Promise<readonly string[]> } = {
   system: async ({ name, value }) => {
     const names = [
       ...Object.keys((await catalogue()).systems),
       ...(name === 'test' || name === 'matrix' ? await stores() : []),
     ];
-    return name === 'matrix' ? listed(value, names) : names;
+    return name === 'matrix' ? completeList(value, names) : names;
   },
   workload: async ({ name, value }) => {
     const names = Object.keys((await catalogue()).workloads);
-    return name === 'matrix' ? listed(value, names) : names;
+    return name === 'matrix' ? completeList(value, names) : names;
   },
   nemesis: async ({ name, value }) => {
     // In a matrix, a comma starts another cell, as in kill,partition+kill.
     const together = name === 'matrix' ? value.slice(value.lastIndexOf(',') + 1) : value;
-    return nemesesAfter(value, together, Object.values((await catalogue()).nemeses));
+    return completeNemeses(value, together, Object.values((await catalogue()).nemeses));
   },
   bug: async ({ name: command, words }) => {
     const all = Object.values((await catalogue()).systems);
@@ -81,17 +84,17 @@ const valuesOf: { readonly [flag: string]: (typed: Typed) => Promise<readonly st
   },
 };
 
-/** The names that can follow those before the last comma. */
-function listed(value: string, names: readonly string[]): readonly string[] {
+/** Completes the last item of a comma-separated list with the names that are not in it yet. */
+function completeList(value: string, names: readonly string[]): readonly string[] {
   const before = value.slice(0, value.lastIndexOf(',') + 1);
   return names.filter((name) => !before.split(',').includes(name)).map((name) => `${before}${name}`);
 }
 
 /**
- * `together`: the end of the value, with the nemeses that are injected together. Variants are offered once a single
- * nemesis is left, as for `kill,part`.
+ * Completes a list of nemeses. `together` is the end of `value` that names the nemeses of one run. Variants are offered
+ * once only one nemesis matches, as for `kill,part`.
  */
-function nemesesAfter(value: string, together: string, nemeses: readonly Nemesis[]): readonly string[] {
+function completeNemeses(value: string, together: string, nemeses: readonly Nemesis[]): readonly string[] {
   const words = together.split(/[,+]/);
   const last = words.pop() ?? '';
   const left = nemeses

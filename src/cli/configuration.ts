@@ -1,4 +1,4 @@
-/** Finds and loads the configuration of the user, and adds its parts to what harness has itself. */
+/** Finds and loads the user's configuration, and merges it with the built-in systems, workloads and nemeses. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
@@ -10,28 +10,31 @@ import type { System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { isolated } from '../runtimes/real/isolation.ts';
 import { type Configuration, type MatrixDefaults, defineConfig } from '../stores/define-config.ts';
-import { type Texts, textOf } from './flags.ts';
+import { type FlagValues, readString } from './flags.ts';
 
-const names = ['ts', 'mts', 'js', 'mjs'].map((extension) => `harness.config.${extension}`);
+const defaultFiles = ['ts', 'mts', 'js', 'mjs'].map((extension) => `harness.config.${extension}`);
 
 export interface Configured {
   readonly catalogue: Catalogue;
   readonly reports: readonly Reporter[];
-  /** The flags, with the defaults of the configuration. */
-  readonly flags: Texts;
+  /** The flags, including the defaults from the configuration. */
+  readonly flags: FlagValues;
   readonly matrix: MatrixDefaults;
-  /** The file that these came from. */
+  /** The file that was loaded, if any. */
   readonly source?: Source;
 }
 
-/** `--config FILE`, or the one in the current folder. `--system ./FILE` loads a single store, and names it. */
-export async function configured(given: Texts, own: Catalogue): Promise<Configured> {
-  const found = textOf(given, 'config') ?? names.find((name) => existsSync(name));
+/**
+ * Loads the file given with `--config`, or else the configuration in the current folder. `--system ./FILE` loads a
+ * single store, and the returned flags contain that store's name.
+ */
+export async function configure(given: FlagValues, own: Catalogue): Promise<Configured> {
+  const found = readString(given, 'config') ?? defaultFiles.find((name) => existsSync(name));
   const config = found === undefined ? {} : await loadConfiguration(found);
   const flags = withDefaults(given, config);
-  const system = textOf(flags, 'system');
+  const system = readString(flags, 'system');
   const store = system !== undefined && isFile(system) ? await loadStore(system) : undefined;
-  const source = sourceOf(store === undefined ? undefined : system, found, config);
+  const source = describeSource(store === undefined ? undefined : system, found, config);
   return {
     ...(source === undefined ? {} : { source }),
     catalogue: {
@@ -49,28 +52,38 @@ export async function configured(given: Texts, own: Catalogue): Promise<Configur
   };
 }
 
-/** Whether `--system` names a file, and not a system. */
+/** Whether the value of `--system` is a path rather than a name. */
 export const isFile = (system: string): boolean => /^\.{0,2}\/|\.[cm]?[jt]s$/.test(system);
 
-/** The same parts for a run that is stored. `config`: the value of `--config`, which replaces the file that the run names. */
-export async function configuredAgain(source: Source | null, own: Catalogue, config?: string): Promise<Configured> {
-  if (config !== undefined) return await configured({ config }, own);
-  if (source === null) return await configured({}, own);
+/**
+ * Loads the configuration that a saved run used. `config` is the value of `--config`, which overrides the saved path.
+ */
+export async function configureForSavedRun(
+  source: Source | null,
+  own: Catalogue,
+  config?: string,
+): Promise<Configured> {
+  if (config !== undefined) return await configure({ config }, own);
+  if (source === null) return await configure({}, own);
   if (!existsSync(source.path))
     throw new UsageError(
-      `This run needs ${basename(source.path)}, which is not at ${source.path}. Run the command in the folder of your project, or name the file with --config.`,
+      `This run needs ${basename(source.path)}, which was not found at ${source.path}. Run the command in your project folder, or give the file with --config.`,
     );
-  return await configured({ [source.flag]: source.path }, own);
+  return await configure({ [source.flag]: source.path }, own);
 }
 
-function sourceOf(system: string | undefined, config: string | undefined, parts: Configuration): Source | undefined {
+function describeSource(
+  system: string | undefined,
+  config: string | undefined,
+  parts: Configuration,
+): Source | undefined {
   const defaults = Object.keys(parts.defaults ?? {}).map(currentFlagName);
   if (system !== undefined) return { flag: 'system', path: resolve(system), defaults };
   return config === undefined ? undefined : { flag: 'config', path: resolve(config), defaults };
 }
 
-/** A flag that is typed replaces the default, and those that make no sense beside it. */
-const withDefaults = (given: Texts, { defaults = {} }: Configuration): Texts => ({
+/** Explicit flags override the defaults. `--nodes` also discards the defaults that conflict with it. */
+const withDefaults = (given: FlagValues, { defaults = {} }: Configuration): FlagValues => ({
   ...Object.fromEntries(
     Object.entries(defaults)
       .filter(([flag]) => given['nodes'] === undefined || !['node-count', 'env'].includes(flag))
@@ -83,51 +96,63 @@ const byName = <T extends { readonly name: string }>(parts: readonly T[] = []): 
   Object.fromEntries(parts.map((part) => [part.name, part]));
 
 async function loadConfiguration(path: string): Promise<Configuration> {
-  const found = await exportOf(path);
+  const found = await loadDefaultExport(path);
   if (isSystem(found)) return { systems: [found] };
   if (typeof found === 'object' && found !== null) return defineConfig(found);
-  throw new UsageError(`${path} has no configuration: write "export default defineConfig({ systems: [...] })".`);
+  throw new UsageError(
+    `${path} does not export a configuration. Write "export default defineConfig({ systems: [...] })".`,
+  );
 }
 
 async function loadStore(path: string): Promise<System> {
-  const found = await exportOf(path);
+  const found = await loadDefaultExport(path);
   const [only] = isSystem(found) ? [found] : ((found as Configuration | undefined)?.systems ?? []);
   if (only !== undefined && isSystem(only)) return only;
-  throw new UsageError(`${path} has no store: write "export default defineStore({ ... })".`);
+  throw new UsageError(`${path} does not export a store. Write "export default defineStore({ ... })".`);
 }
 
 const isSystem = (value: unknown): value is System =>
   typeof value === 'object' && value !== null && 'kind' in value && 'client' in value;
 
-/** The modules of the program that runs: it may be installed for all folders, and errors are matched by their classes. */
-const ownModules = async (): Promise<{ readonly [name: string]: unknown }> => ({
+/**
+ * Loads the modules that a configuration imports from the running program. A global installation cannot be resolved
+ * from the user's folder, and a second copy would break `instanceof` checks on errors.
+ */
+const loadPublicModules = async (): Promise<{ readonly [name: string]: unknown }> => ({
   'harness-ts': await import('../index.ts'),
   'harness-ts/knossos': await import('../knossos.ts'),
 });
 
-/** Connections that a file opens when it is loaded may fail at any time later, which must not end a run. */
-async function guarded(path: string, load: () => Promise<unknown>): Promise<unknown> {
+/**
+ * Runs `load` so that later errors, for example from connections that the file opens, cause a warning instead of ending
+ * the run.
+ */
+async function loadIsolated(path: string, load: () => Promise<unknown>): Promise<unknown> {
   let isLoaded = false;
   return await new Promise((settle, reject) => {
-    const owner = (error: unknown): void => {
-      if (isLoaded) process.emitWarning(`An error in ${path} was not handled: ${messageOf(error)}`);
+    const onError = (error: unknown): void => {
+      if (isLoaded) process.emitWarning(`Unhandled error in ${path}: ${messageOf(error)}`);
       else reject(error);
     };
-    isolated(owner, load)
+    isolated(onError, load)
       .then(settle, reject)
       .finally(() => (isLoaded = true));
   });
 }
 
-async function exportOf(path: string): Promise<unknown> {
+async function loadDefaultExport(path: string): Promise<unknown> {
   const file = resolve(path);
-  if (!existsSync(file)) throw new UsageError(`There is no file ${path}. harness init writes ${names[0]}.`);
+  if (!existsSync(file))
+    throw new UsageError(`The file ${path} does not exist. Run harness init to create a configuration.`);
   try {
     // Loaded here, because most commands need no configuration and should start fast.
     const { createJiti } = await import('jiti');
-    const jiti = createJiti(join(process.cwd(), 'harness'), { virtualModules: await ownModules(), fsCache: false });
-    // `import` would load .mjs files as Node does, which finds no harness that is installed for all folders.
-    const loaded = await guarded(path, async () =>
+    const jiti = createJiti(join(process.cwd(), 'harness'), {
+      virtualModules: await loadPublicModules(),
+      fsCache: false,
+    });
+    // `jiti.import` would leave .mjs files to Node, which cannot resolve a globally installed harness.
+    const loaded = await loadIsolated(path, async () =>
       jiti.evalModule(readFileSync(file, 'utf8'), { filename: file, ext: '.ts', async: true }),
     );
     return (loaded as { readonly default?: unknown }).default;

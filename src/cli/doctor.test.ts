@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { supported, unsupported, unusable } from '../environments/capabilities.ts';
 import type { Capabilities } from '../environments/capabilities.ts';
-import { doctorCommand, fitnessText } from './doctor.ts';
+import { doctorCommand, formatCapabilities } from './doctor.ts';
 import type { Terminal } from './terminal.ts';
 
-describe('what the doctor says', () => {
-  it('names what was seen of each fault, and what to do about those that cannot be had', () => {
-    const text = fitnessText({
+describe('the output of harness doctor', () => {
+  it('shows the result for each fault, and a fix for unavailable ones', () => {
+    const text = formatCapabilities({
       environment: 'docker',
       usable: true,
       summary: 'Docker 27.',
@@ -24,16 +24,17 @@ describe('what the doctor says', () => {
     `);
   });
 
-  it('says what to do about an environment that cannot be used', () => {
-    expect(fitnessText(unusable('docker', 'No engine: there is no socket.', 'Install Docker.'))).toMatchInlineSnapshot(`
+  it('shows a fix for an unusable environment', () => {
+    expect(formatCapabilities(unusable('docker', 'No engine: there is no socket.', 'Install Docker.')))
+      .toMatchInlineSnapshot(`
       "--env docker cannot be used
         No engine: there is no socket.
         Fix: Install Docker."
     `);
   });
 
-  it('breaks long lines where they begin again under their first word', () => {
-    const lines = fitnessText(unusable('local', 'word '.repeat(60).trim(), 'Do.')).split('\n');
+  it('wraps long lines and keeps their indentation', () => {
+    const lines = formatCapabilities(unusable('local', 'word '.repeat(60).trim(), 'Do.')).split('\n');
     expect(lines.map((line) => line.length <= 110)).toEqual(lines.map(() => true));
     expect(lines.slice(1, -1).join(' ').replaceAll(/\s+/g, ' ').trim()).toBe('word '.repeat(60).trim());
     expect(lines.length).toBe(5);
@@ -43,16 +44,18 @@ describe('what the doctor says', () => {
 describe('harness doctor', () => {
   afterEach(() => void vi.unstubAllEnvs());
 
-  const asked = async (env: string): Promise<{ readonly code: number; readonly found: readonly Capabilities[] }> => {
+  const runDoctor = async (
+    env: string,
+  ): Promise<{ readonly code: number; readonly found: readonly Capabilities[] }> => {
     const printed: string[] = [];
     const screen: Terminal = { print: (text) => void printed.push(text), note: () => {}, colour: false };
     const code = await doctorCommand({ env, json: true }, screen);
     return { code, found: JSON.parse(printed.join('')) as Capabilities[] };
   };
 
-  it('ends with 2 where the environment that was asked about cannot be used, and says what to do', async () => {
+  it('exits with 2 and suggests a fix if the requested environment is unusable', async () => {
     vi.stubEnv('DOCKER_HOST', 'unix:///nowhere/docker.sock');
-    expect(await asked('docker')).toMatchInlineSnapshot(`
+    expect(await runDoctor('docker')).toMatchInlineSnapshot(`
       {
         "code": 2,
         "found": [
@@ -69,26 +72,26 @@ describe('harness doctor', () => {
     `);
   });
 
-  it('tries a process of this machine, and finds that it can be paused and killed', async () => {
-    const { code, found } = await asked('local');
+  it('finds that a local process can be paused and killed', async () => {
+    const { code, found } = await runDoctor('local');
     expect(code).toBe(0);
-    // What stores get depends on the rights of this process, and on what is installed.
+    // The faults for stores depend on this process's privileges and on what is installed.
     const always = found[0]?.faults.filter(({ seen }) => !seen.startsWith('only for stores'));
     const possible = always?.filter(({ can: has }) => has).map(({ fault }) => fault);
     expect(possible?.toSorted()).toEqual(['kill', 'membership', 'partition', 'pause']);
   });
 
-  it('finds that local processes cannot be had where a socket cannot be made', async () => {
+  it('reports the local environment as unusable if it cannot create a socket', async () => {
     vi.stubEnv('TMPDIR', `/tmp/${'long'.repeat(30)}`);
-    expect(await asked('local')).toMatchObject({ code: 2, found: [{ usable: false, faults: [] }] });
+    expect(await runDoctor('local')).toMatchObject({ code: 2, found: [{ usable: false, faults: [] }] });
   });
 
-  it('finds every fault in the simulation', async () => {
-    const { code, found } = await asked('sim');
+  it('reports that the simulation supports every fault', async () => {
+    const { code, found } = await runDoctor('sim');
     expect({ code, can: found[0]?.faults.every(({ can: has }) => has) }).toEqual({ code: 0, can: true });
   });
 
-  it('guesses which environment was meant', async () => {
-    await expect(asked('dcker')).rejects.toThrow(/docker/);
+  it('suggests the closest environment name', async () => {
+    await expect(runDoctor('dcker')).rejects.toThrow(/docker/);
   });
 });

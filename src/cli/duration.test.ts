@@ -27,6 +27,6 @@ it.each(seconds)('"%s" is a duration', (text, expected) => {
 });
 
 const others = ['', ' ', 'm', 'fast', '5x', '-5s', '1h30', '30s5m', '5m5m', '1:30', '1,5m', '5 m s', 'NaN', 'Infinity'];
-it.each(others)('"%s" is not: it has no meaning, or several', (text) => {
+it.each(others)('"%s" is rejected as invalid or ambiguous', (text) => {
   expect(parseDuration(text)).toBeNull();
 });

@@ -1,4 +1,4 @@
-/** The environments, and which one a run uses without `--env`. */
+/** Selects the environment from `--env`, or by what is available on this machine. */
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { DockerOptions } from '../environments/docker/docker.ts';
@@ -16,7 +16,7 @@ export interface ChosenEnvironment {
   readonly reason: string;
 }
 
-/** An environment that is not open yet: opening it may take a while and may fail. */
+/** An environment that has not been opened yet. Opening it may be slow and may fail. */
 export interface EnvironmentChoice extends Pick<
   Environment,
   'name' | 'faults' | 'limitations' | 'serviceFaults' | 'serviceLimitations'
@@ -25,7 +25,7 @@ export interface EnvironmentChoice extends Pick<
   readonly open: (options: Omit<DockerOptions, 'limits'> & { readonly pull: PullPolicy }) => Promise<Environment>;
 }
 
-/** The program of a node process. */
+/** The program that each node process runs. */
 const nodeProgram = new URL('./node-bundle.js', import.meta.url);
 
 export const environmentNames = ['docker', 'local', 'attached', 'sim'] as const;
@@ -33,61 +33,61 @@ export const environmentNames = ['docker', 'local', 'attached', 'sim'] as const;
 export const simulated = (): ChosenEnvironment => ({ environment: simulation(), reason: '--env sim was given' });
 
 /**
- * Without a name, takes docker if an engine answers, else local. `limits`: what each node may use. Environments with real
- * nodes are loaded only when chosen, because loading them takes longer than loading the simulation.
+ * Chooses the named environment. The default is docker if an engine responds, and local otherwise. `limits` applies to
+ * each node.
+ *
+ * Environments with real nodes are imported only when chosen, because they take longer to load than the simulation.
  */
 export async function chooseEnvironment(
   name: string | undefined,
   limits: Partial<NodeLimits> = {},
   cluster?: RunningCluster,
 ): Promise<EnvironmentChoice> {
-  if (cluster !== undefined || name === 'attached') return await runningAlready(name, limits, cluster);
+  if (cluster !== undefined || name === 'attached') return await chooseAttached(name, limits, cluster);
   if (isWindows() && (name === undefined || name === 'local' || name === 'docker'))
     throw new UsageError(`${noNodesOnWindows.summary} ${noNodesOnWindows.advice}`);
-  if (name === undefined) return await defaultEnvironment(limits);
+  if (name === undefined) return await chooseDefault(limits);
   const reason = `--env ${name} was given`;
-  if (name === 'sim') return ready(simulation(), reason, limits);
-  if (name === 'local') return await onThisMachine(reason, limits);
+  if (name === 'sim') return toChoice(simulation(), reason, limits);
+  if (name === 'local') return await chooseLocal(reason, limits);
   if (name === 'docker') {
     const { requireEngine } = await import('../environments/docker/engine.ts');
-    return await inContainers(await requireEngine(), reason, limits);
+    return await chooseDocker(await requireEngine(), reason, limits);
   }
   throw unknownName('environment', name, environmentNames);
 }
 
-async function runningAlready(
+async function chooseAttached(
   name: string | undefined,
   limits: Partial<NodeLimits>,
   cluster: RunningCluster | undefined,
 ): Promise<EnvironmentChoice> {
   if (cluster === undefined)
-    throw new UsageError(
-      '--env attached tests a cluster that runs already. Add its addresses: --nodes host:port,host:port.',
-    );
+    throw new UsageError('--env attached tests a running cluster. Add its addresses: --nodes host:port,host:port.');
   if (name !== undefined && name !== 'attached')
     throw new UsageError(
-      `--nodes is for a cluster that runs already, and --env ${name} starts one. Leave one of them out.`,
+      `--nodes tests a running cluster, but --env ${name} starts a new one. Remove one of the two flags.`,
     );
   const { attached, describeAddresses: namesOf } = await import('../environments/attached/attached.ts');
   const environment = await attached(cluster);
-  return ready(environment, `--nodes was given (${namesOf(cluster)})`, limits);
+  return toChoice(environment, `--nodes was given (${namesOf(cluster)})`, limits);
 }
 
-async function defaultEnvironment(limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
+async function chooseDefault(limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
   const { probeEngine } = await import('../environments/docker/engine.ts');
   const probe = await probeEngine();
   if (!probe.available)
-    return await onThisMachine(`no --env was given and no Docker engine answers: ${probe.reason}`, limits);
+    return await chooseLocal(`no --env was given and Docker is not available: ${probe.reason}`, limits);
   const { product, version, endpoint } = probe.facts;
-  return await inContainers(probe, `no --env was given and ${product} ${version} answers at ${endpoint}`, limits);
+  return await chooseDocker(probe, `no --env was given and ${product} ${version} is available at ${endpoint}`, limits);
 }
 
-async function onThisMachine(reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
+async function chooseLocal(reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
   const { local } = await import('../environments/local/local.ts');
-  return ready(local(nodeProgram), reason, limits);
+  return toChoice(local(nodeProgram), reason, limits);
 }
 
-async function inContainers(engine: Engine, reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
+async function chooseDocker(engine: Engine, reason: string, limits: Partial<NodeLimits>): Promise<EnvironmentChoice> {
   const {
     dockerFaultKinds,
     dockerLimitations: dockerLacks,
@@ -97,12 +97,10 @@ async function inContainers(engine: Engine, reason: string, limits: Partial<Node
   return { name: 'docker', faults: dockerFaultKinds, limitations: dockerLacks, reason, open };
 }
 
-function ready(environment: Environment, reason: string, limits: Partial<NodeLimits>): EnvironmentChoice {
+function toChoice(environment: Environment, reason: string, limits: Partial<NodeLimits>): EnvironmentChoice {
   const { name, faults, limitations = new Map() } = environment;
   if (Object.keys(limits).length > 0)
-    throw new UsageError(
-      `--node-memory and --node-cpus work with --env docker only. Leave them out for --env ${name}.`,
-    );
+    throw new UsageError(`--node-memory and --node-cpus need --env docker. Remove them to use --env ${name}.`);
   const { serviceFaults = new Set(), serviceLimitations = () => new Map() } = environment;
   return {
     name,

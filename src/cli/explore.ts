@@ -15,37 +15,37 @@ import type { RunSummary, Shard } from '../report/run-summary.ts';
 import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from './campaign.ts';
 import { type SavedFailure, formatDetails, formatJson, formatSaveWarnings, formatVerdict } from './campaign-text.ts';
 import { catalogue } from './catalogue.ts';
-import { configured } from './configuration.ts';
+import { configure } from './configuration.ts';
 import { simulated } from './environments.ts';
-import { type Texts, countOf, defaultStore, textOf } from './flags.ts';
-import { refuseOwnStore } from './own-store.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from './flags.ts';
+import { requireSimulatable } from './own-store.ts';
 import { programName } from './program.ts';
-import { requestFrom } from './request.ts';
-import { commandRows } from './row-reporters.ts';
+import { readRequest } from './request.ts';
+import { createCommandRows } from './row-reporters.ts';
 import { parseSearch, createSwarm } from './seed-draws.ts';
 import { SeedPool } from './seed-pool.ts';
 import { savedRunRow, campaignRow } from './campaign-row.ts';
 import { selectWorkFlags, formatCommand, maxSeeds, parseShardFlag, singleSeedCommand } from './work-flags.ts';
 import { type Terminal, interruptible } from './terminal.ts';
-import { type TestCommand, testOf } from './test-command.ts';
+import { type TestCommand, planTest } from './test-command.ts';
 import { requireFolder } from './writable.ts';
 
 /** The maximum number of failed runs that are saved to the results folder. */
 const maxSavedRuns = 3;
 
-export async function exploreCommand(given: Texts, terminal: Terminal): Promise<number> {
-  await refuseOwnStore(given);
-  const flags: Texts = { ...given, env: undefined, reporter: await readReporter(given) };
+export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+  await requireSimulatable(given);
+  const flags: FlagValues = { ...given, env: undefined, reporter: await readReporter(given) };
   const chosen = simulated();
-  const asked = requestFrom(flags, Object.keys(catalogue.systems));
+  const asked = readRequest(flags, Object.keys(catalogue.systems));
   const request = { ...asked, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
   const json = flags['json'] === true;
-  const store = textOf(flags, 'store') ?? defaultStore;
-  const rows = commandRows('explore', flags, terminal);
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const rows = createCommandRows('explore', flags, terminal);
   const command = { request, chosen, catalogue, store, json, terminal, rows };
   requireFolder(command.store, '--store');
-  const wanted = countOf(flags, 'seeds', 1000, undefined, maxSeeds);
-  const twice = countOf(flags, 'check-determinism', 0);
+  const wanted = readCount(flags, 'seeds', 1000, undefined, maxSeeds);
+  const twice = readCount(flags, 'check-determinism', 0);
   if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
     throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
   const shard = parseShardFlag(flags);
@@ -72,8 +72,8 @@ export async function exploreCommand(given: Texts, terminal: Terminal): Promise<
 }
 
 /** The reporter is the only setting that explore reads from the configuration, whose stores cannot be simulated. */
-const readReporter = async (given: Texts): Promise<unknown> =>
-  given['reporter'] ?? (await configured({ config: given['config'] }, catalogue)).flags['reporter'];
+const readReporter = async (given: FlagValues): Promise<unknown> =>
+  given['reporter'] ?? (await configure({ config: given['config'] }, catalogue)).flags['reporter'];
 
 interface ExploreOptions {
   /** The seeds that this machine runs. */
@@ -85,7 +85,7 @@ interface ExploreOptions {
   readonly determinismSeeds: number;
   readonly draw: (seed: number) => PlanRequest;
   /** The flags that determine which runs are made. */
-  readonly workFlags: Texts;
+  readonly workFlags: FlagValues;
   /** Whether to print statistics and full commands. CI logs always get them, because the run folders may be gone. */
   readonly verbose: boolean;
 }
@@ -94,7 +94,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
   const { terminal, json, chosen, request, rows } = command;
   const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, verbose } = options;
   const fullCommand = (seed: number): string =>
-    repeatCommand(testOf({ ...command, request: draw(seed) }, seed), programName());
+    repeatCommand(planTest({ ...command, request: draw(seed) }, seed), programName());
   const summary: string[] = [];
   const campaign: Campaign<Exploration> = {
     seeds,
@@ -123,7 +123,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
     rows.print([formatDetails({ ...details, ...commands }), ...summary].join('\n'));
   }
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
-  const unused = faultNemesisNames(testOf(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
+  const unused = faultNemesisNames(planTest(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
   if (unused.length > 0 && report.outcome.exitCode === 0)
     terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
   rows.add(summarize(command, options, result, fullCommand));
@@ -154,7 +154,7 @@ function summarize(
 ): RunSummary {
   const { report, totals, saved } = result;
   const { system, nemesis = 'all', seed } = command.request;
-  const test = testOf(command, seed);
+  const test = planTest(command, seed);
   const identity = {
     ...identityOf({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),

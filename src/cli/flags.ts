@@ -2,44 +2,44 @@
 import { UsageError } from '../core/errors.ts';
 import { parseDuration } from './duration.ts';
 
-/** All values are read as text, so that error messages show a wrong number as it was typed. */
-export type Texts = { readonly [flag: string]: unknown };
+/** Flag values by name. Numbers stay strings, so that an error message can quote them as they were typed. */
+export type FlagValues = { readonly [flag: string]: unknown };
 
-export const defaultStore = 'store';
+export const defaultResultsFolder = 'store';
 
-/** A whole number. The least is 0 if `fallback` is 0, else 1. `read`: `secondsOf` for durations. */
-export function countOf(
-  flags: Texts,
+/** Reads an integer from 1 to `max`, or from 0 if `fallback` is 0. For a duration, pass `readSeconds` as `read`. */
+export function readCount(
+  flags: FlagValues,
   flag: string,
   fallback: number,
-  read: typeof numberOf = numberOf,
-  most = 1_000_000,
+  read: typeof readNumber = readNumber,
+  max = 1_000_000,
 ): number {
   const count = read(flags, flag) ?? fallback;
-  const least = Math.min(1, fallback);
-  if (Number.isInteger(count) && count >= least && count <= most) return count;
+  const min = Math.min(1, fallback);
+  if (Number.isInteger(count) && count >= min && count <= max) return count;
   throw new UsageError(
-    `--${flag} must be a whole number from ${least} to ${most}; got ${textOf(flags, flag) ?? fallback}.`,
+    `--${flag} must be a whole number from ${min} to ${max}; got ${readString(flags, flag) ?? fallback}.`,
   );
 }
 
-export function textOf(flags: Texts, flag: string): string | undefined {
+export function readString(flags: FlagValues, flag: string): string | undefined {
   const value = flags[flag];
   if (value === undefined || typeof value === 'string') return value;
   throw new UsageError(`--${flag} was given twice. Keep one.`);
 }
 
-export function numberOf(flags: Texts, flag: string): number | undefined {
-  const given = textOf(flags, flag);
+export function readNumber(flags: FlagValues, flag: string): number | undefined {
+  const given = readString(flags, flag);
   if (given === undefined) return undefined;
   const number = given.trim() === '' ? Number.NaN : Number(given);
   if (Number.isFinite(number)) return number;
   throw new UsageError(`--${flag} must be a number; got "${given}".`);
 }
 
-/** The seconds of a duration such as `30`, `30s` or `1h30m`. */
-export function secondsOf(flags: Texts, flag: string): number | undefined {
-  const given = textOf(flags, flag);
+/** Reads a duration such as `30`, `30s` or `1h30m`, in seconds. */
+export function readSeconds(flags: FlagValues, flag: string): number | undefined {
+  const given = readString(flags, flag);
   if (given === undefined) return undefined;
   const seconds = parseDuration(given);
   if (seconds !== null) return seconds;

@@ -1,4 +1,4 @@
-/** What a result lacks, in everything that shows it. */
+/** Checks that every output reports the gaps in a result. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
 import { Progress } from '../matrix/progress.ts';
 import { formatMatrix } from '../matrix/table.ts';
 import { rowOf } from '../report/testing/rows.ts';
-import { commandRows } from './row-reporters.ts';
+import { createCommandRows } from './row-reporters.ts';
 
 let store = '';
 beforeEach(() => {
@@ -15,13 +15,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(store, { recursive: true, force: true }));
 
-test('cells that were not run are in the log, the annotations, the summary, the files and the page', async () => {
+test('cells that did not run appear in the log, annotations, job summary, result files and index page', async () => {
   const cells = ['raft × partition', 'raft × kill', 'raft × <b>pause</b>'];
   const whyLeft = () => ({ sentence: 'The matrix was interrupted.', repeat: 'harness matrix --resume' });
   const progress = new Progress({ asked: {}, cells, own: [0, 1, 2], shard: null, whyLeft }, null);
   const lines: string[] = [];
   const note = (text: string): void => void lines.push(text);
-  const rows = commandRows(
+  const rows = createCommandRows(
     'matrix',
     { store, reporter: 'github,junit,json' },
     { print: note, note },

@@ -1,8 +1,9 @@
 /** The output of `--help`. */
+import { capitalize } from '../core/format.ts';
 import { type Section, formatSections, wrap } from './columns.ts';
 import { type Command, commandGroups } from './commands.ts';
 import { type Flag, loadChoices, visibleFlags } from './flag-definitions.ts';
-import { withPages } from './program.ts';
+import { resolveDocLinks } from './program.ts';
 
 const generalFlags: Section = {
   title: 'General:',
@@ -25,21 +26,23 @@ export function formatProgramHelp(width: number): string {
     'Usage: harness COMMAND [flags]',
     wrap(purpose, 0, width).join('\n'),
     ...formatSections([...groups, generalFlags], width),
-    withPages('Run harness COMMAND --help for flags and examples, or start with the tutorial (docs/tutorial.md).'),
+    resolveDocLinks(
+      'Run harness COMMAND --help for flags and examples, or start with the tutorial (docs/tutorial.md).',
+    ),
   ].join('\n\n');
 }
 
 export async function formatCommandHelp(name: string, command: Command, width: number): Promise<string> {
   const { summary, alias, positional, examples } = command;
   const flags = visibleFlags(await command.flags(await loadChoices()));
-  const titleOf = ({ group = 'Flags' }: Flag): string => `${group}:`;
-  const groups = [...new Set(flags.map(([, flag]) => titleOf(flag)))].map((title): Section => ({
+  const heading = ({ group = 'Flags' }: Flag): string => `${group}:`;
+  const groups = [...new Set(flags.map(([, flag]) => heading(flag)))].map((title): Section => ({
     title,
     rows: flags
-      .filter(([, flag]) => titleOf(flag) === title)
+      .filter(([, flag]) => heading(flag) === title)
       .map(([spelling, { value, description }]) => [
         value === undefined ? spelling : `${spelling} ${value}`,
-        withPages(description),
+        resolveDocLinks(description),
       ]),
   }));
   const rows = positional === undefined ? [] : [[positional.placeholder, positional.description] as const];
@@ -47,7 +50,7 @@ export async function formatCommandHelp(name: string, command: Command, width: n
   return [
     ['Usage: harness', name, ...rows.map(([placeholder]) => `[${placeholder}]`), '[flags]'].join(' ') +
       (alias === undefined ? '' : `\nAlias: harness ${alias}`),
-    wrap(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`, 0, width).join('\n'),
+    wrap(`${capitalize(summary)}.`, 0, width).join('\n'),
     ...formatSections([{ title: 'Arguments:', rows }, ...groups, generalFlags], width),
     ...(hasDuration ? ['TIME is a number of seconds, or has a unit: 250ms, 30s, 5m, 1h30m.'] : []),
     ['Examples:', ...examples.flatMap(([line, comment]) => [`  # ${comment}`, `  harness ${line}`])].join('\n'),

@@ -3,32 +3,32 @@ import { UsageError } from '../core/errors.ts';
 import { requireEngine } from '../environments/docker/engine.ts';
 import { sizesOf, ensureImages } from '../environments/docker/images/images.ts';
 import { pullPolicyOf } from '../environments/docker/images/pull-policy.ts';
-import { type Texts, textOf } from './flags.ts';
+import { type FlagValues, readString } from './flags.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 
-/** Resolves to exit code 0, or rejects with a UsageError that shows the fix. */
-export async function imagesCommand(flags: Texts, { print, note }: Terminal): Promise<number> {
-  const base = textOf(flags, 'base');
+/** Resolves to exit code 0, or rejects with a UsageError that explains the fix. */
+export async function imagesCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const base = readString(flags, 'base');
   if (base?.trim() === '')
     throw new UsageError(
-      '--base must be the name of an image, for example node:22-bookworm-slim. Leave it out to use the best one available.',
+      '--base must be an image name, for example node:22-bookworm-slim. Omit it to use the best available image.',
     );
-  const pull = pullPolicyOf(textOf(flags, 'pull'));
+  const pull = pullPolicyOf(readString(flags, 'pull'));
   const engine = await requireEngine();
-  const begun = performance.now();
+  const start = performance.now();
   const images = await interruptible(
     note,
     (signal) => ensureImages(engine, { pull, progress: note, signal, ...(base === undefined ? {} : { base }) }),
-    'Interrupted. The engine cleans up unfinished images.',
+    'Interrupted. Docker removes the unfinished images.',
   );
   const sizes = await sizesOf(engine, images);
   if (flags['json'] === true) {
     print(JSON.stringify({ ...images, sizes }, null, 2));
     return 0;
   }
-  const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+  const seconds = Number(((performance.now() - start) / 1000).toPrecision(3));
   print(`Built the images from ${images.origin} in ${seconds} s.`);
   for (const { role, name, bytes } of sizes) print(`  ${role.padEnd(8)}${name}  ${Math.round(bytes / 1e6)} MB`);
-  if (images.faketime === null) print('  They lack libfaketime, so the clock nemesis is not available.');
+  if (images.faketime === null) print('  The images lack libfaketime, so the clock nemesis is not available.');
   return 0;
 }

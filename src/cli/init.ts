@@ -1,4 +1,4 @@
-/** `harness init`: a configuration with comments, and a small store that it tests. */
+/** `harness init`: creates a commented configuration and a small example store. */
 import { copyFileSync, existsSync } from 'node:fs';
 import { UsageError } from '../core/errors.ts';
 import { programName } from './program.ts';
@@ -16,13 +16,11 @@ const copyExample = (file: keyof typeof examples): void => copyFileSync(examples
 
 export async function initCommand(terminal: Terminal): Promise<number> {
   if (existsSync(configuration))
-    throw new UsageError(
-      `${configuration} exists already, and is left as it is. Start harness init in another folder.`,
-    );
+    throw new UsageError(`${configuration} already exists and was not changed. Run harness init in another folder.`);
   copyExample(configuration);
   if (existsSync(store)) {
     terminal.print(
-      `Wrote ${configuration}. Your ${store} is left as it is: change command and client in ${configuration} to fit it.`,
+      `Wrote ${configuration}. Your ${store} was not changed; adapt command and client in ${configuration} to it.`,
     );
     return 0;
   }
@@ -30,13 +28,13 @@ export async function initCommand(terminal: Terminal): Promise<number> {
   const program = programName();
   terminal.print(
     [
-      `Wrote ${configuration}, and ${store} as a small store to begin with.`,
+      `Wrote ${configuration} and a small example store, ${store}. Try:`,
       '',
-      `  ${program} test                   is it linearizable?`,
-      `  ${program} test --nemesis pause   and while nodes stand still?`,
-      `  ${program} test --nemesis kill    it keeps nothing on disk: see that found`,
+      `  ${program} test                   check that it is linearizable`,
+      `  ${program} test --nemesis pause   check it while nodes are paused`,
+      `  ${program} test --nemesis kill    see it fail: it does not write to disk`,
       '',
-      `Then put your own store into ${configuration}.`,
+      `Then describe your own store in ${configuration}.`,
     ].join('\n'),
   );
   return 0;

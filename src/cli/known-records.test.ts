@@ -7,7 +7,7 @@ import { addPastResult } from '../harness/results/history.ts';
 import { writeRecord } from '../harness/results/records.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { recordOf } from '../report/testing/rows.ts';
-import { knownRecords } from './known-records.ts';
+import { loadRecords } from './known-records.ts';
 
 let store: string;
 beforeEach(() => {
@@ -15,8 +15,8 @@ beforeEach(() => {
   return () => rmSync(store, { recursive: true, force: true });
 });
 
-/** Puts a run into the store as an older version left it. */
-function keep(run: RunReport, folder: string): void {
+/** Saves a run without a record, as older versions did. */
+function saveRun(run: RunReport, folder: string): void {
   mkdirSync(join(store, folder), { recursive: true });
   writeFileSync(
     join(store, folder, 'results.json'),
@@ -26,13 +26,13 @@ function keep(run: RunReport, folder: string): void {
 const [first, second] = ['raft-register-partition/20261120T134502.123Z', 'raft-register-kill/20261121T134502.123Z'];
 
 const folders = (): readonly (string | null)[] =>
-  knownRecords({ store }).flatMap(({ rows }) => rows.map(({ folder }) => folder));
+  loadRecords({ store }).flatMap(({ rows }) => rows.map(({ folder }) => folder));
 
-test('a run without a record gets one, from its report', () => {
-  keep(valid().run, first);
-  keep(violated().run, second);
+test('a record is created from the report of a run that has none', () => {
+  saveRun(valid().run, first);
+  saveRun(violated().run, second);
   symlinkSync('20261120T134502.123Z', join(store, 'raft-register-partition', 'latest'));
-  const records = knownRecords({ store });
+  const records = loadRecords({ store });
   expect(records.flatMap(({ rows }) => rows.map(({ folder, brief }) => [folder, brief]))).toEqual([
     [first, 'linearizability holds'],
     [second, 'linearizability violated'],
@@ -40,34 +40,34 @@ test('a run without a record gets one, from its report', () => {
   expect(readdirSync(join(store, 'records'))).toEqual(records.map(({ id }) => `${id}.json`));
   // The report is not read again.
   writeFileSync(join(store, first, 'results.json'), '{');
-  expect(knownRecords({ store })).toEqual(records);
+  expect(loadRecords({ store })).toEqual(records);
 });
 
-test('a run that a record mentions is not counted twice', () => {
-  keep(valid().run, first);
-  keep(valid().run, second);
-  // Their command has not ended yet.
+test('a run that a record lists is not counted twice', () => {
+  saveRun(valid().run, first);
+  saveRun(valid().run, second);
+  // The command that ran them has not ended yet.
   expect(folders()).toEqual([first, second]);
   writeRecord(store, recordOf(1, [{ folder: first, others: [second] }]));
   expect(folders()).toEqual([first]);
 });
 
-test('what is no report, or not a whole one, is left alone', () => {
+test('invalid and incomplete reports are ignored', () => {
   for (const [index, text] of ['{', 'null', '{"schema":1}', '[]'].entries()) {
     const folder = join(store, 'x', `2026112${index}T134502.123Z`);
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'results.json'), text);
   }
   mkdirSync(join(store, first), { recursive: true });
-  expect(knownRecords({ store })).toEqual([]);
+  expect(loadRecords({ store })).toEqual([]);
 });
 
-test('the history counts, and a record that is in both only once', () => {
+test('past results are included, and a record in both folders counts once', () => {
   const history = join(store, 'history');
   const [carried, both] = [recordOf(1, [{}]), recordOf(2, [{}])];
   for (const record of [carried, both]) addPastResult(history, record);
   writeFileSync(join(history, '20270101T030000.000Z-0000.json'), '{"schema":1,"rows":[{}]}');
   writeRecord(store, both);
-  expect(knownRecords({ store, history })).toEqual([carried, both]);
-  expect(knownRecords({ store, history: join(store, 'nowhere') })).toEqual([both]);
+  expect(loadRecords({ store, history })).toEqual([carried, both]);
+  expect(loadRecords({ store, history: join(store, 'nowhere') })).toEqual([both]);
 });

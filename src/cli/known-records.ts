@@ -1,6 +1,6 @@
 /**
- * All that is known of the runs in a store: its records, those of `--past-results`, and the runs that no record mentions, because
- * an older version made them, they were copied in, or their command was killed before its end.
+ * Loads the records in the results folder and in `--past-results`, and creates records for runs that have none. A run
+ * lacks a record if an older version wrote it, if it was copied in, or if its command was killed.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -12,61 +12,72 @@ import { type StoredRun, runFolders } from '../harness/results/run-folders.ts';
 import type { RunReport } from '../report/run-report.ts';
 import type { CommandRecord } from '../report/run-summary.ts';
 
-export interface KnownIn {
+export interface RecordSources {
   readonly store: string;
-  /** The folder of `--past-results`. */
+  /** The folder given with `--past-results`. */
   readonly history?: string | undefined;
 }
 
-/** Enough to compare a run with those before it. Reading so many takes a tenth of a second. */
-export const newestRecords = 1_000;
+/** Enough records to compare a run with its predecessors. Reading this many takes about 100 ms. */
+export const maxRecentRecords = 1_000;
 
-/** By time. `newest`: reads at most so many records of each folder, since old stores have thousands. */
-export function knownRecords({ store, history }: KnownIn, newest: number = Infinity): readonly CommandRecord[] {
-  const kept = readRecords(store, newest);
-  const carried = history === undefined ? [] : readRecordsIn(history, newest);
-  const all = new Map([...carried, ...kept].map((record) => [record.id, record]));
-  const [made, written] = [[...all.values()].filter(isMade), [...all.values()].filter((record) => !isMade(record))];
-  // A command may have written its record after its runs were found without one.
-  const known = foldersOf(written);
-  const still = made.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));
+/**
+ * Returns the records, oldest first. Reads only the `limit` newest of each folder, since old folders hold thousands.
+ */
+export function loadRecords({ store, history }: RecordSources, limit: number = Infinity): readonly CommandRecord[] {
+  const saved = readRecords(store, limit);
+  const past = history === undefined ? [] : readRecordsIn(history, limit);
+  const all = new Map([...past, ...saved].map((record) => [record.id, record]));
+  const [synthetic, written] = [
+    [...all.values()].filter(isSynthetic),
+    [...all.values()].filter((record) => !isSynthetic(record)),
+  ];
+  // Drop a synthetic record if the run's command has since written a real one.
+  const known = collectRunFolders(written);
+  const stillNeeded = synthetic.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));
   // Older runs may belong to records that were not read.
-  const since = kept.length < newest ? 0 : Date.parse(kept[0]?.startedAt ?? '');
-  return [...written, ...still, ...unrecorded(store, foldersOf([...written, ...still]), since)].toSorted((one, other) =>
-    one.id < other.id ? -1 : 1,
-  );
+  const since = saved.length < limit ? 0 : Date.parse(saved[0]?.startedAt ?? '');
+  return [
+    ...written,
+    ...stillNeeded,
+    ...backfillRecords(store, collectRunFolders([...written, ...stillNeeded]), since),
+  ].toSorted((one, other) => (one.id < other.id ? -1 : 1));
 }
 
-const foldersOf = (records: readonly CommandRecord[]): ReadonlySet<string | null> =>
+const collectRunFolders = (records: readonly CommandRecord[]): ReadonlySet<string | null> =>
   new Set(records.flatMap(({ rows }) => rows.flatMap(({ folder, others = [] }) => [folder, ...others])));
 
-/** Reading a large report takes milliseconds. What an old store has left over is for the next command. */
-const budget = 2_000;
+/**
+ * The time limit for creating records, in milliseconds. A large report takes several milliseconds to read; the next
+ * command handles any remaining runs.
+ */
+const backfillBudgetMs = 2_000;
 
-/** Makes records of runs that have none, and keeps them, so that each report is read once. */
-function unrecorded(store: string, known: ReadonlySet<string | null>, since: number): readonly CommandRecord[] {
-  const end = performance.now() + budget;
+/** Creates records for runs that have none, and saves them so that each report is read only once. */
+function backfillRecords(store: string, known: ReadonlySet<string | null>, since: number): readonly CommandRecord[] {
+  const end = performance.now() + backfillBudgetMs;
   return runFolders(store)
     .filter(({ name, startedAt }) => startedAt >= since && !known.has(name))
     .toReversed()
-    .flatMap((run) => (performance.now() > end ? [] : (recordOfRun(store, run) ?? [])));
+    .flatMap((run) => (performance.now() > end ? [] : (createRecord(store, run) ?? [])));
 }
 
-/** The same for every process that finds this run. */
-const idOf = (run: string): string => `${basename(run)}-${createHash('sha256').update(run).digest('hex').slice(0, 4)}`;
+/** Derives the ID from the run's name, so that all processes that find the run create the same record. */
+const syntheticId = (run: string): string =>
+  `${basename(run)}-${createHash('sha256').update(run).digest('hex').slice(0, 4)}`;
 
-/** Whether the record was made of a run that had none. */
-const isMade = ({ id, rows: [row] }: CommandRecord): boolean =>
-  typeof row?.folder === 'string' && id === idOf(row.folder);
+/** Whether the record was created by `backfillRecords`. */
+const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
+  typeof row?.folder === 'string' && id === syntheticId(row.folder);
 
-/** Null for a run that has not ended, and for a report that cannot be read. */
-function recordOfRun(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
+/** Returns null if the run has not ended or its report cannot be read. */
+function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {
     const report = JSON.parse(readFileSync(join(store, name, 'results.json'), 'utf8')) as RunReport;
     const row = summaryOf(report, name);
     const record = {
       schema: 1,
-      id: idOf(name),
+      id: syntheticId(name),
       command: 'test',
       startedAt: new Date(startedAt).toISOString(),
       seconds: row.seconds,
@@ -75,17 +86,17 @@ function recordOfRun(store: string, { name, startedAt }: StoredRun): CommandReco
       skipped: [],
     } as const;
     const checked = parseRecord(JSON.stringify(record));
-    if (checked !== null) keep(store, checked);
+    if (checked !== null) trySave(store, checked);
     return checked;
   } catch {
     return null;
   }
 }
 
-function keep(store: string, record: CommandRecord): void {
+function trySave(store: string, record: CommandRecord): void {
   try {
     writeRecord(store, record);
   } catch {
-    // A store that cannot be written to can still be read.
+    // A read-only results folder can still be listed.
   }
 }

@@ -1,4 +1,4 @@
-/** The committed page, and the measuring behind it, with the registries as they are. */
+/** Tests the committed consistency page and the measurements behind it against the current registries. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { claimsTable, formatMinNodes } from '../explore/claims-table.ts';
@@ -9,7 +9,7 @@ import { listCommand } from './list.ts';
 
 const page = readFileSync(new URL('../../docs/generated/consistency.md', import.meta.url), 'utf8');
 
-/** System and options of each row of a table. */
+/** Returns the system and options of each table row. */
 const rowsOf = (lines: readonly string[]): readonly string[] =>
   lines
     .filter((line) => line.startsWith('| '))
@@ -22,7 +22,7 @@ const rowsOf = (lines: readonly string[]): readonly string[] =>
     );
 
 describe('docs/generated/consistency.md', () => {
-  it('shows what is claimed now; after a change, ./bin/harness list --claims --measured updates it', () => {
+  it('shows the current claims; update it with ./bin/harness list --claims --measured', () => {
     const [, promises = ''] = page.split('## Claims');
     const table = promises
       .split('## ', 1)[0]
@@ -43,14 +43,14 @@ describe('a measurement', () => {
   const signal = new AbortController().signal;
   const { raft } = catalogue.systems;
   if (raft === undefined) throw new Error('raft is in the registry');
-  // Its defaults alone: the options of a system are what makes its option sets.
+  // Remove the options with choices, so that the defaults are the only option set.
   const small = {
     ...catalogue,
     systems: { raft: { ...raft, options: raft.options.filter(({ choices }) => !choices) } },
   };
   const plan = { catalogue: small, environment, reason, note: () => {}, signal };
 
-  it('is the same for the same seed, and another for another', async () => {
+  it('depends only on the seed', async () => {
     const [one, again, other] = [
       await measure({ ...plan, seed: 1 }),
       await measure({ ...plan, seed: 1 }),
@@ -61,11 +61,11 @@ describe('a measurement', () => {
     expect(one?.map(({ accusations, gaps }) => [...accusations, ...gaps])).toEqual([[]]);
   });
 
-  it('that is interrupted gives nothing', async () => {
+  it('returns null if it is interrupted', async () => {
     expect(await measure({ ...plan, seed: 1, signal: AbortSignal.abort() })).toBeNull();
   });
 
-  it('takes as few workloads as decide all models, and none that the system does not support', () => {
+  it('uses the fewest supported workloads that cover all models', () => {
     for (const name of Object.keys(catalogue.systems)) {
       const [first, ...others] = workloadsFor(catalogue, name);
       expect([name, first]).toEqual([name, 'converge']);
@@ -82,7 +82,7 @@ describe('harness list --claims', () => {
     return out;
   };
 
-  it('prints the table, or the same for programs', async () => {
+  it('prints the table, or JSON', async () => {
     expect((await printed({ claims: true })).join('\n').split('\n')).toEqual(claimsTable(listOptionSets(catalogue)));
     const { sets } = JSON.parse((await printed({ claims: true, json: true })).join('')) as {
       sets: { system: string }[];
@@ -90,16 +90,16 @@ describe('harness list --claims', () => {
     expect(sets.map(({ system }) => system)).toEqual(listOptionSets(catalogue).map(({ system }) => system));
   });
 
-  it('refuses flags that mean nothing there', async () => {
+  it('rejects flags that would have no effect', async () => {
     await expect(printed({ claims: true, seed: '2' })).rejects.toThrow(
-      '--seed works only with --measured. Add --measured, or leave --seed out.',
+      '--seed needs --measured. Add --measured, or remove --seed.',
     );
     await expect(printed({ measured: true })).rejects.toThrow(
-      '--measured works only with --claims. Add --claims, or leave --measured out.',
+      '--measured needs --claims. Add --claims, or remove --measured.',
     );
   });
 
-  it('says with how many nodes each function must succeed', () => {
+  it('shows how many healthy nodes each operation needs', () => {
     const live = (healthy: readonly unknown[]) =>
       healthy.length >= 4 ? ['read', 'write'] : healthy.length >= 2 ? ['read'] : [];
     const claim = { model: 'linearizable', operations: ['read', 'write'], assumes: {}, live } as const;

@@ -1,4 +1,6 @@
-/** `harness list --claims`: shows what each option set promises, and with `--measured` what a simulation measures. */
+/**
+ * `harness list --claims`: shows the claims of each option set and, with `--measured`, the results of simulating them.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../core/errors.ts';
@@ -9,34 +11,34 @@ import { type Measurement, listOptionSets, measure } from '../explore/measure.ts
 import { writeAtomically } from '../harness/results/whole-file.ts';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
-import { type Texts, countOf, textOf } from './flags.ts';
+import { type FlagValues, readCount, readString } from './flags.ts';
 import { programName } from './program.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 import { requireFile } from './writable.ts';
 
-/** The page of the project. Updated only if it exists. */
+/** The page in the project's manual. It is updated only if it exists. */
 const projectPage = join('docs', 'generated', 'consistency.md');
 /** A fixed seed, so that the page changes only with the code. */
 const defaultSeed = 1;
 
-/** Resolves to exit code 1 if a promise was broken, and to 2 if something could not be measured. */
-export async function listClaims(flags: Texts, terminal: Terminal): Promise<number> {
-  const name = textOf(flags, 'name');
+/** Resolves to exit code 1 if a claim was violated, and to 2 if something could not be measured. */
+export async function listClaims(flags: FlagValues, terminal: Terminal): Promise<number> {
+  const name = readString(flags, 'name');
   if (name !== undefined && flags['measured'] === true)
-    throw new UsageError(`--measured measures all systems, for one page. Leave ${name} or --measured out.`);
+    throw new UsageError(`--measured always measures all systems. Remove either ${name} or --measured.`);
   if (flags['measured'] === true) return measureClaims(flags, terminal);
   for (const flag of ['seed', 'output'])
     if (flags[flag] !== undefined)
-      throw new UsageError(`--${flag} works only with --measured. Add --measured, or leave --${flag} out.`);
+      throw new UsageError(`--${flag} needs --measured. Add --measured, or remove --${flag}.`);
   const all = listOptionSets(catalogue).filter(({ system }) => name === undefined || system === name);
   if (name !== undefined && all.length === 0) throw unknownName('system', name, Object.keys(catalogue.systems));
-  terminal.print(flags['json'] === true ? json(all) : claimsTable(all).join('\n'));
+  terminal.print(flags['json'] === true ? toJson(all) : claimsTable(all).join('\n'));
   return 0;
 }
 
-async function measureClaims(flags: Texts, terminal: Terminal): Promise<number> {
-  const seed = countOf(flags, 'seed', defaultSeed);
-  const output = textOf(flags, 'output');
+async function measureClaims(flags: FlagValues, terminal: Terminal): Promise<number> {
+  const seed = readCount(flags, 'seed', defaultSeed);
+  const output = readString(flags, 'output');
   if (output !== undefined) requireFile(output, '--output');
   const { environment, reason } = simulated();
   const all = await interruptible(
@@ -59,7 +61,7 @@ interface Publication {
 }
 
 function publish(all: readonly Measurement[], { seed, output, isJson }: Publication, { print }: Terminal): void {
-  if (isJson) return print(json(all));
+  if (isJson) return print(toJson(all));
   const page = consistencyPage(all, seed, `${programName()} list --claims --measured --seed ${seed}`);
   const path = output ?? (existsSync(projectPage) ? projectPage : null);
   if (path === null) return print(page.trimEnd());
@@ -67,6 +69,6 @@ function publish(all: readonly Measurement[], { seed, output, isJson }: Publicat
   print(`Wrote ${path}`);
 }
 
-/** Functions are left out: which operations must succeed with which nodes. */
-const json = (all: readonly Pick<Measurement, 'system' | 'set'>[]): string =>
+/** The JSON omits function-valued fields, such as which operations must succeed on which nodes. */
+const toJson = (all: readonly Pick<Measurement, 'system' | 'set'>[]): string =>
   JSON.stringify({ schema: 1, sets: all }, null, 2);

@@ -1,4 +1,6 @@
-/** `harness list`: shows the registries and the parts of the configuration, or only those of one name. */
+/**
+ * `harness list`: lists the built-in and configured systems, workloads, nemeses and reports, or describes one of them.
+ */
 import { UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
@@ -6,23 +8,22 @@ import { defaultsOf } from '../harness/plan/plan.ts';
 import type { OptionDefinition } from '../protocol/system.ts';
 import { catalogue as own } from './catalogue.ts';
 import { terminalWidth } from './columns.ts';
-import { type Configured, configured } from './configuration.ts';
-import { type Texts, textOf } from './flags.ts';
+import { type Configured, configure } from './configuration.ts';
+import { type FlagValues, readString } from './flags.ts';
 import { listClaims } from './list-claims.ts';
 import { type Listing, formatDetails, formatOverview } from './list-text.ts';
 import { reporters } from './reporters.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Resolves to the exit code. */
-export async function listCommand(flags: Texts, terminal: Terminal): Promise<number> {
+export async function listCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   if (flags['claims'] === true) return listClaims(flags, terminal);
   for (const flag of ['measured', 'seed', 'output'])
-    if (flags[flag] !== undefined)
-      throw new UsageError(`--${flag} works only with --claims. Add --claims, or leave --${flag} out.`);
-  const parts = await available(terminal.note);
-  const all = describe(parts);
-  const name = textOf(flags, 'name');
-  const listing = name === undefined ? all : partsNamed(name, all);
+    if (flags[flag] !== undefined) throw new UsageError(`--${flag} needs --claims. Add --claims, or remove --${flag}.`);
+  const parts = await loadAvailable(terminal.note);
+  const all = buildListing(parts);
+  const name = readString(flags, 'name');
+  const listing = name === undefined ? all : filterByName(name, all);
   if (flags['json'] === true) terminal.print(JSON.stringify(listing, null, 2));
   else if (name !== undefined) terminal.print(formatDetails(listing, terminalWidth()));
   else terminal.print(formatOverview(all, (system) => parts.catalogue.systems[system]?.kind === 'service'));
@@ -31,10 +32,10 @@ export async function listCommand(flags: Texts, terminal: Terminal): Promise<num
 
 type Available = Pick<Configured, 'catalogue' | 'reports'>;
 
-/** A mistake in the configuration hides only what it would add. */
-async function available(note: Terminal['note']): Promise<Available> {
+/** If the configuration is invalid, prints the error and returns only the built-in parts. */
+async function loadAvailable(note: Terminal['note']): Promise<Available> {
   try {
-    return await configured({}, own);
+    return await configure({}, own);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     note(error.message);
@@ -42,7 +43,7 @@ async function available(note: Terminal['note']): Promise<Available> {
   }
 }
 
-function partsNamed(name: string, { systems, workloads, nemeses, reports }: Listing): Listing {
+function filterByName(name: string, { systems, workloads, nemeses, reports }: Listing): Listing {
   const isNamed = (part: { readonly name: string }): boolean => part.name === name;
   const found = {
     systems: systems.filter(isNamed),
@@ -58,13 +59,13 @@ function partsNamed(name: string, { systems, workloads, nemeses, reports }: List
 /** Claims may depend on the number of nodes. */
 const defaultNodes = nodeNames(defaultsOf('sim').nodeCount);
 
-function describe({ catalogue: { systems, workloads, nemeses }, reports }: Available): Listing {
+function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: Available): Listing {
   return {
     systems: Object.values(systems).map((system) => ({
       name: system.name,
       summary: system.summary,
       operations: system.operations,
-      claims: [...new Set(system.claims(correct(system.options), defaultNodes).map(({ model }) => model))],
+      claims: [...new Set(system.claims(defaultOptions(system.options), defaultNodes).map(({ model }) => model))],
       options: system.options,
       roles: system.roles ?? [],
       bugs: system.bugs.map((bug) => ({
@@ -94,7 +95,7 @@ function describe({ catalogue: { systems, workloads, nemeses }, reports }: Avail
   };
 }
 
-const correct = (options: readonly OptionDefinition[]) => ({
+const defaultOptions = (options: readonly OptionDefinition[]) => ({
   bug: null,
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });

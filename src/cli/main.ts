@@ -1,6 +1,8 @@
 /**
- * The command line. Exit codes: 0 valid, 1 a claim is violated or a finding, 2 unknown, inconclusive or interrupted, 254
- * bad arguments, 255 the harness itself failed. Stack traces are shown only with --verbose.
+ * The entry point of the command line. Stack traces are shown only with `--verbose`.
+ *
+ * Exit codes: 0 passed; 1 a violation or another failure of the system; 2 unknown, inconclusive or interrupted; 254 bad
+ * arguments; 255 the harness itself failed.
  */
 import { tmpdir } from 'node:os';
 import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
@@ -29,20 +31,20 @@ export async function main(argv: readonly string[], screen: Terminal = terminal)
   try {
     return await dispatch(argv, { ...screen, print });
   } catch (error) {
-    const refusal = refusalOf(error);
-    // Standard output holds one JSON document: the result or the refusal.
-    if (refusal !== null && argv.includes('--json') && !hasOutput) screen.print(refusalJson(refusal));
-    return explain(error, screen, isVerbose(argv));
+    const userError = toUserError(error);
+    // Standard output holds exactly one JSON document: either the result or the error.
+    if (userError !== null && argv.includes('--json') && !hasOutput) screen.print(formatErrorJson(userError));
+    return reportError(error, screen, isVerbose(argv));
   }
 }
 
 /**
- * Ends the program with 255 on uncaught errors: Node would exit with 1, which means that the system broke its promise.
- * Nodes that still run are cleaned up by their supervisor.
+ * Makes uncaught errors exit with code 255. Node's default, 1, would mean that the system violated its claim. Nodes
+ * that are still running are cleaned up by their supervisor.
  */
 export function guardProcess(argv: readonly string[], screen: Terminal = terminal): void {
   const fail = (error: unknown): void => {
-    if (!handOver(error)) process.exit(explain(error, screen, isVerbose(argv)));
+    if (!handOver(error)) process.exit(reportError(error, screen, isVerbose(argv)));
   };
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
@@ -75,34 +77,36 @@ async function dispatch(argv: readonly string[], screen: Terminal): Promise<numb
   return await run(parseFlags(args, { name, flags: await flags(noChoices), positional }), screen);
 }
 
-/** The file that an unexplained error names, or the disks that every command writes to. */
-const placeOf = (error: unknown): ErrorLocation => ({
-  path: error instanceof Error && 'path' in error ? String(error.path) : `the disk of the store or of ${tmpdir()}`,
+/** Returns the file that the error names, or else the disks that every command writes to. */
+const locateError = (error: unknown): ErrorLocation => ({
+  path:
+    error instanceof Error && 'path' in error
+      ? String(error.path)
+      : `the disk that holds the results folder or ${tmpdir()}`,
   alternative: 'choose other folders with --store and TMPDIR',
 });
 
-/** The error if only the user can fix it; null for a failure of the harness itself. */
-function refusalOf(error: unknown): Error | null {
+/** Returns the error if it is up to the user to fix it, and null if the harness itself failed. */
+function toUserError(error: unknown): Error | null {
   if (error instanceof UsageError || error instanceof MachineError) return error;
   if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
     return new MachineError('The current folder was deleted. Change to another one.', { cause: error });
-  return isExhausted(error) ? machineError(error, placeOf(error)) : null;
+  return isExhausted(error) ? machineError(error, locateError(error)) : null;
 }
 
-const refusalJson = (refusal: Error): string => {
-  const kind =
-    refusal instanceof UnsupportedError ? 'unsupported' : refusal instanceof MachineError ? 'machine' : 'usage';
-  return JSON.stringify({ error: { kind, message: refusal.message } }, null, 2);
+const formatErrorJson = (error: Error): string => {
+  const kind = error instanceof UnsupportedError ? 'unsupported' : error instanceof MachineError ? 'machine' : 'usage';
+  return JSON.stringify({ error: { kind, message: error.message } }, null, 2);
 };
 
-function explain(error: unknown, { note }: Terminal, verbose: boolean): number {
+function reportError(error: unknown, { note }: Terminal, verbose: boolean): number {
   if (error instanceof Interruption) {
     note(error.message);
     return exitCodes.interrupted;
   }
-  const refusal = refusalOf(error);
-  if (refusal !== null) {
-    note(refusal.message);
+  const userError = toUserError(error);
+  if (userError !== null) {
+    note(userError.message);
     return exitCodes.badArguments;
   }
   note(`The harness itself failed: ${messageOf(error)}`);

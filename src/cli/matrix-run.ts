@@ -20,7 +20,7 @@ import type { ChosenEnvironment, EnvironmentChoice } from './environments.ts';
 import { programName } from './program.ts';
 import { SeedPool } from './seed-pool.ts';
 import type { Terminal } from './terminal.ts';
-import { type RunCommand, namedStoreOf, testOf } from './test-command.ts';
+import { type RunCommand, customResultsFolder, planTest } from './test-command.ts';
 import { unlessAborted } from './test.ts';
 import pLimit from 'p-limit';
 
@@ -91,7 +91,7 @@ export const showMatrix = (
 
 /** Returns the command that runs the remaining cells. */
 export const resumeCommand = (store: string): string => {
-  const named = namedStoreOf({ store });
+  const named = customResultsFolder({ store });
   return `${programName()} matrix --resume${named === undefined ? '' : ` --store ${quote(named)}`}`;
 };
 
@@ -167,7 +167,7 @@ async function runCell({ command, planned, seeds, pool, signal }: CellRun): Prom
   const { seed } = command.request;
   try {
     // Expand the plan again, because some capabilities are known only once the environment is open.
-    testOf(command, seed);
+    planTest(command, seed);
     const batch = await runBatch(command, { count: seeds, pool, onResult: () => {}, printSummary: print }, signal);
     const { report, totals, run } = batch;
     const about = identify(totals.count === 0 ? seed : representativeSeed(report, totals));
@@ -190,7 +190,7 @@ async function runCell({ command, planned, seeds, pool, signal }: CellRun): Prom
  */
 function tryExpand(command: RunCommand, seed: number): Test | null {
   try {
-    return testOf(command, seed);
+    return planTest(command, seed);
   } catch {
     return null;
   }

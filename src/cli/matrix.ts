@@ -14,33 +14,33 @@ import { buildCells, type Axes } from '../matrix/cells.ts';
 import { Progress, type MatrixRecord, requireSameCells, findInterrupted } from '../matrix/progress.ts';
 import type { MatrixDefaults } from '../stores/define-config.ts';
 import { catalogue as own } from './catalogue.ts';
-import { type Configured, configured, isFile } from './configuration.ts';
+import { type Configured, configure, isFile } from './configuration.ts';
 import { chooseEnvironment } from './environments.ts';
-import { type Texts, countOf, defaultStore, textOf } from './flags.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from './flags.ts';
 import { cellTitle, ownCells, resumeCommand, runMatrix } from './matrix-run.ts';
-import { limitsFrom, requestFrom } from './request.ts';
-import { commandRows } from './row-reporters.ts';
+import { readNodeLimits, readRequest } from './request.ts';
+import { createCommandRows } from './row-reporters.ts';
 import { type Terminal, interruptible } from './terminal.ts';
-import { checkDefaults, refuseNodesOf } from './test.ts';
+import { checkDefaults, rejectCustomProtocolOnRealNodes } from './test.ts';
 import { selectWorkFlags, maxSeeds, parseShardFlag } from './work-flags.ts';
 import { requireFolder } from './writable.ts';
 
-export async function matrixCommand(given: Texts, terminal: Terminal): Promise<number> {
+export async function matrixCommand(given: FlagValues, terminal: Terminal): Promise<number> {
   const { earlier, flags, catalogue, reports, source } = await loadSettings(withPluralAxes(given));
-  const store = textOf(flags, 'store') ?? defaultStore;
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
   requireFolder(store, '--store');
   const shard = parseShardFlag(flags);
-  const { system: _system, ...shared } = requestFrom({ ...flags, system: '', bug: undefined }, []);
-  const pull = pullPolicyOf(textOf(flags, 'pull'));
-  const choice = await chooseEnvironment(textOf(flags, 'env'), limitsFrom(flags), shared.cluster);
-  const seeds = countOf(flags, 'seeds', choice.name === 'sim' ? 20 : 1, undefined, maxSeeds);
-  const jobs = flags['jobs'] === undefined ? null : countOf(flags, 'jobs', 1);
+  const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined }, []);
+  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster);
+  const seeds = readCount(flags, 'seeds', choice.name === 'sim' ? 20 : 1, undefined, maxSeeds);
+  const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);
   const cells = buildCells({
     axes: parseAxes(flags, catalogue),
     shared: { ...shared, source },
     catalogue,
     expand: (request) => {
-      refuseNodesOf(catalogue.systems[request.system], choice.name);
+      rejectCustomProtocolOnRealNodes(catalogue.systems[request.system], choice.name);
       return expand(request, choice, catalogue);
     },
   });
@@ -49,7 +49,7 @@ export async function matrixCommand(given: Texts, terminal: Terminal): Promise<n
   const asked = selectWorkFlags({ ...flags, env: choice.name, seed: String(shared.seed) });
   const whyLeft = () => ({ sentence: 'The matrix was interrupted.', repeat: resumeCommand(store) });
   const progress = new Progress({ asked, cells: titles, own: ownCells(cells, shard), shard, whyLeft }, earlier);
-  const rows = commandRows('matrix', flags, terminal);
+  const rows = createCommandRows('matrix', flags, terminal);
   const json = flags['json'] === true;
   const command = { catalogue, reports, store, json, terminal };
   terminal.note(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${shared.seed}.`);
@@ -61,9 +61,9 @@ export async function matrixCommand(given: Texts, terminal: Terminal): Promise<n
 }
 
 /** Moves the lists to plural keys, as the record stores them. The singular keys hold the defaults of `harness test`. */
-const withPluralAxes = ({ system, workload, nemesis, ...others }: Texts): Texts => ({
+const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): FlagValues => ({
   ...others,
-  systems: textOf({ system }, 'system'),
+  systems: readString({ system }, 'system'),
   workloads: workload,
   nemeses: nemesis,
 });
@@ -74,10 +74,10 @@ interface MatrixSettings extends Configured {
 }
 
 /** Loads the configuration. With `--resume`, it also restores the flags of the interrupted matrix. */
-async function loadSettings(given: Texts): Promise<MatrixSettings> {
+async function loadSettings(given: FlagValues): Promise<MatrixSettings> {
   const start = await withMatrixDefaults(given);
   if (given['resume'] !== true) return { ...start, earlier: null };
-  const store = textOf(start.flags, 'store') ?? defaultStore;
+  const store = readString(start.flags, 'store') ?? defaultResultsFolder;
   const earlier = findInterrupted(readRecords(store), selectWorkFlags(given), store);
   const { shard } = earlier;
   const before = { ...earlier.matrix.asked, shard: shard && formatShard(shard) };
@@ -88,11 +88,11 @@ async function loadSettings(given: Texts): Promise<MatrixSettings> {
   return { ...(await withMatrixDefaults({ ...given, ...before, store })), earlier };
 }
 
-async function withMatrixDefaults(given: Texts): Promise<Configured> {
-  const systems = textOf(given, 'systems');
+async function withMatrixDefaults(given: FlagValues): Promise<Configured> {
+  const systems = readString(given, 'systems');
   // `--system` may name a file that defines a store, as in `harness test`.
   const named = systems !== undefined && isFile(systems) ? { ...given, system: systems, systems: undefined } : given;
-  const parts = await configured(named, own);
+  const parts = await configure(named, own);
   checkDefaults(parts.source?.defaults ?? []);
   const typed = Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined));
   // The default number of seeds of `harness test` does not apply to a matrix.
@@ -103,7 +103,7 @@ async function withMatrixDefaults(given: Texts): Promise<Configured> {
 /** Turns the flags of `matrix` into its axes. */
 
 /** Converts the matrix defaults of the configuration to command-line flags. */
-const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): Texts =>
+const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): FlagValues =>
   Object.fromEntries(
     Object.entries({
       systems: systems?.join(','),
@@ -119,7 +119,7 @@ const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefau
  * Reads the axes from the flags. It falls back to `system` and `workload`, which the `harness test` defaults of a
  * configuration may set.
  */
-function parseAxes(flags: Texts, { systems, nemeses }: Catalogue): Axes {
+function parseAxes(flags: FlagValues, { systems, nemeses }: Catalogue): Axes {
   const breaking = Object.values(nemeses).flatMap(({ name, variants }) => (variants.length > 0 ? [name] : []));
   const sets = flags['set'] as readonly string[] | string | undefined;
   return {
@@ -131,14 +131,14 @@ function parseAxes(flags: Texts, { systems, nemeses }: Catalogue): Axes {
     sets: sets === undefined ? ['defaults'] : requireDistinct('set', [sets].flat()),
     nemeses: parseList(flags, 'nemeses') ?? breaking,
     workloads: parseList(flags, 'workloads') ?? parseList(flags, 'workload') ?? [],
-    bug: parseBug(textOf(flags, 'bug'), parseList(flags, 'systems') ?? parseList(flags, 'system') ?? []),
+    bug: parseBug(readString(flags, 'bug'), parseList(flags, 'systems') ?? parseList(flags, 'system') ?? []),
   };
 }
 
 /** Parses a comma-separated flag. Returns undefined if it is absent or `all`, the default. */
-function parseList(flags: Texts, flag: string): readonly string[] | undefined {
+function parseList(flags: FlagValues, flag: string): readonly string[] | undefined {
   const name = currentFlagName(flag);
-  const given = textOf({ [name]: flags[flag] }, name);
+  const given = readString({ [name]: flags[flag] }, name);
   if (given === undefined || given.trim() === 'all') return undefined;
   const labels = given.split(',').map((word) => word.trim());
   if (labels.includes(''))

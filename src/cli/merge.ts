@@ -26,17 +26,17 @@ import type { CommandRecord } from '../report/run-summary.ts';
 import { type RemainingSeeds, campaignRow } from './campaign-row.ts';
 import { type SavedFailure, formatDetails, formatJson, formatVerdict } from './campaign-text.ts';
 import type { CommandRows } from './command-rows.ts';
-import { type Texts, defaultStore, textOf } from './flags.ts';
+import { type FlagValues, defaultResultsFolder, readString } from './flags.ts';
 import { resumeCommand, showMatrix } from './matrix-run.ts';
 import { programName } from './program.ts';
-import { commandRows } from './row-reporters.ts';
+import { createCommandRows } from './row-reporters.ts';
 import type { Terminal } from './terminal.ts';
 import { formatCommand, singleSeedCommand } from './work-flags.ts';
 import { requireFolder } from './writable.ts';
 
-export async function mergeCommand(flags: Texts, terminal: Terminal): Promise<number> {
+export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
   const stores = parseInputs(flags['stores']);
-  const target = textOf(flags, 'store') ?? defaultStore;
+  const target = readString(flags, 'store') ?? defaultResultsFolder;
   requireFolder(target, '--store');
   requireSeparateTarget(stores, target);
   const groups = groupShards(stores.flatMap(readShards));
@@ -54,7 +54,7 @@ export async function mergeCommand(flags: Texts, terminal: Terminal): Promise<nu
     for (const text of describeGaps(group)) terminal.note(text);
     const ids = group.shards.map(({ record }) => record.id);
     // Replace the record of an earlier merge, which may have had fewer shards.
-    for (const folder of [recordsFolder(target), textOf(flags, 'past-results')])
+    for (const folder of [recordsFolder(target), readString(flags, 'past-results')])
       if (folder !== undefined) removeRecords(folder, ids);
     codes.push(await judgeShards(group, moved, flags, screen));
   }
@@ -132,13 +132,13 @@ function explorationWork(store: string, { id, shard }: StoredShard['record']): W
 async function judgeShards(
   group: ShardGroup,
   moved: ReadonlyMap<string, Moved>,
-  flags: Texts,
+  flags: FlagValues,
   terminal: Terminal,
 ): Promise<number> {
   const { shards } = group;
   const [first] = shards;
   if (first === undefined) return 2;
-  const target = textOf(flags, 'store') ?? defaultStore;
+  const target = readString(flags, 'store') ?? defaultResultsFolder;
   const { command, id } = first.record;
   const timing = {
     id,
@@ -149,7 +149,7 @@ async function judgeShards(
     store,
     record: { ...record, rows: record.rows.map((row) => withMovedFolders(row, moved.get(store) ?? new Map())) },
   }));
-  const rows = commandRows(command, flags, terminal);
+  const rows = createCommandRows(command, flags, terminal);
   const json = flags['json'] === true;
   if (command !== 'matrix')
     return await judgeExplorationShards(relocated, group, rows, timing, {

@@ -1,4 +1,7 @@
-/** The program of a node process. Its configuration is its argument, or follows on standard input (runtimes/real/node-config.ts). */
+/**
+ * The entry point of a node process. It reads its configuration from its argument or from standard input; see
+ * runtimes/real/node-config.ts.
+ */
 import { systems } from '../../systems/index.ts';
 import type { System } from '../protocol/system.ts';
 import { runNode } from '../runtimes/real/node-program.ts';

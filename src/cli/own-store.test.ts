@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refuseOwnStore } from './own-store.ts';
+import { requireSimulatable } from './own-store.ts';
 
-test('a store of the user cannot be simulated, and the message names the command that tests it', async () => {
+test("a user's store cannot be simulated, and the error shows the command that tests it", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'harness-own-'));
   const config = join(folder, 'mine.mjs');
   writeFileSync(
@@ -13,10 +13,12 @@ test('a store of the user cannot be simulated, and the message names the command
      const mykv = defineStore({ name: 'mykv', ports: { client: 1 }, command: () => ['x'], client: () => ({}), promise: 'linearizable' });
      export default defineConfig({ systems: [mykv] });`,
   );
-  const refused = 'mykv is a separate program, which cannot be simulated. Test it with: ';
-  await expect(refuseOwnStore({ system: 'mykv', config })).rejects.toThrow(refused);
-  await expect(refuseOwnStore({ system: 'mykv', config })).rejects.toThrow(` test --system mykv --config ${config}`);
-  await expect(refuseOwnStore({ system: config })).rejects.toThrow(refused);
-  for (const system of ['raft', 'rfat', undefined]) await refuseOwnStore({ system, config });
+  const refused = 'mykv is a separate program and cannot be simulated. Test it with: ';
+  await expect(requireSimulatable({ system: 'mykv', config })).rejects.toThrow(refused);
+  await expect(requireSimulatable({ system: 'mykv', config })).rejects.toThrow(
+    ` test --system mykv --config ${config}`,
+  );
+  await expect(requireSimulatable({ system: config })).rejects.toThrow(refused);
+  for (const system of ['raft', 'rfat', undefined]) await requireSimulatable({ system, config });
   rmSync(folder, { recursive: true });
 });

@@ -5,7 +5,7 @@ import { unknownName } from '../core/suggest.ts';
 import { currentFlagName } from '../harness/plan/aliases.ts';
 import type { Command } from './commands.ts';
 import { type Flag, type Flags, visibleFlags } from './flag-definitions.ts';
-import type { Texts } from './flags.ts';
+import type { FlagValues } from './flags.ts';
 
 interface Syntax {
   /** The name of the command, for error messages. */
@@ -18,7 +18,7 @@ interface Syntax {
  * Returns the flags under their current names, together with the positional argument.
  * @throws UsageError for an unknown flag, a missing value or an extra argument.
  */
-export function parseFlags(args: readonly string[], syntax: Syntax): Texts {
+export function parseFlags(args: readonly string[], syntax: Syntax): FlagValues {
   const { name, flags, positional } = syntax;
   const words = args.map((word) => resolveAlias(word, flags));
   for (const word of words) rejectSwitchValue(word, flags);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { catalogue } from './catalogue.ts';
 import { simulated } from './environments.ts';
 import { type Planted, plantedBugs, drawRequests } from './planted-bugs.ts';
-import { testOf } from './test-command.ts';
+import { planTest } from './test-command.ts';
 
 const chosen = simulated();
 const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
@@ -21,7 +21,7 @@ describe('the search for a planted bug', () => {
       const livenessFlags: unknown[] = [];
       for (const seed of seeds) {
         const [one, other] = [buggy(seed), correct(seed)].map(
-          (request) => testOf({ request, chosen, catalogue }, seed).plan,
+          (request) => planTest({ request, chosen, catalogue }, seed).plan,
         );
         expect(one?.bug).toBe(planted.bug);
         expect(other).toEqual({ ...one, bug: null });

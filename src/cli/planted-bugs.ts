@@ -9,7 +9,7 @@ import type { ChosenEnvironment } from './environments.ts';
 import { createSwarm } from './seed-draws.ts';
 import { programName } from './program.ts';
 import type { SeedPool } from './seed-pool.ts';
-import { testOf } from './test-command.ts';
+import { planTest } from './test-command.ts';
 
 export interface Planted {
   readonly system: string;
@@ -77,7 +77,7 @@ export function createTarget(
 ): BugTarget {
   const { buggy, correct } = drawRequests(planted, chosen);
   const repeat = (requestFor: (seed: number) => PlanRequest) => (seed: number) =>
-    repeatCommand(testOf({ request: requestFor(seed), chosen, catalogue }, seed), programName());
+    repeatCommand(planTest({ request: requestFor(seed), chosen, catalogue }, seed), programName());
   return {
     system: planted.system,
     bug: planted.bug,

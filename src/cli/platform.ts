@@ -1,8 +1,8 @@
-/** The operating systems that harness supports. On Windows, histories can be checked and runs simulated all the same. */
+/** Platform support. On Windows, histories can be checked and runs simulated, but real nodes cannot be started. */
 
 export const isWindows = (): boolean => process.platform === 'win32';
 
-export const platformNote = 'harness supports Linux, macOS and WSL2, so on Windows run it inside WSL2.';
+export const platformNote = 'harness supports Linux, macOS and WSL2. On Windows, run it inside WSL2.';
 
 /** Real nodes need signals, process groups and a process table. */
 export const noNodesOnWindows = {

@@ -1,24 +1,24 @@
 import { basename, delimiter, dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The folder of the package, three above the compiled program. */
-const home = fileURLToPath(new URL('../../../', import.meta.url));
+/** The root of the package, three levels above the compiled module. */
+const packageRoot = fileURLToPath(new URL('../../../', import.meta.url));
 
-/** Changes `(docs/scale.md)` into a path that opens from the current folder. */
-export const withPages = (text: string, cwd: string = process.cwd(), folder: string = home): string =>
+/** Rewrites each reference such as `(docs/ci.md)` as a path relative to the current folder. */
+export const resolveDocLinks = (text: string, cwd: string = process.cwd(), folder: string = packageRoot): string =>
   text.replaceAll(/(?<=\()docs\/[\w-]+\.md(?=\))/g, (page) => relative(cwd, join(folder, page)));
 
 /**
- * How the user called the harness (`./bin/harness`, `npx harness` or `harness`), so that printed commands can be copied
- * and run. `searched`: the folders in which a shell looks for programs.
+ * Returns how the user invoked the harness (`./bin/harness`, `npx harness` or `harness`), so that printed commands can
+ * be copied and run.
  */
 export function programName(
-  called: string = process.argv[1] ?? 'harness',
+  invokedPath: string = process.argv[1] ?? 'harness',
   cwd: string = process.cwd(),
-  searched: string = process.env['PATH'] ?? '',
+  searchPath: string = process.env['PATH'] ?? '',
 ): string {
-  const path = relative(cwd, called);
-  if (path.startsWith(join('node_modules', '.bin'))) return `npx ${basename(called)}`;
+  const path = relative(cwd, invokedPath);
+  if (path.startsWith(join('node_modules', '.bin'))) return `npx ${basename(invokedPath)}`;
   if (!path.startsWith('..') && !isAbsolute(path)) return `./${path}`;
-  return searched.split(delimiter).includes(dirname(called)) ? basename(called) : path;
+  return searchPath.split(delimiter).includes(dirname(invokedPath)) ? basename(invokedPath) : path;
 }

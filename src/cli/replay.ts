@@ -10,17 +10,17 @@ import { latestRun } from '../harness/results/run-folders.ts';
 import { readStoredPlan } from '../harness/results/stored-plan.ts';
 import type { RunReport } from '../report/run-report.ts';
 import { catalogue as own } from './catalogue.ts';
-import { configuredAgain } from './configuration.ts';
-import { type Texts, defaultStore, textOf } from './flags.ts';
+import { configureForSavedRun } from './configuration.ts';
+import { type FlagValues, defaultResultsFolder, readString } from './flags.ts';
 import { programName } from './program.ts';
 import { type Terminal, interruptible } from './terminal.ts';
-import { namedStoreOf, showRun } from './test-command.ts';
+import { customResultsFolder, showRun } from './test-command.ts';
 import { harnessVersion } from './version.ts';
 import { requireFolder } from './writable.ts';
 
-export async function replayCommand(flags: Texts, terminal: Terminal): Promise<number> {
-  const store = textOf(flags, 'store') ?? defaultStore;
-  const path = textOf(flags, 'path') ?? latestRun(store);
+export async function replayCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const path = readString(flags, 'path') ?? latestRun(store);
   const stored = readStoredPlan(path);
   const { plan, versions, command } = stored;
   if (plan.environment !== 'sim')
@@ -28,7 +28,7 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
       `${path} ran on real nodes (${plan.environment}), so it cannot be replayed exactly. Run the same test again with: ${command}`,
     );
   requireFolder(store, '--store');
-  const { catalogue, reports, source } = await configuredAgain(plan.source, own, textOf(flags, 'config'));
+  const { catalogue, reports, source } = await configureForSavedRun(plan.source, own, readString(flags, 'config'));
   const located = { ...plan, source: plan.source && (source ?? plan.source) };
   const json = flags['json'] === true;
   // Read the trace first: `path` may be the `latest` link, which the new run replaces.
@@ -41,7 +41,7 @@ export async function replayCommand(flags: Texts, terminal: Terminal): Promise<n
       resultsFolder: store,
       version: harnessVersion(),
       program: programName(),
-      namedStore: namedStoreOf({ store }),
+      namedStore: customResultsFolder({ store }),
       limits: ordinaryLimits,
       signal,
     });

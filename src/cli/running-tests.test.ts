@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Progress } from '../harness/drive/progress.ts';
-import { ShownTest, runningTests } from './running-tests.ts';
+import { StatusFile, listRunningTests } from './running-tests.ts';
 
 let store: string;
 let now = 0;
@@ -25,62 +25,64 @@ const progress = (ok: number, more: Partial<Progress> = {}): Progress => ({
   ...more,
 });
 
-test('a test tells about itself once a second, and its file goes with it', () => {
+test('a test updates its status file once per second, and removes it at the end', () => {
   {
-    using shown = new ShownTest(store, about, 60);
+    using shown = new StatusFile(store, about, 60);
     now += 999;
     shown.show(progress(50));
-    expect(runningTests(store)).toEqual([]);
+    expect(listRunningTests(store)).toEqual([]);
     now += 1;
     shown.show(progress(0, { phase: 'setup', left: 0 }));
     now += 1000;
     shown.show(progress(99, { left: 50 }));
-    expect(runningTests(store)).toMatchObject([{ status: '50 s left', rate: 9.9 }]);
+    expect(listRunningTests(store)).toMatchObject([{ status: '50 s left', rate: 9.9 }]);
     now += 2000;
     shown.show(progress(299, { left: 45 }));
-    expect(runningTests(store)).toEqual([
+    expect(listRunningTests(store)).toEqual([
       {
         ...about,
         startedAt: expect.any(String),
         status: '45 s left',
         done: 0.25,
         counts: { ok: 299, fail: 1, info: 0 },
-        // In five seconds of the run, whose clock may be a virtual one.
+        // The rate is based on the run's clock, which may be virtual and has advanced by five seconds.
         rate: 40,
         faults: ['kill n2'],
       },
     ]);
     shown.show(progress(299, { phase: 'end', active: [], left: 0 }));
-    expect(runningTests(store)).toMatchObject([{ status: 'checking the history', done: 1, rate: null, faults: [] }]);
+    expect(listRunningTests(store)).toMatchObject([
+      { status: 'checking the history', done: 1, rate: null, faults: [] },
+    ]);
   }
   expect(readdirSync(store)).toEqual([]);
 });
 
-test('a test whose process has ended does not look alive', () => {
-  using shown = new ShownTest(store, about, 60);
+test('a test whose process has exited is not listed', () => {
+  using shown = new StatusFile(store, about, 60);
   now += 1000;
   shown.show(progress(1));
   const [name = ''] = readdirSync(join(store, 'running'));
   const path = join(store, 'running', name);
   const file = JSON.parse(readFileSync(path, 'utf8')) as { process: object; scope: object };
   const write = (changed: object): void => writeFileSync(path, JSON.stringify({ ...file, ...changed }));
-  expect(runningTests(store)).toHaveLength(1);
-  // Another process has the same number by now.
+  expect(listRunningTests(store)).toHaveLength(1);
+  // Another process has reused the PID.
   write({ process: { ...file.process, startedAt: 'earlier' } });
-  expect(runningTests(store)).toEqual([]);
-  // On another machine, only silence tells.
+  expect(listRunningTests(store)).toEqual([]);
+  // For another machine, only the age of the file is checked.
   write({ scope: { ...file.scope, machine: 'another' } });
-  expect(runningTests(store)).toHaveLength(1);
+  expect(listRunningTests(store)).toHaveLength(1);
   const minuteAgo = new Date(Date.now() - 60_000);
   utimesSync(path, minuteAgo, minuteAgo);
-  expect(runningTests(store)).toEqual([]);
+  expect(listRunningTests(store)).toEqual([]);
   writeFileSync(path, '{');
-  expect(runningTests(store)).toEqual([]);
-  // The next test deletes what was left.
+  expect(listRunningTests(store)).toEqual([]);
+  // The next test deletes the stale file.
   write({ process: { ...file.process, startedAt: 'earlier' } });
-  using next = new ShownTest(store, about, 60);
+  using next = new StatusFile(store, about, 60);
   now += 1000;
   next.show(progress(1));
-  expect(runningTests(store)).toHaveLength(1);
+  expect(listRunningTests(store)).toHaveLength(1);
   expect(readdirSync(join(store, 'running'))).not.toContain(name);
 });

@@ -1,6 +1,6 @@
 /**
- * Tells `harness serve` which tests are running: each keeps a small file in `store/running/`, which it renews once a second.
- * One that was killed leaves its file behind, so readers check whether its process is still there.
+ * Tracks running tests for `harness serve`. Each test rewrites a small status file in `store/running/` once per second.
+ * A killed test leaves its file behind, so readers check whether its process still exists.
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, readdirSync, rmSync, rmdirSync, statSync } from 'node:fs';
@@ -37,21 +37,21 @@ const file = v.object({
   test: runningTest,
 });
 
-const folderOf = (store: string): string => join(store, 'running');
+const statusFolder = (store: string): string => join(store, 'running');
 
-const every = 1_000;
+const updateIntervalMs = 1_000;
 
-/** Shows one test until it is closed. Costs a small file a second, and nothing for a test that takes less. */
-export class ShownTest implements Disposable {
+/** Publishes the status of one test until it is disposed. A test that ends within a second writes nothing. */
+export class StatusFile implements Disposable {
   readonly #path: string;
   readonly #fixed: Pick<RunningTest, 'title' | 'about' | 'startedAt'>;
   readonly #seconds: number;
   #last: { readonly at: number; readonly operations: number; readonly left: number };
   #owner: { readonly process: ProcessIdentity; readonly scope: PidScope } | null = null;
 
-  /** `seconds`: how long the main phase takes. */
+  /** `seconds` is the length of the main phase. */
   constructor(store: string, about: Pick<RunningTest, 'title' | 'about'>, seconds: number) {
-    this.#path = join(folderOf(store), `${randomUUID()}.json`);
+    this.#path = join(statusFolder(store), `${randomUUID()}.json`);
     this.#seconds = seconds;
     this.#last = { at: performance.now(), operations: 0, left: seconds };
     this.#fixed = { ...about, startedAt: new Date().toISOString() };
@@ -60,7 +60,7 @@ export class ShownTest implements Disposable {
   show({ phase, counts, active, left }: Progress): void {
     const at = performance.now();
     const isEnd = phase === 'end' && this.#owner !== null;
-    if (at - this.#last.at < every && !isEnd) return;
+    if (at - this.#last.at < updateIntervalMs && !isEnd) return;
     const operations = counts.ok + counts.fail + counts.info;
     const passed = this.#last.left - left;
     const rate = phase === 'main' && passed > 0 ? (operations - this.#last.operations) / passed : null;
@@ -70,14 +70,14 @@ export class ShownTest implements Disposable {
     this.#write({ ...this.#fixed, status, done, counts, rate, faults: [...active] });
   }
 
-  /** A disk that is full must not end a test, which has its own ways to say so. */
+  /** Ignores write errors. If the disk is full, the test reports that itself. */
   #write(test: RunningTest): void {
-    if (this.#owner === null) deleteLeft(dirname(this.#path));
+    if (this.#owner === null) deleteStaleFiles(dirname(this.#path));
     this.#owner ??= { process: ownIdentity(), scope: pidScope() };
     try {
       writeAtomically(this.#path, JSON.stringify({ ...this.#owner, test }));
     } catch {
-      // Nobody is told that this test is running.
+      // The test is merely missing from the list of running tests.
     }
   }
 
@@ -88,23 +88,25 @@ export class ShownTest implements Disposable {
       // Fails while another test has a file in it.
       rmdirSync(dirname(this.#path));
     } catch {
-      // Readers ignore what is left, since its process has ended.
+      // Readers ignore a leftover file once its process has exited.
     }
   }
 }
 
-/** A process of another machine or container cannot be looked up, but it would have written lately. */
-const silence = 10_000;
+/**
+ * A process on another machine or in a container cannot be looked up. It counts as running until its file is this old.
+ */
+const staleAfterMs = 10_000;
 
-/** The tests that are running now, the oldest first. */
-export function runningTests(store: string): readonly RunningTest[] {
-  const folder = folderOf(store);
-  return namesIn(folder)
-    .flatMap((name) => testsIn(join(folder, name)))
+/** Returns the running tests, oldest first. */
+export function listRunningTests(store: string): readonly RunningTest[] {
+  const folder = statusFolder(store);
+  return listStatusFiles(folder)
+    .flatMap((name) => readIfRunning(join(folder, name)))
     .toSorted((one, other) => (one.startedAt < other.startedAt ? -1 : 1));
 }
 
-function namesIn(folder: string): readonly string[] {
+function listStatusFiles(folder: string): readonly string[] {
   try {
     return readdirSync(folder).filter((name) => /^[\da-f-]+\.json$/.test(name));
   } catch {
@@ -112,30 +114,32 @@ function namesIn(folder: string): readonly string[] {
   }
 }
 
-function testsIn(path: string): readonly RunningTest[] {
+function readIfRunning(path: string): readonly RunningTest[] {
   try {
-    const content = contentOf(path);
-    const liveness = livenessIn(content);
-    const isRunning = liveness === 'unknown' ? Date.now() - statSync(path).mtimeMs < silence : liveness === 'alive';
+    const content = readStatusFile(path);
+    const liveness = checkLiveness(content);
+    const isRunning =
+      liveness === 'unknown' ? Date.now() - statSync(path).mtimeMs < staleAfterMs : liveness === 'alive';
     return isRunning ? [content.test] : [];
   } catch {
-    // It is no such file, or its test has just ended.
+    // The file is invalid, or its test has just ended.
     return [];
   }
 }
 
-const contentOf = (path: string): v.InferOutput<typeof file> => v.parse(file, JSON.parse(readFileSync(path, 'utf8')));
+const readStatusFile = (path: string): v.InferOutput<typeof file> =>
+  v.parse(file, JSON.parse(readFileSync(path, 'utf8')));
 
-const livenessIn = (content: v.InferOutput<typeof file>): Liveness =>
+const checkLiveness = (content: v.InferOutput<typeof file>): Liveness =>
   compareScopes(content.scope, pidScope()) === 'same' ? checkLiveness(content.process) : 'unknown';
 
 /** Deletes the files of tests that were killed on this machine. */
-function deleteLeft(folder: string): void {
-  for (const path of namesIn(folder).map((name) => join(folder, name))) {
+function deleteStaleFiles(folder: string): void {
+  for (const path of listStatusFiles(folder).map((name) => join(folder, name))) {
     try {
-      if (livenessIn(contentOf(path)) === 'dead') rmSync(path, { force: true });
+      if (checkLiveness(readStatusFile(path)) === 'dead') rmSync(path, { force: true });
     } catch {
-      // What cannot be read may belong to somebody else.
+      // Keep an unreadable file, because it may belong to another user.
     }
   }
 }

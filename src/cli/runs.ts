@@ -1,4 +1,4 @@
-/** `harness runs`: the results of a store by command, the newest first. */
+/** `harness runs`: lists saved results by command, newest first. */
 import { existsSync } from 'node:fs';
 import { pluralize } from '../core/format.ts';
 import { briefLine, sentenceOf } from '../../reports/rows/brief.ts';
@@ -8,19 +8,19 @@ import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import { type Change, changesOf } from '../report/changes.ts';
 import type { RunSummary } from '../report/run-summary.ts';
-import { type Texts, countOf, defaultStore, textOf } from './flags.ts';
-import { knownRecords } from './known-records.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from './flags.ts';
+import { loadRecords } from './known-records.ts';
 import type { Terminal } from './terminal.ts';
 
 const verdicts: { readonly [verdict: string]: RunSummary['exitCode'] } = { passed: 0, failed: 1, undecided: 2 };
 
-export async function runsCommand(flags: Texts, { print, note }: Terminal): Promise<number> {
-  const store = textOf(flags, 'store') ?? defaultStore;
+export async function runsCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
   const json = flags['json'] === true;
-  const [system, verdict] = [textOf(flags, 'system'), textOf(flags, 'verdict')];
+  const [system, verdict] = [readString(flags, 'system'), readString(flags, 'verdict')];
   if (verdict !== undefined && !(verdict in verdicts)) throw unknownName('verdict', verdict, Object.keys(verdicts));
-  const limit = flags['limit'] === undefined && json ? Infinity : countOf(flags, 'limit', 20);
-  const records = knownRecords({ store, history: textOf(flags, 'past-results') });
+  const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
+  const records = loadRecords({ store, history: readString(flags, 'past-results') });
   const changes = changesOf(records);
   const isWanted = (row: RunSummary): boolean =>
     (system === undefined || row.system === system) && (verdict === undefined || row.exitCode === verdicts[verdict]);
@@ -41,14 +41,15 @@ export async function runsCommand(flags: Texts, { print, note }: Terminal): Prom
   for (const [index, { record, row }] of shown.entries()) {
     if (record !== shown[index - 1]?.record)
       print(`${index === 0 ? '' : '\n'}${day(record.startedAt)}, harness ${record.command}`);
-    print(textOfRow(row, changes.get(row), store));
+    print(formatRow(row, changes.get(row), store));
   }
-  if (rows.length > limit) note(`\n${pluralize(rows.length - limit, 'older result')}: show more with --limit.`);
-  if (rows.length === 0) note('No result matches.');
+  if (rows.length > limit)
+    note(`\n${pluralize(rows.length - limit, 'older result')} not shown. Raise --limit to see more.`);
+  if (rows.length === 0) note('No results match.');
   return 0;
 }
 
-function textOfRow(row: RunSummary, change: Change | undefined, store: string): string {
+function formatRow(row: RunSummary, change: Change | undefined, store: string): string {
   const changed = change === undefined ? [] : changeTexts(change);
   const report = row.folder === null ? null : `${store}/${row.folder}/index.html`;
   return [

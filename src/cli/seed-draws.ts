@@ -5,12 +5,12 @@ import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../explore
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { catalogue } from './catalogue.ts';
 import type { ChosenEnvironment } from './environments.ts';
-import { type Texts, textOf } from './flags.ts';
-import { testOf } from './test-command.ts';
+import { type FlagValues, readString } from './flags.ts';
+import { planTest } from './test-command.ts';
 
 /** Reads `--search`. Throws a UsageError for an unknown name. */
-export function parseSearch(flags: Texts): Search {
-  const search = textOf(flags, 'search') ?? 'mixed';
+export function parseSearch(flags: FlagValues): Search {
+  const search = readString(flags, 'search') ?? 'mixed';
   if (isSearch(search)) return search;
   throw unknownName('search', search, searches);
 }
@@ -23,7 +23,7 @@ export function createSwarm(
 ): (seed: number) => PlanRequest {
   if (search === 'classic' && request.strikes !== undefined)
     throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
-  const widest = testOf(
+  const widest = planTest(
     { request: { ...request, nodeCount: request.nodeCount ?? maxNodes }, chosen, catalogue },
     request.seed,
   );

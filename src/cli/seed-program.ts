@@ -14,7 +14,7 @@ import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
 import { switchAssertions } from '../protocol/assertion.ts';
 import { catalogue as own } from './catalogue.ts';
-import { configuredAgain } from './configuration.ts';
+import { configureForSavedRun } from './configuration.ts';
 
 export interface WorkerTask {
   readonly reason: string;
@@ -48,7 +48,7 @@ const catalogues = new Map<string, Promise<Catalogue>>();
 /** Returns the catalogue, extended by the user's configuration file if there is one. Each file is loaded only once. */
 function loadCatalogue(source: Source | undefined): Catalogue | Promise<Catalogue> {
   if (source === undefined) return own;
-  const known = catalogues.get(source.path) ?? configuredAgain(source, own).then(({ catalogue }) => catalogue);
+  const known = catalogues.get(source.path) ?? configureForSavedRun(source, own).then(({ catalogue }) => catalogue);
   catalogues.set(source.path, known);
   return known;
 }

@@ -1,4 +1,4 @@
-/** `harness serve`: shows a store in the browser, with the tests that are running. */
+/** `harness serve`: shows the results folder and the running tests in the browser. */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
@@ -6,45 +6,47 @@ import type { AddressInfo } from 'node:net';
 import type { Running } from '../../reports/site/running-test.ts';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { recordsChangedAt } from '../harness/results/records.ts';
-import { type Texts, defaultStore, numberOf, textOf } from './flags.ts';
-import { runningTests } from './running-tests.ts';
-import { storePageOf } from './store-page.ts';
-import { storeServer } from './store-server.ts';
+import { type FlagValues, defaultResultsFolder, readNumber, readString } from './flags.ts';
+import { listRunningTests } from './running-tests.ts';
+import { renderIndexPage } from './store-page.ts';
+import { createResultsServer } from './store-server.ts';
 import { type Terminal, interruptible } from './terminal.ts';
 
-export async function serveCommand(flags: Texts, { print, note }: Terminal): Promise<number> {
-  const store = textOf(flags, 'store') ?? defaultStore;
+export async function serveCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
   if (!existsSync(store))
-    throw new UsageError(`There is no store ${store}. Choose another folder with --store, or run harness test first.`);
-  const port = numberOf(flags, 'port') ?? 8080;
+    throw new UsageError(
+      `The results folder ${store} does not exist. Choose another folder with --store, or run harness test first.`,
+    );
+  const port = readNumber(flags, 'port') ?? 8080;
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new UsageError(`--port must be a whole number from 0 to 65535, where 0 is any free one; got ${port}.`);
-  const known = { store, history: textOf(flags, 'past-results') };
-  const server = storeServer({
+    throw new UsageError(`--port must be a whole number from 1 to 65535, or 0 for any free port; got ${port}.`);
+  const known = { store, history: readString(flags, 'past-results') };
+  const server = createResultsServer({
     store,
-    page: () => storePageOf(known, true),
-    running: (): Running => ({ tests: runningTests(store), resultsAt: recordsChangedAt(store) }),
+    page: () => renderIndexPage(known, true),
+    running: (): Running => ({ tests: listRunningTests(store), resultsAt: recordsChangedAt(store) }),
   });
   await listen(server, port);
-  print(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ shows ${store}. Ctrl-C ends it.`);
-  await interruptible(note, ended, 'Closing.');
+  print(`Serving ${store} at http://127.0.0.1:${(server.address() as AddressInfo).port}/ (press Ctrl-C to stop)`);
+  await interruptible(note, waitForAbort, 'Stopping the server.');
   server.closeAllConnections();
   server.close();
   return 0;
 }
 
-async function ended(signal: AbortSignal): Promise<void> {
+async function waitForAbort(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) await once(signal, 'abort');
 }
 
-/** Only on this machine: a store may hold what nobody else should read. */
+/** Listens on the loopback interface only, because the results may contain private data. */
 async function listen(server: Server, port: number): Promise<void> {
   server.listen(port, '127.0.0.1');
   try {
     await once(server, 'listening');
   } catch (error) {
     const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
-    const why = isTaken ? 'is in use' : `cannot be used: ${messageOf(error)}`;
-    throw new UsageError(`Port ${port} ${why}. Choose another one with --port.`, { cause: error });
+    const problem = isTaken ? 'is in use' : `cannot be used: ${messageOf(error)}`;
+    throw new UsageError(`Port ${port} ${problem}. Choose another one with --port.`, { cause: error });
   }
 }

@@ -1,25 +1,25 @@
-/** Writes the page of a store, which lists all of its results. */
+/** Renders the index page of the results folder, which lists its results. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { buildListing } from '../../reports/site/listing.ts';
 import { indexPage } from '../../reports/site/page.ts';
 import { writeAtomically } from '../harness/results/whole-file.ts';
-import { type KnownIn, knownRecords, newestRecords } from './known-records.ts';
+import { type RecordSources, loadRecords, maxRecentRecords } from './known-records.ts';
 import { harnessVersion } from './version.ts';
 
-/** What a browser shows without delay. */
-const mostResults = 2_000;
+/** The number of results that a browser can show without a noticeable delay. */
+const maxResults = 2_000;
 
-export function writeStorePage(known: KnownIn): void {
-  writeAtomically(join(known.store, 'index.html'), storePageOf(known));
+export function writeIndexPage(sources: RecordSources): void {
+  writeAtomically(join(sources.store, 'index.html'), renderIndexPage(sources));
 }
 
-/** `isServed`: whether it comes from `harness serve`, which also tells what is running. */
-export function storePageOf(known: KnownIn, isServed: boolean = false): string {
-  const { store } = known;
+/** `isServed` is true for `harness serve`, whose page also shows the running tests. */
+export function renderIndexPage(sources: RecordSources, isServed: boolean = false): string {
+  const { store } = sources;
   const hasPage = (folder: string): boolean => existsSync(join(store, folder, 'index.html'));
   return indexPage({
-    listing: buildListing(knownRecords(known, newestRecords), hasPage, mostResults),
+    listing: buildListing(loadRecords(sources, maxRecentRecords), hasPage, maxResults),
     store: basename(resolve(store)),
     version: harnessVersion(),
     isServed,

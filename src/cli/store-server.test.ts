@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { storeServer } from './store-server.ts';
+import { createResultsServer } from './store-server.ts';
 
 const parent = realpathSync(mkdtempSync(join(tmpdir(), 'harness-served-')));
 const store = join(parent, 'store');
@@ -29,7 +29,7 @@ beforeAll(async () => {
   symlinkSync(run, join(store, 'latest'));
   symlinkSync('../secret.txt', join(store, 'out.txt'));
   symlinkSync(parent, join(store, 'up'));
-  server = storeServer({ store, page: () => 'the list', running: () => [{ title: 'raft' }] });
+  server = createResultsServer({ store, page: () => 'the list', running: () => [{ title: 'raft' }] });
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
 });
 afterAll(() => {
@@ -43,7 +43,7 @@ interface Answer {
   readonly content: string;
 }
 
-/** Sends the path as it is: a browser, or fetch, would tidy it up. */
+/** Sends the path verbatim. A browser or `fetch` would normalize it. */
 const get = async (path: string, more: RequestOptions = {}): Promise<Answer> =>
   new Promise((resolve, reject) => {
     const { port } = server.address() as AddressInfo;
@@ -55,7 +55,7 @@ const get = async (path: string, more: RequestOptions = {}): Promise<Answer> =>
       .end();
   });
 
-describe('the server of a store', () => {
+describe('the results server', () => {
   test.each([
     [`/${run}/index.html`, '<p>report', 'text/html; charset=utf-8'],
     ['/latest/index.html?theme=dark', '<p>report', 'text/html; charset=utf-8'],
@@ -63,10 +63,10 @@ describe('the server of a store', () => {
     [`/${run}/results.json`, '{}', 'application/json; charset=utf-8'],
     [`/${run}/rate.png`, 'png', 'image/png'],
     [`/${run}/empty`, '', 'text/plain; charset=utf-8'],
-    // What a store wrote is never taken for a page of ours.
+    // Files that a node wrote are never served as pages.
     [`/${run}/nodes/n1/index.html`, '<script>', 'text/plain; charset=utf-8'],
     [`/${run}/nodes/n1/x.svg`, '<script>', 'text/plain; charset=utf-8'],
-  ])('shows %s in a sandbox', async (path, content, type) => {
+  ])('serves %s in a sandbox', async (path, content, type) => {
     const answer = await get(path);
     expect([answer.code, answer.content, answer.headers['content-type']]).toEqual([200, content, type]);
     expect(answer.headers['x-content-type-options']).toBe('nosniff');
@@ -75,7 +75,7 @@ describe('the server of a store', () => {
     expect(policy).not.toMatch(/allow-same-origin|connect-src/);
   });
 
-  test('shows the list, and what is running', async () => {
+  test('serves the index page and the running tests', async () => {
     expect((await get('/')).content).toBe('the list');
     expect((await get('/running.json')).content).toBe('[{"title":"raft"}]');
   });
@@ -98,13 +98,13 @@ describe('the server of a store', () => {
     `/${run}`,
     `/${run}/`,
     '/nothing',
-  ])('has nothing at %s', async (path) => {
+  ])('returns 404 for %s', async (path) => {
     const { code, content } = await get(path);
-    expect([code, content]).toEqual([404, 'There is no such file in this store.\n']);
+    expect([code, content]).toEqual([404, 'There is no such file in the results folder.\n']);
   });
 
   test.each(['evil.example', 'evil.example:8080', '127.0.0.1.evil.example', 'localhost@evil.example'])(
-    'does not answer to the name "%s"',
+    'rejects the host name "%s"',
     async (host) => {
       expect((await get('/latest/index.html', { headers: { host } })).code).toBe(421);
     },
@@ -121,7 +121,7 @@ describe('the server of a store', () => {
     expect([await codeWith(0o644), await codeWith(0o600)]).toEqual([200, 404]);
   });
 
-  test('changes nothing', async () => {
+  test('accepts only GET and HEAD', async () => {
     expect((await get('/', { method: 'POST' })).code).toBe(405);
     expect((await get('/latest/index.html', { method: 'DELETE' })).code).toBe(405);
     expect(await get('/latest/index.html', { method: 'HEAD' })).toMatchObject({ code: 200, content: '' });

@@ -1,28 +1,28 @@
 /**
- * Answers the requests of `harness serve`. The server shows files that a store under test may have written, to a browser in
- * which other sites are open, so:
+ * The HTTP server of `harness serve`. It serves files that a system under test may have written, to a browser that also
+ * has other sites open. Therefore:
  *
- * - It answers only to the names of this machine. Otherwise a foreign site could let its own name lead here, and read.
- * - The pages of runs live in a sandbox of their own: their scripts run, but reach no other file and no network.
- * - Everything else is text, data or a picture, and the browser must not guess otherwise.
+ * - It accepts only local host names, which prevents DNS rebinding.
+ * - Report pages are sandboxed: their scripts run, but cannot reach other files or the network.
+ * - All other files are served as text, JSON or images, with content sniffing disabled.
  */
 import { createReadStream } from 'node:fs';
 import { type IncomingMessage, type Server, type ServerResponse, createServer } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { storedFile } from './stored-file.ts';
+import { resolveFile } from './stored-file.ts';
 
-export interface ServedStore {
+export interface ServedResults {
   readonly store: string;
-  /** The list of results, as it is now. */
+  /** Renders the current index page. */
   readonly page: () => string;
-  /** What is running, for the script of that page. */
+  /** Returns the running tests, which the index page polls. */
   readonly running: () => unknown;
 }
 
-/** With any port, since a tunnel may lead here from another one. */
-const ownNames = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/i;
+/** Accepts any port, because a tunnel may forward from a different one. */
+const localHosts = /^(?:127\.0\.0\.1|localhost)(?::\d+)?$/i;
 
-const always = {
+const commonHeaders = {
   'X-Content-Type-Options': 'nosniff',
   'Referrer-Policy': 'no-referrer',
   'Cross-Origin-Resource-Policy': 'same-origin',
@@ -33,19 +33,21 @@ const always = {
 const sandbox =
   "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
 
-export const storeServer = (served: ServedStore): Server =>
+export const createResultsServer = (served: ServedResults): Server =>
   createServer((request, response) => {
-    answer(served, request, response).catch(() => {
-      // The reader has gone, or the file cannot be read to its end.
+    handleRequest(served, request, response).catch(() => {
+      // The client has disconnected, or reading the file failed.
       if (response.headersSent) response.destroy();
-      else refuse(response, 500, 'This could not be read.');
+      else sendError(response, 500, 'The file could not be read.');
     });
   });
 
-async function answer(served: ServedStore, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleRequest(served: ServedResults, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { method = '', headers } = request;
-  if (!ownNames.test(headers.host ?? '')) return refuse(response, 421, 'This server answers only to this machine.');
-  if (method !== 'GET' && method !== 'HEAD') return refuse(response, 405, 'This server only shows files.');
+  if (!localHosts.test(headers.host ?? ''))
+    return sendError(response, 421, 'This server accepts only requests for localhost or 127.0.0.1.');
+  if (method !== 'GET' && method !== 'HEAD')
+    return sendError(response, 405, 'This server accepts only GET and HEAD requests.');
   const [address = ''] = (request.url ?? '').split(/[?#]/);
   if (address === '/' || address === '/index.html')
     return send(response, 'text/html; charset=utf-8', served.page(), {
@@ -53,17 +55,17 @@ async function answer(served: ServedStore, request: IncomingMessage, response: S
     });
   if (address === '/running.json')
     return send(response, 'application/json; charset=utf-8', JSON.stringify(served.running()));
-  const file = await storedFile(served.store, address);
-  if (file === null) return refuse(response, 404, 'There is no such file in this store.');
+  const file = await resolveFile(served.store, address);
+  if (file === null) return sendError(response, 404, 'There is no such file in the results folder.');
   const { type, size, path } = file;
   response.writeHead(200, {
-    ...always,
+    ...commonHeaders,
     'Content-Type': type,
     'Content-Length': size,
     'Content-Security-Policy': sandbox,
   });
   if (method === 'HEAD' || size === 0) response.end();
-  // A log may grow while it is read.
+  // Send only the announced length, because a log may grow while it is read.
   else await pipeline(createReadStream(path, { end: size - 1 }), response);
 }
 
@@ -73,11 +75,11 @@ function send(
   content: string,
   more: { readonly [name: string]: string } = {},
 ): void {
-  response.writeHead(200, { ...always, ...more, 'Content-Type': type });
+  response.writeHead(200, { ...commonHeaders, ...more, 'Content-Type': type });
   response.end(content);
 }
 
-function refuse(response: ServerResponse, code: number, why: string): void {
-  response.writeHead(code, { ...always, 'Content-Type': 'text/plain; charset=utf-8' });
-  response.end(`${why}\n`);
+function sendError(response: ServerResponse, code: number, message: string): void {
+  response.writeHead(code, { ...commonHeaders, 'Content-Type': 'text/plain; charset=utf-8' });
+  response.end(`${message}\n`);
 }

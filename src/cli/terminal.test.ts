@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Interruption } from '../core/errors.ts';
-import { interruptible, wantsColour } from './terminal.ts';
+import { interruptible, wantsColor } from './terminal.ts';
 
 let now = 0;
 let notes: string[] = [];
@@ -14,8 +14,8 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-/** Sends the signals, each this many milliseconds after the previous one, and returns why the work was aborted. */
-const after = (...signals: readonly (readonly [signal: NodeJS.Signals, wait: number])[]): Promise<unknown> =>
+/** Sends each signal after its delay in milliseconds, and returns the abort reason. */
+const sendSignals = (...signals: readonly (readonly [signal: NodeJS.Signals, wait: number])[]): Promise<unknown> =>
   interruptible(
     (text) => void notes.push(text),
     async (abort) => {
@@ -30,23 +30,23 @@ const after = (...signals: readonly (readonly [signal: NodeJS.Signals, wait: num
 
 describe('an interruptible command', () => {
   it('stops at the first signal, and names it unless it was Ctrl-C', async () => {
-    expect(await after()).toBeNull();
-    expect(await after(['SIGINT', 0])).toMatch(/^AbortError/);
-    expect(await after(['SIGTERM', 0])).toMatchInlineSnapshot(`"Interruption: The harness received SIGTERM."`);
+    expect(await sendSignals()).toBeNull();
+    expect(await sendSignals(['SIGINT', 0])).toMatch(/^AbortError/);
+    expect(await sendSignals(['SIGTERM', 0])).toMatchInlineSnapshot(`"Interruption: The harness received SIGTERM."`);
     expect(notes).toMatchInlineSnapshot(`
       [
-        "Stopping. Interrupt again to exit at once.",
-        "The harness received SIGTERM. Stopping. Interrupt again to exit at once.",
+        "Stopping. Interrupt again to exit immediately.",
+        "The harness received SIGTERM. Stopping. Interrupt again to exit immediately.",
       ]
     `);
   });
 
   it('treats signals in quick succession as one, because timeout, npx and a closing terminal repeat theirs', async () => {
-    await after(['SIGTERM', 0], ['SIGTERM', 20], ['SIGHUP', 3_000]);
+    await sendSignals(['SIGTERM', 0], ['SIGTERM', 20], ['SIGHUP', 3_000]);
     expect(notes).toHaveLength(1);
   });
 
-  it('is interrupted, and not failed, if it rejects because of the signal', async () => {
+  it('counts as interrupted, not failed, if it rejects because of the signal', async () => {
     const giveUp = (why: (abort: AbortSignal) => unknown): Promise<never> =>
       interruptible(
         () => undefined,
@@ -60,15 +60,15 @@ describe('an interruptible command', () => {
     await expect(giveUp(() => new Error('a bug'))).rejects.toThrow('a bug');
   });
 
-  it('exits at once at the second signal', async () => {
-    await expect(after(['SIGINT', 0], ['SIGINT', 3_000])).rejects.toThrow('exit 130');
+  it('exits immediately at the second signal', async () => {
+    await expect(sendSignals(['SIGINT', 0], ['SIGINT', 3_000])).rejects.toThrow('exit 130');
     expect(notes.at(-1)).toMatchInlineSnapshot(
-      `"Exiting at once. Nodes that still run are cleaned up in the background."`,
+      `"Exiting immediately. Any remaining nodes are cleaned up in the background."`,
     );
   });
 });
 
-describe('colours', () => {
+describe('colors', () => {
   const cases: readonly (readonly [variables: NodeJS.ProcessEnv, terminal: boolean, elsewhere: boolean])[] = [
     [{}, true, false],
     [{ NO_COLOR: '1' }, false, false],
@@ -85,6 +85,6 @@ describe('colours', () => {
     [{ FORCE_COLOR: '0', NO_COLOR: '' }, false, false],
   ];
   it.each(cases)('with %j, on a terminal: %s, elsewhere: %s', (variables, terminal, elsewhere) => {
-    expect([wantsColour(variables, true), wantsColour(variables, false)]).toEqual([terminal, elsewhere]);
+    expect([wantsColor(variables, true), wantsColor(variables, false)]).toEqual([terminal, elsewhere]);
   });
 });

@@ -1,57 +1,61 @@
-/** The terminal of a command: output and interruptions. */
+/** Terminal output and signal handling. */
 import { printableLines } from 'knossos-ts';
 import { withoutCommands } from '../../reports/rows/github/commands.ts';
 import { Interruption } from '../core/errors.ts';
 
 export interface Terminal {
-  /** The result, to standard output. */
+  /** Writes the result to standard output. */
   readonly print: (text: string) => void;
-  /** Everything else, to standard error. */
+  /** Writes progress, warnings and errors to standard error. */
   readonly note: (text: string) => void;
   readonly colour: boolean;
 }
 
 /**
- * An empty variable counts as none. As in Node, FORCE_COLOR wins over NO_COLOR, and its values 0 and false switch colours
- * off.
+ * Whether to use colors. An empty variable counts as unset. As in Node, FORCE_COLOR overrides NO_COLOR, and its values
+ * 0 and false turn colors off.
  */
-export function wantsColour(variables: NodeJS.ProcessEnv, isTerminal: boolean): boolean {
+export function wantsColor(variables: NodeJS.ProcessEnv, isTerminal: boolean): boolean {
   const { FORCE_COLOR: forced = '', NO_COLOR: refused = '', NODE_DISABLE_COLORS: disabled = '', TERM } = variables;
   if (forced !== '') return forced !== '0' && forced !== 'false';
   return isTerminal && refused === '' && disabled === '' && TERM !== 'dumb';
 }
 
-const colour = wantsColour(process.env, process.stdout.isTTY);
+const colour = wantsColor(process.env, process.stdout.isTTY);
 
-const asText = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;
+const escapeCiCommands = process.env['GITHUB_ACTIONS'] === 'true' ? withoutCommands : (text: string): string => text;
 
 /**
- * Escapes control characters, because text from systems, engines and files could otherwise control the terminal, and what
- * GitHub would take for a command.
+ * The real terminal. It escapes control characters and GitHub workflow commands, because text from systems, Docker or
+ * files could otherwise control the terminal or the CI job.
  */
 export const terminal: Terminal = {
-  print: (text) => void process.stdout.write(`${asText(colour ? exceptColours(text) : printableLines(text))}\n`),
-  note: (text) => void process.stderr.write(`${asText(printableLines(text))}\n`),
+  print: (text) =>
+    void process.stdout.write(`${escapeCiCommands(colour ? escapeExceptColors(text) : printableLines(text))}\n`),
+  note: (text) => void process.stderr.write(`${escapeCiCommands(printableLines(text))}\n`),
   colour,
 };
 
-// eslint-disable-next-line no-control-regex -- matches colours
-const colours = /(\u001b\[\d+m)/;
+// eslint-disable-next-line no-control-regex -- matches color codes
+const colorCodes = /(\u001b\[\d+m)/;
 
-const exceptColours = (text: string): string =>
+const escapeExceptColors = (text: string): string =>
   text
-    .split(colours)
-    .map((part, place) => (place % 2 === 1 ? part : printableLines(part)))
+    .split(colorCodes)
+    .map((part, index) => (index % 2 === 1 ? part : printableLines(part)))
     .join('');
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Signals within this many milliseconds are one event: npx forwards a Ctrl-C that the harness has received already. */
-const sameEvent = 500;
+/**
+ * Signals within this many milliseconds count as one, because npx forwards a Ctrl-C that the harness has already
+ * received.
+ */
+const debounceMs = 500;
 
 /**
- * Runs `work` so that the first signal aborts it and prints `message`, and the second ends the program at once. A repeated
- * SIGHUP is ignored, because a closing terminal sends two. Rejects with an Interruption if the work was aborted.
+ * Runs `work`. The first signal aborts it and prints `message`; the second exits immediately. A repeated SIGHUP is
+ * ignored, because a closing terminal sends two. Rejects with an Interruption if `work` fails because of the abort.
  */
 export async function interruptible<T>(
   note: (text: string) => void,
@@ -62,13 +66,13 @@ export async function interruptible<T>(
   let receivedAt = 0;
   const interrupt = (signal: NodeJS.Signals): void => {
     if (controller.signal.aborted) {
-      if (signal === 'SIGHUP' || performance.now() - receivedAt < sameEvent) return;
-      note('Exiting at once. Nodes that still run are cleaned up in the background.');
+      if (signal === 'SIGHUP' || performance.now() - receivedAt < debounceMs) return;
+      note('Exiting immediately. Any remaining nodes are cleaned up in the background.');
       process.exit(130);
     }
     receivedAt = performance.now();
     const event = signal === 'SIGINT' ? null : `The harness received ${signal}.`;
-    note(`${event === null ? '' : `${event} `}${message} Interrupt again to exit at once.`);
+    note(`${event === null ? '' : `${event} `}${message} Interrupt again to exit immediately.`);
     controller.abort(event === null ? undefined : new Interruption(event));
   };
   for (const signal of signals) process.on(signal, interrupt);

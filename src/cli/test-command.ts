@@ -1,4 +1,4 @@
-/** The parsed `test` command, and how a finished run is shown. */
+/** Runs a single test and prints its result. Shared by all commands that run tests. */
 import { identityOf } from '../../reports/rows/summary.ts';
 import { inSeconds } from '../core/time.ts';
 import type { Progress } from '../harness/drive/progress.ts';
@@ -13,18 +13,18 @@ import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { Reporter } from '../report/reporter.ts';
 import type { CommandRows } from './command-rows.ts';
 import type { ChosenEnvironment } from './environments.ts';
-import { defaultStore } from './flags.ts';
+import { defaultResultsFolder } from './flags.ts';
 import { programName } from './program.ts';
-import { ShownTest } from './running-tests.ts';
+import { StatusFile } from './running-tests.ts';
 import type { Terminal } from './terminal.ts';
 import { harnessVersion } from './version.ts';
 
-/** What the runs of a plan need. */
+/** Everything that is needed to run the seeds of one plan. */
 export interface RunCommand {
   readonly request: PlanRequest;
   readonly chosen: ChosenEnvironment;
   readonly catalogue: Catalogue;
-  /** Besides those of harness. */
+  /** Additional reports from the user's configuration. */
   readonly reports?: readonly Reporter[];
   readonly store: string;
   readonly json: boolean;
@@ -35,48 +35,51 @@ export interface TestCommand extends RunCommand {
   readonly rows: CommandRows;
 }
 
-/** Expands the request into a whole plan, with this seed. */
-export const testOf = (
+/** Expands the request into a complete test with the given seed. */
+export const planTest = (
   { request, chosen: { environment, reason }, catalogue }: Pick<RunCommand, 'request' | 'chosen' | 'catalogue'>,
   seed: number,
 ): Test => expand({ ...request, seed }, { ...environment, reason }, catalogue);
 
-/** Undefined for the default folder. */
-export const namedStoreOf = ({ store }: Pick<RunCommand, 'store'>): string | undefined =>
-  store === defaultStore ? undefined : store;
+/** Returns the results folder if a printed command has to name it, and undefined for the default folder. */
+export const customResultsFolder = ({ store }: Pick<RunCommand, 'store'>): string | undefined =>
+  store === defaultResultsFolder ? undefined : store;
 
-/** Runs a test, and keeps it in the store. Whoever looks at the store meanwhile sees how far it is. */
+/** Runs a test and saves it in the results folder. Publishes its progress for `harness serve`. */
 export async function runTest(
   command: RunCommand,
   test: Test,
   signal: AbortSignal,
   onProgress: (progress: Progress) => void = () => {},
 ): Promise<FinishedRun> {
-  const settings = settingsOf(command, test, signal);
+  const settings = buildRunSettings(command, test, signal);
   const { plan } = test;
   const { title } = identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, settings.program));
   const about = `${plan.environment}, seed ${plan.seed}`;
-  using shown = new ShownTest(command.store, { title, about }, inSeconds(plan.timeLimit));
+  using status = new StatusFile(command.store, { title, about }, inSeconds(plan.timeLimit));
   const show = (progress: Progress): void => {
-    shown.show(progress);
+    status.show(progress);
     onProgress(progress);
   };
   return await run({ ...settings, onProgress: show });
 }
 
-const settingsOf = (command: RunCommand, test: Test, signal: AbortSignal): RunSettings => ({
+const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal): RunSettings => ({
   test,
-  completed: () => (test.system.kind === 'service' ? testOf(command, test.plan.seed) : test),
+  completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
   environment: command.chosen.environment,
   resultsFolder: command.store,
   version: harnessVersion(),
   program: programName(),
-  namedStore: namedStoreOf(command),
+  namedStore: customResultsFolder(command),
   limits: ordinaryLimits,
   signal,
 });
 
-/** Writes all reports, and prints the summary or, with `--json`, the report. `rows`: if the run becomes one of them. */
+/**
+ * Writes all reports, and prints the summary or, with `--json`, the JSON report. If `rows` is given, the summary is
+ * printed through it.
+ */
 export async function showRun(
   {
     terminal,

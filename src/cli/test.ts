@@ -13,38 +13,38 @@ import { summaryOf } from '../../reports/rows/summary.ts';
 import type { System } from '../protocol/system.ts';
 import { batchCommand } from './batch.ts';
 import { catalogue as own } from './catalogue.ts';
-import { configured } from './configuration.ts';
+import { configure } from './configuration.ts';
 import { chooseEnvironment, environmentNames } from './environments.ts';
-import { type Texts, countOf, defaultStore, textOf } from './flags.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from './flags.ts';
 import { noChoices, testFlags } from './flag-definitions.ts';
-import { limitsFrom, requestFrom } from './request.ts';
+import { readNodeLimits, readRequest } from './request.ts';
 import { progressView } from './progress.ts';
-import { commandRows } from './row-reporters.ts';
+import { createCommandRows } from './row-reporters.ts';
 import { type Terminal, interruptible } from './terminal.ts';
-import { type TestCommand, runTest, showRun, testOf } from './test-command.ts';
+import { type TestCommand, runTest, showRun, planTest } from './test-command.ts';
 
-export async function testCommand(given: Texts, terminal: Terminal): Promise<number> {
-  const { catalogue, reports, flags, source } = await configured(given, own);
+export async function testCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+  const { catalogue, reports, flags, source } = await configure(given, own);
   checkDefaults(source?.defaults ?? []);
-  const file = textOf(flags, 'schedule');
+  const file = readString(flags, 'schedule');
   const schedule = file === undefined ? undefined : readSchedule(file, flags['liveness'] === true);
-  const asked = { ...requestFrom(flags, Object.keys(catalogue.systems)), schedule, source };
-  const count = countOf(flags, 'seeds', 1);
-  const pull = pullPolicyOf(textOf(flags, 'pull'));
-  refuseNodesOf(catalogue.systems[asked.system], textOf(flags, 'env'));
-  const choice = await chooseEnvironment(textOf(flags, 'env'), limitsFrom(flags), asked.cluster);
-  const request = given['time-limit'] === undefined ? coveringSchedule(asked, choice.name) : asked;
+  const requested = { ...readRequest(flags, Object.keys(catalogue.systems)), schedule, source };
+  const count = readCount(flags, 'seeds', 1);
+  const pull = pullPolicyOf(readString(flags, 'pull'));
+  rejectCustomProtocolOnRealNodes(catalogue.systems[requested.system], readString(flags, 'env'));
+  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster);
+  const request = given['time-limit'] === undefined ? extendForSchedule(requested, choice.name) : requested;
   const json = flags['json'] === true;
-  // Reports wrong arguments before anything slow is built.
+  // Validate the arguments before anything slow is built.
   const planned = expand(request, choice, catalogue);
   const { plan } = planned;
   if (request.seed > Number.MAX_SAFE_INTEGER - count + 1)
     throw new UsageError(`--seed ${request.seed} is too large for ${count} seeds. Use a smaller one.`);
-  const rows = commandRows('test', flags, terminal);
+  const rows = createCommandRows('test', flags, terminal);
   const announce = json ? terminal.note : (text: string) => rows.print(text);
   announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
-  if (request.nemesis?.trim() === 'all') announce(selectedText(plan.nemeses, catalogue, choice.name));
-  // The summary of a single run has the same remark.
+  if (request.nemesis?.trim() === 'all') announce(describeSelection(plan.nemeses, catalogue, choice.name));
+  // A single run prints this remark in its summary instead.
   if (count > 1 && planned.system.leadership === 'leaderless')
     for (const remark of randomPrimaryRemarks(plan.system, primaryTargets(planned))) announce(remark);
   for (const warning of scheduleWarnings(plan)) terminal.note(warning);
@@ -61,15 +61,15 @@ export async function testCommand(given: Texts, terminal: Terminal): Promise<num
     );
     if (environment === null) return interruptedCode;
     const chosen = { environment, reason: choice.reason };
-    const store = textOf(flags, 'store') ?? defaultStore;
+    const store = readString(flags, 'store') ?? defaultResultsFolder;
     const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows };
-    const test = testOf(command, request.seed);
-    return count === 1 ? single(command, test, signal) : batchCommand(command, count, signal);
+    const test = planTest(command, request.seed);
+    return count === 1 ? runSingle(command, test, signal) : batchCommand(command, count, signal);
   });
 }
 
-/** Raises the default time limit, also that of a configuration, until it covers the schedule. */
-function coveringSchedule(request: PlanRequest, environment: EnvironmentName): PlanRequest {
+/** Extends the default time limit, whether built in or configured, to cover the schedule. */
+function extendForSchedule(request: PlanRequest, environment: EnvironmentName): PlanRequest {
   const { schedule, timeLimit = defaultsOf(environment).timeLimit } = request;
   return schedule === undefined ? request : { ...request, timeLimit: Math.max(timeLimit, timeLimitFor(schedule)) };
 }
@@ -81,33 +81,36 @@ function scheduleWarnings({ schedule, timeLimit }: RunPlan): readonly string[] {
   return [`Warning: ${schedule.file} has faults after the time limit, so the run cannot pass. It needs ${needed}.`];
 }
 
-/** @throws UnsupportedError for a protocol of the configuration with real nodes: their program knows only those of harness. */
-export function refuseNodesOf(system: System | undefined, environment: string | undefined): void {
+/**
+ * @throws UnsupportedError if a user-defined protocol is to run on real nodes, whose program contains only the built-in
+ * systems.
+ */
+export function rejectCustomProtocolOnRealNodes(system: System | undefined, environment: string | undefined): void {
   if (system?.kind !== 'protocol' || Object.values<System>(own.systems).includes(system)) return;
   const isReal = environmentNames.some((name) => name !== 'sim' && name === (environment ?? 'local'));
   if (!isReal) return;
   throw new UnsupportedError(
-    `${system.name} runs only in the simulation, because it is a protocol from your configuration. Use --env sim.`,
+    `${system.name} runs only in simulation, because it is a protocol from your configuration. Use --env sim.`,
   );
 }
 
-/** @throws UsageError for a default of the configuration that is no flag, and would change nothing. */
+/** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */
 export function checkDefaults(defaults: readonly string[]): void {
   const known = Object.keys(testFlags(noChoices));
   const unknown = defaults.find((flag) => !known.includes(flag));
   if (unknown !== undefined) throw unknownName('flag in the defaults of the configuration', unknown, known);
 }
 
-/** What `--nemesis all` means here. */
-function selectedText(selected: readonly string[], { nemeses }: Catalogue, environment: string): string {
+/** Describes which nemeses `--nemesis all` has selected and skipped. */
+function describeSelection(selected: readonly string[], { nemeses }: Catalogue, environment: string): string {
   const names = Object.keys(nemeses).filter((name) => nemeses[name]?.variants.length !== 0 && !selected.includes(name));
-  const rest = names.length === 0 ? '' : ` Left out: ${names.join(', ')}; --nemesis ${names[0]} says why.`;
+  const rest = names.length === 0 ? '' : ` Skipped: ${names.join(', ')}; run with --nemesis ${names[0]} to see why.`;
   return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;
 }
 
 const interruptedCode = 2;
 
-/** Null if the signal aborted. */
+/** Resolves to null if `open` fails after the signal has been aborted. */
 export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSignal): Promise<T | null> {
   try {
     return await open();
@@ -117,7 +120,7 @@ export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSign
   }
 }
 
-async function single(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
+async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
   const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
   try {
     const finished = await runTest(command, test, signal, (progress) => view.show(progress));

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** From package.json, three folders above the compiled program. */
+/** Reads the version from package.json, three levels above the compiled module. */
 export function harnessVersion(): string {
   try {
     const text = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');

@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { quote } from '../harness/plan/command.ts';
 import { parseShard } from '../harness/plan/shard.ts';
 import type { Shard } from '../report/run-summary.ts';
-import { type Texts, textOf } from './flags.ts';
+import { type FlagValues, readString } from './flags.ts';
 import { programName } from './program.ts';
 
 /** Flags that do not affect which runs are made. They may differ between shards, and when a command is resumed. */
@@ -25,7 +25,7 @@ const incidentalFlags = new Set([
 export const maxSeeds = 1e12;
 
 /** Returns the flags that determine which runs are made. */
-export const selectWorkFlags = (flags: Texts): Texts =>
+export const selectWorkFlags = (flags: FlagValues): FlagValues =>
   Object.fromEntries(
     Object.entries(flags).filter(
       ([flag, value]) => value !== undefined && /^[a-z]/.test(flag) && !incidentalFlags.has(flag),
@@ -33,7 +33,7 @@ export const selectWorkFlags = (flags: Texts): Texts =>
   );
 
 /** Formats a command line from `workFlags` and `overrides`. It omits --liveness, which is the default. */
-export function formatCommand(command: string, workFlags: Texts, overrides: Texts): string {
+export function formatCommand(command: string, workFlags: FlagValues, overrides: FlagValues): string {
   const flags = { ...workFlags, ...overrides, ...(workFlags['liveness'] === true ? { liveness: undefined } : {}) };
   const args = Object.entries(flags).flatMap(([flag, value]) =>
     [value ?? []].flat().map((one) => {
@@ -45,14 +45,14 @@ export function formatCommand(command: string, workFlags: Texts, overrides: Text
 }
 
 /** Returns the `explore` command that runs only `seed`. The same flags and seed draw the same options. */
-export const singleSeedCommand = (flags: Texts, seed: number): string =>
+export const singleSeedCommand = (flags: FlagValues, seed: number): string =>
   formatCommand('explore', flags, { seed, seeds: 1, 'keep-going': undefined });
 
 /** Reads `--shard`. Throws a UsageError without `--seed`, because each shard would then pick its own first seed. */
-export function parseShardFlag(flags: Texts): Shard | null {
-  const given = textOf(flags, 'shard');
+export function parseShardFlag(flags: FlagValues): Shard | null {
+  const given = readString(flags, 'shard');
   if (given === undefined) return null;
   const shard = parseShard(given);
-  if (textOf(flags, 'seed') !== undefined) return shard;
+  if (readString(flags, 'seed') !== undefined) return shard;
   throw new UsageError('--shard needs a --seed that is the same for all shards, for example --seed 1.');
 }

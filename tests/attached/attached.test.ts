@@ -26,7 +26,7 @@ test('a correct store passes under kills and pauses, and all faults are healed a
   const { code, out } = await running.place.harness(
     ...testArgs('--faults', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
   );
-  expect(out).toContain('Faults in the environment attached: kill, pause. Left out: clock, ');
+  expect(out).toContain('Faults in the environment attached: kill, pause. Skipped: clock, ');
   expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
   expect(out).toMatch(/repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --faults \.\/faults\.sh --seed 1$/m);
   expect({ code, states: running.states().includes('T') }).toEqual({ code: 0, states: false });

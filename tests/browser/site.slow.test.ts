@@ -10,7 +10,7 @@ import { buildListing } from '../../reports/site/listing.ts';
 import { indexPage } from '../../reports/site/page.ts';
 import type { Running, RunningTest } from '../../reports/site/running-test.ts';
 import { violated } from '../../reports/testing/runs.ts';
-import { storeServer } from '../../src/cli/store-server.ts';
+import { createResultsServer } from '../../src/cli/store-server.ts';
 import { recordOf } from '../../src/report/testing/rows.ts';
 import { Browser, executable } from './chromium.ts';
 import { lowContrast } from './contrast.ts';
@@ -108,7 +108,10 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
 
   test('shows the running tests under harness serve', async () => {
     let running: Running = { tests: [raft], resultsAt: 1 };
-    const server = storeServer({ store, page: () => content(true), running: () => running }).listen(0, '127.0.0.1');
+    const server = createResultsServer({ store, page: () => content(true), running: () => running }).listen(
+      0,
+      '127.0.0.1',
+    );
     await once(server, 'listening');
     const { page, errors } = await browser.visit(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
     const tests = page.getByRole('region', { name: 'Running now' }).getByRole('article');

@@ -47,7 +47,7 @@ describe('bad arguments', () => {
     ],
     [
       ['list', 'raft', '--claims', '--measured'],
-      '--measured measures all systems, for one page. Leave raft or --measured out.',
+      '--measured always measures all systems. Remove either raft or --measured.',
     ],
     [['check', 'a', 'b'], 'Unexpected argument "b". See harness check --help.'],
     [['test', '--system'], '--system needs a value. See harness test --help.'],
@@ -83,7 +83,7 @@ describe('bad arguments', () => {
     ],
     [
       ['test', '--system', 'raft', '--env', 'local', '--node-memory', '1g'],
-      '--node-memory and --node-cpus work with --env docker only. Leave them out for --env local.',
+      '--node-memory and --node-cpus need --env docker. Remove them to use --env local.',
     ],
     [
       ['test', '--system', 'raft', '--node-memory', '1x'],
@@ -91,7 +91,7 @@ describe('bad arguments', () => {
     ],
     [
       ['images', '--base', ''],
-      '--base must be the name of an image, for example node:22-bookworm-slim. Leave it out to use the best one available.',
+      '--base must be an image name, for example node:22-bookworm-slim. Omit it to use the best available image.',
     ],
     [
       ['test', '--system', 'raft', '--node-cpus', '0'],

@@ -61,7 +61,7 @@ describe('a store that is full', () => {
     const { code, out, err } = await simulated(disk.path);
     expect(err.split('\n').slice(0, 2)).toEqual([
       `Warning: history.edn could not be written: ${noSpace(disk.path)}`,
-      `The run could not be kept: ${noSpace(disk.path)}`,
+      `The run could not be saved: ${noSpace(disk.path)}`,
     ]);
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(out).not.toContain('index.html');
@@ -73,14 +73,14 @@ describe('a store that is full', () => {
     disk.fill(0);
     const { code, out, err } = await simulated(disk.path, '--test-count', '2');
     expect(err).toContain(`The run of seed 1 could not be kept: ${noSpace(disk.path)}`);
-    expect(err).toContain(`The record of this command could not be kept: ${noSpace(disk.path)}`);
+    expect(err).toContain(`The record of this command could not be saved: ${noSpace(disk.path)}`);
     expect(out).toContain('All 2 seeds passed.');
     expect(code).toBe(2);
     const words = 'matrix --env sim --systems raft --nemeses kill --seeds 2 --seed 1 --time-limit 4 --reporter junit';
     const matrix = await place.harness(...words.split(' '), '--store', disk.path);
     expect(matrix.out).toMatch(/^1 cell: 1 passed, 0 failed, 0 undecided\.$/m);
-    expect(matrix.err).toContain('The run of raft × kill could not be kept: ');
-    expect(matrix.err).toContain('The junit file could not be kept: ');
+    expect(matrix.err).toContain('The run of raft × kill could not be saved: ');
+    expect(matrix.err).toContain('The junit file could not be saved: ');
     expect(matrix.code).toBe(2);
   });
 });

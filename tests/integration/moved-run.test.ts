@@ -22,7 +22,7 @@ it('a run finds its configuration beside it, in the current folder, or with --co
   const missing = await elsewhere.harness('analyze', 'artifact');
   expect([missing.code, missing.err]).toEqual([
     254,
-    `This run needs own.mjs, which is not at ${realpathSync(elsewhere.folder)}/ci/own.mjs. Run the command in the folder of your project, or name the file with --config.`,
+    `This run needs own.mjs, which was not found at ${realpathSync(elsewhere.folder)}/ci/own.mjs. Run the command in your project folder, or give the file with --config.`,
   ]);
 
   renameSync(project.path('ci'), elsewhere.path('ci'));

@@ -26,7 +26,7 @@ it('harness init writes a store that keeps its promise, and never overwrites one
   const listed = await place.harness('list', 'mystore');
   expect([listed.code, listed.out]).toEqual([0, expect.stringMatching(/^mystore \(system\)\n/)]);
   const again = await place.harness('init');
-  expect([again.code, again.err]).toEqual([254, expect.stringMatching(/^harness\.config\.mjs exists already/)]);
+  expect([again.code, again.err]).toEqual([254, expect.stringMatching(/^harness\.config\.mjs already exists/)]);
 });
 
 it('finds a store that answers from its own copy, although its client throws outside of calls and leaves a timer', async () => {
@@ -57,7 +57,7 @@ it('harness init leaves a store of the same name alone', async () => {
   using place = new Workplace();
   writeFileSync(place.path('store.mjs'), '// mine');
   const { code, out } = await place.harness('init');
-  expect([code, out]).toEqual([0, expect.stringContaining('Your store.mjs is left as it is')]);
+  expect([code, out]).toEqual([0, expect.stringContaining('Your store.mjs was not changed')]);
   expect(readFileSync(place.path('store.mjs'), 'utf8')).toBe('// mine');
   expect(readFileSync(place.path('harness.config.mjs'), 'utf8')).toContain('defineStore');
 });
@@ -113,8 +113,7 @@ it.each(['no environment', 'local', 'docker'])(
     writeFileSync(place.path('harness.config.mjs'), `export default { systems: [${system}] };`);
     const environment = name === 'no environment' ? [] : ['--env', name];
     const { code, out, err } = await place.harness('test', '--system', 'lonely', ...environment);
-    const message =
-      'lonely runs only in the simulation, because it is a protocol from your configuration. Use --env sim.';
+    const message = 'lonely runs only in simulation, because it is a protocol from your configuration. Use --env sim.';
     expect({ code, out, err }).toEqual({ code: 254, out: '', err: message });
   },
 );
