@@ -1,8 +1,8 @@
 /** Measures how many seeds per second `harness explore` runs with one thread, and with one per processor. */
 import { availableParallelism } from 'node:os';
-import { SeedPool } from '../src/cli/seed-pool.ts';
-import { simulated } from '../src/cli/environments.ts';
-import { createSwarm } from '../src/cli/seed-draws.ts';
+import { SeedPool } from '../src/cli/execution/seed-pool.ts';
+import { simulated } from '../src/cli/execution/environments.ts';
+import { createSwarm } from '../src/cli/execution/seed-draws.ts';
 import { runSeeds } from '../src/harness/run-seeds.ts';
 import { type Figure, measured } from './figure.ts';
 

@@ -1,6 +1,9 @@
 /**
  * The table of commands, in the order of `--help`. A command's code is loaded only when it runs, because loading all of it
  * takes longer than most commands do.
+ *
+ * The code of `harness NAME` is in `commands/NAME.ts`. The commands share `execution/`, which runs tests, and `results/`,
+ * which saves and reports their outcomes.
  */
 import { readFileSync } from 'node:fs';
 import {
@@ -19,7 +22,7 @@ import {
   serveFlags,
   testFlags,
 } from './flag-definitions.ts';
-import type { FlagValues } from './flags.ts';
+import type { FlagValues } from './flag-values.ts';
 import type { Terminal } from './terminal.ts';
 
 export interface Command {
@@ -52,7 +55,7 @@ const testing: Commands = {
       ['test --system raft --nemesis partition,kill --env sim --seeds 500 --seed 1', '500 simulated runs'],
       ['test --system raft --bug stale-read --nemesis partition', 'Watch the checker find a planted bug'],
     ],
-    run: async (flags, terminal) => (await import('./test.ts')).testCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/test.ts')).testCommand(flags, terminal),
   },
   explore: {
     summary: 'simulate many seeds, each with random faults, cluster size, network and load',
@@ -62,7 +65,7 @@ const testing: Commands = {
       ['explore --system raft --nemesis kill --bug no-fsync --keep-going --seed 1', 'List all failing seeds'],
       ['explore --system raft --seeds 100 --check-determinism 100', 'Run each seed twice and compare the steps'],
     ],
-    run: async (flags, terminal) => (await import('./explore.ts')).exploreCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/explore.ts')).exploreCommand(flags, terminal),
   },
   matrix: {
     summary: 'run every combination of systems, options and faults, and print one table',
@@ -72,7 +75,7 @@ const testing: Commands = {
       ['matrix --system raft,quorum --nemesis partition,kill --env docker --time-limit 20', 'Four cells in containers'],
       ['matrix --resume', 'Continue after an interruption'],
     ],
-    run: async (flags, terminal) => (await import('./matrix.ts')).matrixCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/matrix.ts')).matrixCommand(flags, terminal),
   },
   bugs: {
     summary: 'verify that the harness finds every planted bug, with no false positives',
@@ -81,7 +84,7 @@ const testing: Commands = {
       ['bugs', 'All bugs'],
       ['bugs --system raft --bug stale-read --campaigns 1', 'One bug, once'],
     ],
-    run: async (flags, terminal) => (await import('./bugs.ts')).bugsCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/bugs.ts')).bugsCommand(flags, terminal),
   },
 };
 
@@ -95,20 +98,20 @@ const results: Commands = {
       description:
         'run folder, history file, folder with a history file, or - for standard input (default: the latest run)',
     },
-    flags: async () => ({ ...replayFlags, ...(await import('./bare-flags.ts')).historyFileFlags }),
+    flags: async () => ({ ...replayFlags, ...(await import('./commands/analyze-flags.ts')).historyFileFlags }),
     examples: [
       ['analyze', 'The latest run'],
       ['analyze history.edn', 'A Jepsen history; its data type is detected'],
       ['analyze history.edn --model cas-register --init 0', 'The same, with a data type and an initial value'],
     ],
-    run: async (flags, terminal) => (await import('./analyze.ts')).analyzeCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/analyze.ts')).analyzeCommand(flags, terminal),
   },
   replay: {
     summary: 'repeat a saved simulation run, step for step',
     positional: { name: 'path', placeholder: 'PATH', description: 'run folder (default: the latest run)' },
     flags: () => replayFlags,
     examples: [['replay store/raft-register-kill/20261122T084501.210Z', 'Repeat this run with the current code']],
-    run: async (flags, terminal) => (await import('./replay.ts')).replayCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/replay.ts')).replayCommand(flags, terminal),
   },
   runs: {
     summary: 'list saved results, newest first',
@@ -117,13 +120,13 @@ const results: Commands = {
       ['runs --verdict failed', 'Recent failures'],
       ['runs --system raft --json', 'All results for Raft, as JSON'],
     ],
-    run: async (flags, terminal) => (await import('./runs.ts')).runsCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/runs.ts')).runsCommand(flags, terminal),
   },
   serve: {
     summary: 'show saved results and running tests in the browser',
     flags: () => serveFlags,
     examples: [['serve', 'Listen on http://127.0.0.1:8080, for this machine only']],
-    run: async (flags, terminal) => (await import('./serve.ts')).serveCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/serve.ts')).serveCommand(flags, terminal),
   },
   merge: {
     summary: 'combine the results folders of several shards into one verdict',
@@ -135,7 +138,7 @@ const results: Commands = {
     },
     flags: () => mergeFlags,
     examples: [['merge shard-1 shard-2 --store all', 'The same result as one command without --shard']],
-    run: async (flags, terminal) => (await import('./merge.ts')).mergeCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/merge.ts')).mergeCommand(flags, terminal),
   },
 };
 
@@ -149,13 +152,13 @@ const setup: Commands = {
       ['list --json', 'All details, as JSON'],
       ['list --claims', 'The claims of each system under each option set'],
     ],
-    run: async (flags, terminal) => (await import('./list.ts')).listCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/list.ts')).listCommand(flags, terminal),
   },
   init: {
     summary: 'create a configuration for your own store, with a small example',
     flags: () => ({}),
     examples: [['init', 'Run this in the folder of your project']],
-    run: async (_flags, terminal) => (await import('./init.ts')).initCommand(terminal),
+    run: async (_flags, terminal) => (await import('./commands/init.ts')).initCommand(terminal),
   },
   doctor: {
     summary: 'check which environments and faults work here, and how to fix the rest',
@@ -164,7 +167,7 @@ const setup: Commands = {
       ['doctor', 'All environments'],
       ['doctor --env docker --json', 'One environment, as JSON'],
     ],
-    run: async (flags, terminal) => (await import('./doctor.ts')).doctorCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/doctor.ts')).doctorCommand(flags, terminal),
   },
   images: {
     summary: 'build the Docker images ahead of the first run',
@@ -173,7 +176,7 @@ const setup: Commands = {
       ['images', 'Build from the best available base image'],
       ['images --base node:22-bookworm-slim', 'Build from an image of your choice'],
     ],
-    run: async (flags, terminal) => (await import('./images.ts')).imagesCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/images.ts')).imagesCommand(flags, terminal),
   },
   clean: {
     summary: 'remove the Docker leftovers of crashed runs, or delete old runs',
@@ -182,7 +185,7 @@ const setup: Commands = {
       ['clean', 'Remove leftover containers, networks and volumes; running tests are not affected'],
       ['clean --runs --older-than 14d', 'Delete old runs, except the newest run of each test'],
     ],
-    run: async (flags, terminal) => (await import('./clean.ts')).cleanCommand(flags, terminal),
+    run: async (flags, terminal) => (await import('./commands/clean.ts')).cleanCommand(flags, terminal),
   },
   completion: {
     summary: 'print the completion script for bash and zsh',

@@ -78,7 +78,7 @@ const valueCompleters: { readonly [flag: string]: (typed: CompletionContext) => 
   claim: async () => (await import('../protocol/system.ts')).anyConsistencyModels,
   pull: async () => (await import('../environments/docker/images/pull-policy.ts')).pullPolicies,
   env: async ({ name }) => {
-    const { environmentNames } = await import('./environments.ts');
+    const { environmentNames } = await import('./execution/environments.ts');
     if (name === 'explore' || name === 'bugs') return ['sim'];
     return environmentNames.filter((environment) => name !== 'doctor' || environment !== 'attached');
   },

@@ -10,7 +10,7 @@ import type { System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 import { isolated } from '../runtimes/real/isolation.ts';
 import { type Configuration, type MatrixDefaults, defineConfig } from '../stores/define-config.ts';
-import { type FlagValues, readString } from './flags.ts';
+import { type FlagValues, readString } from './flag-values.ts';
 
 const defaultFiles = ['ts', 'mts', 'js', 'mjs'].map((extension) => `harness.config.${extension}`);
 

@@ -7,16 +7,15 @@
 import { tmpdir } from 'node:os';
 import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, type ErrorLocation, isExhausted, machineError } from '../core/machine-error.ts';
+import { unknownName } from '../core/suggest.ts';
 import { handOver } from '../runtimes/real/isolation.ts';
 import { inSources } from '../runtimes/source-positions.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices } from './flag-definitions.ts';
 import { parseFlags } from './parse.ts';
-import { unknownName } from '../core/suggest.ts';
-import { isWindows, platformNote } from './platform.ts';
+import { isWindows, platformNote, harnessVersion } from './program.ts';
 import { type Terminal, terminal } from './terminal.ts';
-import { harnessVersion } from './version.ts';
 
 export const exitCodes = { interrupted: 2, badArguments: 254, failed: 255 } as const;
 

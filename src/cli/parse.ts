@@ -5,7 +5,7 @@ import { unknownName } from '../core/suggest.ts';
 import { currentFlagName } from '../harness/plan/aliases.ts';
 import type { Command } from './commands.ts';
 import { type Flag, type Flags, visibleFlags } from './flag-definitions.ts';
-import type { FlagValues } from './flags.ts';
+import type { FlagValues } from './flag-values.ts';
 
 interface Syntax {
   /** The name of the command, for error messages. */

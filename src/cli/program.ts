@@ -1,3 +1,5 @@
+/** Facts about the running program: its name, location, version and platform. */
+import { readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -22,3 +24,24 @@ export function programName(
   if (!path.startsWith('..') && !isAbsolute(path)) return `./${path}`;
   return searchPath.split(delimiter).includes(dirname(invokedPath)) ? basename(invokedPath) : path;
 }
+
+/** Reads the version from package.json, three levels above the compiled module. */
+export function harnessVersion(): string {
+  try {
+    const text = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');
+    return (JSON.parse(text) as { readonly version: string }).version;
+  } catch {
+    return 'unknown';
+  }
+}
+
+/** On Windows, histories can be checked and runs simulated, but real nodes cannot be started. */
+export const isWindows = (): boolean => process.platform === 'win32';
+
+export const platformNote = 'harness supports Linux, macOS and WSL2. On Windows, run it inside WSL2.';
+
+/** Real nodes need signals, process groups and a process table. */
+export const noNodesOnWindows = {
+  summary: 'Nodes cannot be started on Windows.',
+  advice: 'Use WSL2, or --env sim.',
+} as const;

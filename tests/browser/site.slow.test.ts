@@ -10,7 +10,7 @@ import { buildListing } from '../../reports/site/listing.ts';
 import { indexPage } from '../../reports/site/page.ts';
 import type { Running, RunningTest } from '../../reports/site/running-test.ts';
 import { violated } from '../../reports/testing/runs.ts';
-import { createResultsServer } from '../../src/cli/store-server.ts';
+import { createResultsServer } from '../../src/cli/commands/serve-http.ts';
 import { recordOf } from '../../src/report/testing/rows.ts';
 import { Browser, executable } from './chromium.ts';
 import { lowContrast } from './contrast.ts';

@@ -140,9 +140,9 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['workloads/x.ts', "import { a } from '../src/nemesis/a.ts';", 'workloads may not import src/nemesis/a.ts'],
   ['nemeses/x.ts', "import { a } from '../src/harness/a.ts';", 'nemeses may not import src/harness/a.ts'],
   ['reports/x.ts', "import { a } from '../src/harness/a.ts';", 'reports may not import src/harness/a.ts'],
-  ['src/cli/test.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue knows systems/index.ts'],
+  ['src/cli/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue knows systems/index.ts'],
   [
-    'src/cli/test.ts',
+    'src/cli/x.ts',
     "import { a } from '../../systems/raft/system.ts';",
     'src/cli may not import systems/raft/system.ts',
   ],

@@ -1,0 +1,22 @@
+/** The flags of `analyze` for a history file. They have their own module because their descriptions load knossos-ts. */
+import { consistencyModels, fileModels, formatNames } from 'knossos-ts';
+import { type Flags, inGroup, toggle, withValue } from '../flag-definitions.ts';
+
+export const historyFileFlags: Flags = inGroup('History files', {
+  model: withValue('NAME', `data type or invariant: ${fileModels.join(', ')} (default: detected from the operations)`),
+  models: withValue(
+    'NAMES',
+    `instead of --model, check these consistency models: ${consistencyModels.join(', ')}, isolation levels such as snapshot-isolation and serializable, or all`,
+  ),
+  format: withValue('NAME', `file format: ${formatNames.join(', ')} (default: detected from the first lines)`),
+  init: withValue('JSON', 'initial value (default null)'),
+  'time-limit': withValue('TIME', 'time limit for reading and checking (default 60s, for checking only)'),
+  ties: withValue(
+    'RULE',
+    'treat events with equal timestamps as concurrent, or as ordered by line (default concurrent)',
+  ),
+  witness: toggle('show a valid order of the operations, if there is one'),
+  independent: toggle('EDN and JSON: read values as [key value] pairs; --no-independent does not (default: detected)'),
+  'nil-reads-match-anything': toggle('EDN and JSON: let a read of nil match any value, as in the test data of Knossos'),
+  'allow-negative-balances': toggle('with --model bank: allow accounts to be overdrawn'),
+});

@@ -1,0 +1,41 @@
+/** Checks a history file that does not belong to a run, with the same code as `knossos-ts check`. */
+import { type CheckFlags, TemporaryFileError, UsageError as CheckUsageError, checkCommand } from 'knossos-ts';
+import { UsageError } from '../../core/errors.ts';
+import { type FlagValues, readSeconds, readString } from '../flag-values.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Prints the result and returns the exit code. A `path` of `-` means standard input. */
+export async function analyzeHistory(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+  const context = {
+    // Accessing process.stdin opens it, so do that only if it is read.
+    input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
+  };
+  try {
+    const { exitCode, output, notes, verdict } = await checkCommand(path, toCheckFlags(flags), context);
+    for (const note of notes) terminal.note(note);
+    terminal.print(output);
+    if (flags['json'] === true && verdict !== undefined && verdict.valid !== true)
+      terminal.note(verdict.valid === false ? verdict.counterexample.sentence : verdict.detail);
+    return exitCode;
+  } catch (error) {
+    const isUsage = error instanceof CheckUsageError || error instanceof TemporaryFileError;
+    throw isUsage ? new UsageError(error.message, { cause: error }) : error;
+  }
+}
+
+function toCheckFlags(flags: FlagValues): CheckFlags {
+  const boolean = (flag: string): boolean | undefined => (typeof flags[flag] === 'boolean' ? flags[flag] : undefined);
+  return {
+    model: readString(flags, 'model'),
+    models: readString(flags, 'models'),
+    format: readString(flags, 'format'),
+    init: readString(flags, 'init'),
+    ties: readString(flags, 'ties'),
+    'time-limit': readSeconds(flags, 'time-limit')?.toString(),
+    output: flags['json'] === true ? 'json' : 'text',
+    witness: boolean('witness'),
+    independent: boolean('independent'),
+    'nil-reads-match-anything': boolean('nil-reads-match-anything'),
+    'allow-negative-balances': boolean('allow-negative-balances'),
+  };
+}

@@ -1,0 +1,51 @@
+/** Rechecks a saved run and prints the result as `harness test` does. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
+import { toUsageError } from '../../harness/results/history-errors.ts';
+import { readRecording } from '../../harness/results/recorded.ts';
+import { finish } from '../../harness/run.ts';
+import type { RunFolder } from '../../harness/results/store.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import { catalogue as own } from '../catalogue.ts';
+import { configureForSavedRun } from '../configuration.ts';
+import { historyFileFlags } from './analyze-flags.ts';
+import { readRunSource } from '../../harness/results/stored-plan.ts';
+import { type FlagValues, readString } from '../flag-values.ts';
+import { updateVerdict } from '../results/update-verdict.ts';
+import { programName } from '../program.ts';
+import type { Terminal } from '../terminal.ts';
+import { showRun } from '../execution/run-test.ts';
+
+export async function analyzeRun(path: string, flags: FlagValues, terminal: Terminal): Promise<number> {
+  const unused = Object.keys(historyFileFlags).find((flag) => flags[flag] !== undefined);
+  if (unused !== undefined && existsSync(path))
+    throw new UsageError(
+      `--${unused} applies only to a history file. Remove it: ${path} is a run, and its plan determines how it is checked.`,
+    );
+  const { catalogue, reports, source } = await configureForSavedRun(
+    readRunSource(path),
+    own,
+    readString(flags, 'config'),
+  );
+  const { recording, folder } = readRecording(path, catalogue, programName(), source);
+  if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
+  try {
+    const finished = await finish(recording, ordinaryLimits, folder);
+    await showRun({ terminal, reports, json: flags['json'] === true }, finished);
+    updateResultsIndex(folder, finished.report, terminal.note);
+    return finished.report.outcome.exitCode;
+  } catch (error) {
+    throw toUsageError(join(path, 'history.jsonl'), error);
+  }
+}
+
+/** Only warns on failure, so that a read-only results folder does not affect the verdict. */
+function updateResultsIndex(folder: RunFolder, report: RunReport, note: Terminal['note']): void {
+  try {
+    updateVerdict(folder, report);
+  } catch (error) {
+    note(`Warning: the results index still shows the earlier verdict: ${messageOf(error)}`);
+  }
+}

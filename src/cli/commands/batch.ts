@@ -1,0 +1,107 @@
+/** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
+import { identityOf } from '../../../reports/rows/summary.ts';
+import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
+import { repeatCommand } from '../../harness/plan/command.ts';
+import { faultNemesisNames } from '../../harness/plan/plan.ts';
+import type { FinishedRun } from '../../harness/run.ts';
+import { type SeedResult, seedResult } from '../../harness/seed-result.ts';
+import type { SeedTotals } from '../../harness/seed-totals.ts';
+import { type Campaign, type CampaignResult, logProgress, runCampaign } from '../execution/campaign.ts';
+import { formatBatch } from '../execution/campaign-text.ts';
+import { programName } from '../program.ts';
+import { SeedPool } from '../execution/seed-pool.ts';
+import { type RemainingSeeds, savedRunRow, campaignRow } from '../execution/campaign-row.ts';
+import { type RunCommand, type TestCommand, customResultsFolder, planTest } from '../execution/run-test.ts';
+import { requireFolder } from '../results/writable.ts';
+
+export interface BatchOptions extends Pick<Campaign<BatchReport>, 'onResult' | 'printSummary'> {
+  readonly count: number;
+  /** Null for real nodes. */
+  readonly pool: SeedPool | null;
+}
+
+export interface BatchResult extends Omit<CampaignResult<BatchReport>, 'saved'> {
+  /** The failed run, or else the first run. Null if it could not be run. */
+  readonly run: FinishedRun | null;
+  /** Why a run folder is missing or incomplete; null if all are complete. */
+  readonly saveError: string | null;
+  /** The seeds that were not run; null if all were. */
+  readonly left: RemainingSeeds | null;
+}
+
+export async function runBatch(
+  command: RunCommand,
+  { count, pool, ...callbacks }: BatchOptions,
+  signal: AbortSignal,
+): Promise<BatchResult> {
+  const { request } = command;
+  const campaign: Campaign<BatchReport> = {
+    seeds: { first: request.seed, count },
+    requestFor: (seed) => ({ ...request, seed }),
+    judge: (totals) => batchReport(totals, count, faultNemesisNames(planTest(command, request.seed))),
+    selectSeedsToSave: ({ failures }, first) => [failures[0] ?? first],
+    ...callbacks,
+  };
+  const {
+    saved: [saved],
+    report,
+    ...rest
+  } = await runCampaign(command, campaign, pool, signal);
+  return {
+    ...rest,
+    // Saving a simulated run ran its seed a second time, which doubles as a determinism check.
+    report:
+      pool === null || saved?.run == null
+        ? report
+        : checkRerun(report, saved.result, seedResult(saved.run, saved.result.nemeses)),
+    run: saved?.run ?? null,
+    saveError: saved?.error ?? null,
+    left: remainingSeeds(command, rest.totals, count),
+  };
+}
+
+function remainingSeeds(command: RunCommand, { count: done }: SeedTotals, total: number): RemainingSeeds | null {
+  const count = total - done;
+  if (count === 0) return null;
+  const next = repeatCommand(
+    planTest(command, command.request.seed + done),
+    programName(),
+    customResultsFolder(command),
+  );
+  return { count, why: '', repeat: count === 1 ? next : `${next} --seeds ${count}` };
+}
+
+/** Runs `test --seeds` and resolves to the exit code. */
+export async function batchCommand(command: TestCommand, count: number, signal: AbortSignal): Promise<number> {
+  const { request, terminal, json, rows } = command;
+  requireFolder(command.store, '--store');
+  const print = json ? terminal.note : (text: string) => rows.print(text);
+  const start = performance.now();
+  const batch = await runWithProgress(command, count, print, signal);
+  const seconds = (performance.now() - start) / 1000;
+  const { report, totals, run, saveError } = batch;
+  if (json) terminal.print(JSON.stringify({ ...report, version: run?.report.versions.store, seconds }, null, 2));
+  else print(formatBatch(report, seconds, request.nemesis ?? 'none', run));
+  const test = planTest(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
+  const repeat = repeatCommand(test, programName(), customResultsFolder(command));
+  if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
+  const identity = identityOf({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
+  rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));
+  if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
+  return (await rows.end(report.outcome.exitCode)).exitCode;
+}
+
+async function runWithProgress(
+  command: TestCommand,
+  count: number,
+  print: (text: string) => void,
+  signal: AbortSignal,
+): Promise<BatchResult> {
+  const { chosen, terminal, json, rows } = command;
+  await using pool = chosen.environment.name === 'sim' ? new SeedPool(chosen.reason, count) : null;
+  const logSeed = ({ seed, headline, reasons }: SeedResult): void =>
+    terminal.note([`Seed ${seed}: ${headline}`, ...reasons.slice(0, 1)].join(' '));
+  const onResult = pool === null ? logSeed : logProgress(terminal.note, rows.progressEvery, count);
+  const printSummary = json && pool !== null ? null : print;
+  return await runBatch(command, { count, pool, onResult, printSummary }, signal);
+}

@@ -1,0 +1,52 @@
+/**
+ * `harness clean`: removes the Docker resources that crashed runs left behind and, with `--images`, the images. With
+ * `--runs`, it deletes old runs from the results folder instead, and does not need Docker.
+ */
+import { requireEngine } from '../../environments/docker/engine.ts';
+import { removeImages } from '../../environments/docker/images/images.ts';
+import { type RunRemains, reapDeadRuns } from '../../environments/docker/leftovers.ts';
+import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
+import type { FlagValues } from '../flag-values.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Resolves to exit code 255 if something could not be removed. */
+export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  checkCleanFlags(flags);
+  if (flags['runs'] === true) return cleanRuns(flags, terminal);
+  const { print, note } = terminal;
+  const engine = await requireEngine();
+  const { removed, left, failures, folders } = await reapDeadRuns(engine);
+  const images = flags['images'] === true ? await removeImages(engine) : [];
+  if (flags['json'] === true) print(JSON.stringify({ removed, left, failures, folders, images }, null, 2));
+  else {
+    if (removed.length + images.length + folders.length === 0) print('Nothing to remove.');
+    for (const image of images) print(`Removed the image ${image}.`);
+    for (const remains of removed)
+      print(`Removed ${formatResources(remains)} of run ${remains.run}, left by a harness process that has exited.`);
+    for (const folder of folders) print(`Removed the folder ${folder}, left by a harness process that has exited.`);
+    for (const remains of left)
+      print(`Kept ${formatResources(remains)} of run ${remains.run}: ${explainKept(remains)}.`);
+  }
+  for (const failure of failures) note(`Removal failed: ${failure}`);
+  return failures.length === 0 ? 0 : 255;
+}
+
+function explainKept({ fate, owner, run }: RunRemains): string {
+  if (owner === null) return 'its labels do not identify the harness process that created it';
+  const ownerProcess = `its harness process (PID ${owner.process.pid} on ${owner.host})`;
+  if (fate === 'alive') return `${ownerProcess} is still running`;
+  return (
+    `${ownerProcess} cannot be checked from here. Run harness clean on that host. If the process has exited, use docker to remove everything ` +
+    `with the label harness.run=${run}`
+  );
+}
+
+const formatResources = ({ containers, networks, volumes }: RunRemains): string =>
+  [
+    [containers.length, 'container'],
+    [networks.length, 'network'],
+    [volumes.length, 'volume'],
+  ]
+    .filter(([count]) => count !== 0)
+    .map(([count, word]) => `${count} ${word}${count === 1 ? '' : 's'}`)
+    .join(', ');

@@ -1,0 +1,25 @@
+/** Computes a hash of the running code, because measurements of one build do not apply to another. */
+import { createHash } from 'node:crypto';
+import { readFileSync, readdirSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** Hashes the names and contents of all compiled modules below these folders. */
+export function hashCode(folders: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const [index, folder] of folders.entries()) {
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js'));
+    for (const name of names.toSorted()) {
+      const content = readFileSync(join(folder, name));
+      hash.update(`${index} ${name.replaceAll(sep, '/')} ${content.length}\n`).update(content);
+    }
+  }
+  return hash.digest('hex');
+}
+
+/** Hashes all code that determines how a simulated run behaves and how it is checked. The reports are not included. */
+export function hashBuiltCode(): string {
+  const root = join(dirname(fileURLToPath(new URL('../node.js', import.meta.url))), '..', '..');
+  const folders = ['src', 'systems', 'workloads', 'nemeses'].map((name) => join(root, name));
+  return hashCode([...folders, join(root, '..', 'knossos-ts', 'dist')]);
+}

@@ -1,0 +1,71 @@
+/** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
+import { unknownName } from '../../core/suggest.ts';
+import { dockerCapabilities } from '../../environments/docker/capabilities/docker-capabilities.ts';
+import { type PullPolicy, pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
+import { localCapabilities } from '../../environments/local/local-capabilities.ts';
+import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
+import { wrap } from '../columns.ts';
+import { type FlagValues, readString } from '../flag-values.ts';
+import { isWindows, noNodesOnWindows } from '../program.ts';
+import { type Terminal, interruptible } from '../terminal.ts';
+
+type Probe = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Capabilities>;
+
+const exceptOnWindows =
+  (environment: Capabilities['environment'], examine: Probe): Probe =>
+  async (...given) =>
+    isWindows() ? unusable(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await examine(...given);
+
+/** The probes, in the order in which runs prefer the environments. */
+const probes: { readonly [environment: string]: Probe } = {
+  docker: exceptOnWindows('docker', (progress, signal, pull) => dockerCapabilities({ pull, progress, signal })),
+  local: exceptOnWindows('local', localCapabilities),
+  sim: () => Promise.resolve(simulatedCapabilities()),
+};
+
+/**
+ * Resolves to exit code 0 if the environment given with `--env` is usable or, without `--env`, if any environment with
+ * real nodes is. Otherwise resolves to 2.
+ */
+export async function doctorCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const wanted = readString(flags, 'env');
+  if (wanted !== undefined && !Object.hasOwn(probes, wanted))
+    throw unknownName('environment', wanted, Object.keys(probes));
+  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const found = await interruptible(
+    note,
+    async (signal) => {
+      const all: Capabilities[] = [];
+      for (const [name, examine] of Object.entries(probes))
+        if (wanted === undefined || wanted === name) all.push(await examine(note, signal, pull));
+      return all;
+    },
+    'Interrupted: cleaning up after the checks.',
+  );
+  print(flags['json'] === true ? JSON.stringify(found, null, 2) : found.map(formatCapabilities).join('\n\n'));
+  return found.some(({ usable, environment }) => usable && (wanted !== undefined || environment !== 'sim')) ? 0 : 2;
+}
+
+export function formatCapabilities({ environment, usable, summary, advice, facts, faults }: Capabilities): string {
+  return [
+    `--env ${environment} ${usable ? 'can be used' : 'cannot be used'}`,
+    ...wrap(summary, 2, width),
+    ...(advice === null
+      ? []
+      : advice.split('\n').flatMap((line, at) => wrap(at === 0 ? `Fix: ${line}` : line, 2, width))),
+    ...facts.flatMap((fact) => wrap(fact, 2, width)),
+    ...faults.flatMap(formatFault),
+  ].join('\n');
+}
+
+const formatFault = ({ fault, can, seen, advice }: FaultSupport): readonly string[] => {
+  const [first = '', ...rest] = wrap(seen, 23, width);
+  return [
+    `  ${can ? 'yes' : ' no'}  ${fault.padEnd(16)}${first.trimStart()}`,
+    ...rest,
+    ...(advice === null ? [] : wrap(`Fix: ${advice}`, 23, width)),
+  ];
+};
+
+const width = 110;

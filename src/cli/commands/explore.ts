@@ -1,0 +1,189 @@
+/** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
+import { identityOf } from '../../../reports/rows/summary.ts';
+import { pluralize } from '../../core/format.ts';
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
+import { type ShardResult, writeShardResult } from '../../explore/shard-result.ts';
+import { representativeSeed } from '../../harness/batch.ts';
+import { repeatCommand } from '../../harness/plan/command.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { faultNemesisNames } from '../../harness/plan/plan.ts';
+import { randomPrimaryRemarks } from '../../harness/plan/primary-targets.ts';
+import { formatShard, seedRange } from '../../harness/plan/shard.ts';
+import type { Seeds } from '../../harness/run-seeds.ts';
+import type { RunSummary, Shard } from '../../report/run-summary.ts';
+import { type Campaign, type CampaignResult, type SavedRun, logProgress, runCampaign } from '../execution/campaign.ts';
+import {
+  type SavedFailure,
+  formatDetails,
+  formatJson,
+  formatSaveWarnings,
+  formatVerdict,
+} from '../execution/campaign-text.ts';
+import { catalogue } from '../catalogue.ts';
+import { configure } from '../configuration.ts';
+import { simulated } from '../execution/environments.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
+import { requireSimulatable } from '../execution/simulation-only.ts';
+import { programName } from '../program.ts';
+import { readRequest } from '../execution/request.ts';
+import { createCommandRows } from '../results/row-reporters.ts';
+import { parseSearch, createSwarm } from '../execution/seed-draws.ts';
+import { SeedPool } from '../execution/seed-pool.ts';
+import { savedRunRow, campaignRow } from '../execution/campaign-row.ts';
+import {
+  selectWorkFlags,
+  formatCommand,
+  maxSeeds,
+  parseShardFlag,
+  singleSeedCommand,
+} from '../execution/work-flags.ts';
+import { type Terminal, interruptible } from '../terminal.ts';
+import { type TestCommand, planTest } from '../execution/run-test.ts';
+import { requireFolder } from '../results/writable.ts';
+
+/** The maximum number of failed runs that are saved to the results folder. */
+const maxSavedRuns = 3;
+
+export async function exploreCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+  await requireSimulatable(given);
+  const flags: FlagValues = { ...given, env: undefined, reporter: await readReporter(given) };
+  const chosen = simulated();
+  const asked = readRequest(flags, Object.keys(catalogue.systems));
+  const request = { ...asked, nemesis: asked.nemesis ?? 'all', liveness: flags['liveness'] !== false };
+  const json = flags['json'] === true;
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const rows = createCommandRows('explore', flags, terminal);
+  const command = { request, chosen, catalogue, store, json, terminal, rows };
+  requireFolder(command.store, '--store');
+  const wanted = readCount(flags, 'seeds', 1000, undefined, maxSeeds);
+  const twice = readCount(flags, 'check-determinism', 0);
+  if (request.seed > Number.MAX_SAFE_INTEGER - wanted + 1)
+    throw new UsageError(`--seed ${request.seed} is too large for ${wanted} seeds. Use a smaller one.`);
+  const shard = parseShardFlag(flags);
+  const { skipped, count } = shard === null ? { skipped: 0, count: wanted } : seedRange(shard, wanted);
+  const first = request.seed + skipped;
+  const draw = createSwarm(request, chosen, parseSearch(flags));
+  const announce = json ? terminal.note : (text: string) => rows.print(text);
+  announce(
+    `Exploring ${request.system} in simulation: ${pluralize(count, 'seed')}, starting at ${first}${shard === null ? '' : ` (shard ${formatShard(shard)})`}.`,
+  );
+  if (catalogue.systems[request.system]?.leadership === 'leaderless')
+    for (const remark of randomPrimaryRemarks(request.system, request.nemesis.match(/[\w-]+:primary/g) ?? []))
+      announce(remark);
+  const options: ExploreOptions = {
+    seeds: { first, count, keepGoing: flags['keep-going'] === true },
+    totalSeeds: wanted,
+    shard,
+    determinismSeeds: twice,
+    draw,
+    workFlags: selectWorkFlags(flags),
+    verbose: flags['verbose'] === true || rows.isQuiet,
+  };
+  return interruptible(terminal.note, (signal) => explore(command, options, signal));
+}
+
+/** The reporter is the only setting that explore reads from the configuration, whose stores cannot be simulated. */
+const readReporter = async (given: FlagValues): Promise<unknown> =>
+  given['reporter'] ?? (await configure({ config: given['config'] }, catalogue)).flags['reporter'];
+
+interface ExploreOptions {
+  /** The seeds that this machine runs. */
+  readonly seeds: Required<Seeds>;
+  /** The number of seeds over all shards. */
+  readonly totalSeeds: number;
+  readonly shard: Shard | null;
+  /** How many seeds are run twice, counted from the first seed of the first shard. */
+  readonly determinismSeeds: number;
+  readonly draw: (seed: number) => PlanRequest;
+  /** The flags that determine which runs are made. */
+  readonly workFlags: FlagValues;
+  /** Whether to print statistics and full commands. CI logs always get them, because the run folders may be gone. */
+  readonly verbose: boolean;
+}
+
+async function explore(command: TestCommand, options: ExploreOptions, signal: AbortSignal): Promise<number> {
+  const { terminal, json, chosen, request, rows } = command;
+  const { seeds, totalSeeds, shard, determinismSeeds, draw, workFlags, verbose } = options;
+  const fullCommand = (seed: number): string =>
+    repeatCommand(planTest({ ...command, request: draw(seed) }, seed), programName());
+  const summary: string[] = [];
+  const campaign: Campaign<Exploration> = {
+    seeds,
+    requestFor: draw,
+    judge: (totals) => judgeExploration(totals, seeds.count),
+    runsTwice: (seed) => seed < request.seed + determinismSeeds,
+    selectSeedsToSave: ({ failures }) => failures.slice(0, maxSavedRuns),
+    onResult: logProgress(terminal.note, rows.progressEvery, seeds.count),
+    onVerdict: (verdict, elapsed) =>
+      json ? terminal.print(formatJson(verdict, elapsed, fullCommand)) : rows.print(formatVerdict(verdict)),
+    printSummary: verbose && !json ? (text) => void summary.push(text) : null,
+  };
+  await using pool = new SeedPool(chosen.reason, seeds.count);
+  const result = await runCampaign(command, campaign, pool, signal);
+  const { report, totals, seconds } = result;
+  const saved = savedFailures(result.saved);
+  const checksDeterminism = determinismSeeds > 0;
+  if (json) for (const [seed, { path }] of saved) terminal.note(`Saved seed ${seed} in ${path}`);
+  else {
+    const commands = {
+      program: programName(),
+      fullCommand,
+      shortCommand: (seed: number) => singleSeedCommand(workFlags, seed),
+    };
+    const details = { exploration: report, requested: seeds.count, seconds, checksDeterminism, verbose, saved };
+    rows.print([formatDetails({ ...details, ...commands }), ...summary].join('\n'));
+  }
+  for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
+  const unused = faultNemesisNames(planTest(command, request.seed)).filter((name) => !totals.nemeses.includes(name));
+  if (unused.length > 0 && report.outcome.exitCode === 0)
+    terminal.note(`No seed used ${unused.join(', ')}. Run more seeds, or select fewer nemeses with --nemesis.`);
+  rows.add(summarize(command, options, result, fullCommand));
+  if (shard !== null) {
+    const commands = Object.fromEntries(totals.failures.map(({ seed }) => [seed, fullCommand(seed)]));
+    const settings = { asked: workFlags, wanted: totalSeeds, keepGoing: seeds.keepGoing, checksDeterminism };
+    saveShardResult(command, { schema: 1, ...settings, seconds, totals, commands });
+  }
+  const record = await rows.end(report.outcome.exitCode, (whole) => (shard === null ? whole : { ...whole, shard }));
+  return record.exitCode;
+}
+
+const savedFailures = (saved: readonly SavedRun[]): ReadonlyMap<number, SavedFailure> =>
+  new Map(
+    saved.flatMap(({ result, run }) =>
+      run?.folder == null
+        ? []
+        : [[result.seed, { path: run.folder.path, cause: savedRunRow(run)?.sentence ?? null }] as const],
+    ),
+  );
+
+/** Returns the row that represents the exploration in the command record. */
+function summarize(
+  command: TestCommand,
+  { seeds: { first, count }, shard, workFlags }: ExploreOptions,
+  result: CampaignResult<Exploration>,
+  fullCommand: (seed: number) => string,
+): RunSummary {
+  const { report, totals, saved } = result;
+  const { system, nemesis = 'all', seed } = command.request;
+  const test = planTest(command, seed);
+  const identity = {
+    ...identityOf({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
+    repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
+  };
+  const missing = count - totals.count;
+  const rest = shard === null ? { seed: first + totals.count, seeds: missing } : { shard: formatShard(shard) };
+  const left = missing === 0 ? null : { count: missing, why: '', repeat: formatCommand('explore', workFlags, rest) };
+  const kept = savedRunRow(saved.find(({ run }) => run !== null)?.run ?? null);
+  const row = campaignRow({ ...result, identity, kept, left });
+  return { ...row, plan: `explore ${row.plan}` };
+}
+
+/** A write error is reported rather than thrown, so that the shard still shows its verdict. */
+function saveShardResult({ store, rows }: TestCommand, result: ShardResult): void {
+  try {
+    writeShardResult(store, rows.id, result);
+  } catch (error) {
+    rows.lose('result of this shard', `${messageOf(error)} Without it, harness merge cannot use this shard.`);
+  }
+}

@@ -1,0 +1,34 @@
+/** `harness images`: builds the images of the docker environment before the first run needs them. */
+import { UsageError } from '../../core/errors.ts';
+import { requireEngine } from '../../environments/docker/engine.ts';
+import { sizesOf, ensureImages } from '../../environments/docker/images/images.ts';
+import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { type FlagValues, readString } from '../flag-values.ts';
+import { type Terminal, interruptible } from '../terminal.ts';
+
+/** Resolves to exit code 0, or rejects with a UsageError that explains the fix. */
+export async function imagesCommand(flags: FlagValues, { print, note }: Terminal): Promise<number> {
+  const base = readString(flags, 'base');
+  if (base?.trim() === '')
+    throw new UsageError(
+      '--base must be an image name, for example node:22-bookworm-slim. Omit it to use the best available image.',
+    );
+  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const engine = await requireEngine();
+  const start = performance.now();
+  const images = await interruptible(
+    note,
+    (signal) => ensureImages(engine, { pull, progress: note, signal, ...(base === undefined ? {} : { base }) }),
+    'Interrupted. Docker removes the unfinished images.',
+  );
+  const sizes = await sizesOf(engine, images);
+  if (flags['json'] === true) {
+    print(JSON.stringify({ ...images, sizes }, null, 2));
+    return 0;
+  }
+  const seconds = Number(((performance.now() - start) / 1000).toPrecision(3));
+  print(`Built the images from ${images.origin} in ${seconds} s.`);
+  for (const { role, name, bytes } of sizes) print(`  ${role.padEnd(8)}${name}  ${Math.round(bytes / 1e6)} MB`);
+  if (images.faketime === null) print('  The images lack libfaketime, so the clock nemesis is not available.');
+  return 0;
+}

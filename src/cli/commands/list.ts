@@ -1,0 +1,101 @@
+/**
+ * `harness list`: lists the built-in and configured systems, workloads, nemeses and reports, or describes one of them.
+ */
+import { UsageError } from '../../core/errors.ts';
+import { nodeNames } from '../../core/ids.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { defaultsOf } from '../../harness/plan/plan.ts';
+import type { OptionDefinition } from '../../protocol/system.ts';
+import { catalogue as own } from '../catalogue.ts';
+import { terminalWidth } from '../columns.ts';
+import { type Configured, configure } from '../configuration.ts';
+import { type FlagValues, readString } from '../flag-values.ts';
+import { listClaims } from './list-claims.ts';
+import { type Listing, formatDetails, formatOverview } from './list-text.ts';
+import { reporters } from '../reporters.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Resolves to the exit code. */
+export async function listCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  if (flags['claims'] === true) return listClaims(flags, terminal);
+  for (const flag of ['measured', 'seed', 'output'])
+    if (flags[flag] !== undefined) throw new UsageError(`--${flag} needs --claims. Add --claims, or remove --${flag}.`);
+  const parts = await loadAvailable(terminal.note);
+  const all = buildListing(parts);
+  const name = readString(flags, 'name');
+  const listing = name === undefined ? all : filterByName(name, all);
+  if (flags['json'] === true) terminal.print(JSON.stringify(listing, null, 2));
+  else if (name !== undefined) terminal.print(formatDetails(listing, terminalWidth()));
+  else terminal.print(formatOverview(all, (system) => parts.catalogue.systems[system]?.kind === 'service'));
+  return 0;
+}
+
+type Available = Pick<Configured, 'catalogue' | 'reports'>;
+
+/** If the configuration is invalid, prints the error and returns only the built-in parts. */
+async function loadAvailable(note: Terminal['note']): Promise<Available> {
+  try {
+    return await configure({}, own);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    note(error.message);
+    return { catalogue: own, reports: [] };
+  }
+}
+
+function filterByName(name: string, { systems, workloads, nemeses, reports }: Listing): Listing {
+  const isNamed = (part: { readonly name: string }): boolean => part.name === name;
+  const found = {
+    systems: systems.filter(isNamed),
+    workloads: workloads.filter(isNamed),
+    nemeses: nemeses.filter(isNamed),
+    reports: reports.filter(isNamed),
+  };
+  if (Object.values(found).some((parts) => parts.length > 0)) return found;
+  const known = [systems, workloads, nemeses, reports].flatMap((parts) => parts.map((part) => part.name));
+  throw unknownName('name', name, known);
+}
+
+/** Claims may depend on the number of nodes. */
+const defaultNodes = nodeNames(defaultsOf('sim').nodeCount);
+
+function buildListing({ catalogue: { systems, workloads, nemeses }, reports }: Available): Listing {
+  return {
+    systems: Object.values(systems).map((system) => ({
+      name: system.name,
+      summary: system.summary,
+      operations: system.operations,
+      claims: [...new Set(system.claims(defaultOptions(system.options), defaultNodes).map(({ model }) => model))],
+      options: system.options,
+      roles: system.roles ?? [],
+      bugs: system.bugs.map((bug) => ({
+        name: bug.name,
+        summary: bug.summary,
+        nemeses: bug.nemeses,
+        options: bug.options,
+        workload: bug.workload,
+      })),
+    })),
+    workloads: Object.values(workloads).map(({ name, summary, options, decides }) => ({
+      name,
+      summary,
+      decides: decides.map(({ model }) => model),
+      options,
+    })),
+    nemeses: Object.values(nemeses).map(({ name, summary, variants }) => ({
+      name,
+      summary,
+      variants: variants.map((variant) => ({
+        name: variant.name,
+        summary: variant.summary,
+        minimumNodes: variant.minimumNodes,
+      })),
+    })),
+    reports: [...Object.values(reporters), ...reports].map(({ name, summary }) => ({ name, summary })),
+  };
+}
+
+const defaultOptions = (options: readonly OptionDefinition[]) => ({
+  bug: null,
+  values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
+});

@@ -1,0 +1,266 @@
+/**
+ * `harness merge`: combines the results folders of several machines, and judges their shards as if one machine had run
+ * them all.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { sep } from 'node:path';
+import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
+import { machineError, inResultsFolder } from '../../core/machine-error.ts';
+import { judgeExploration } from '../../explore/exploration.ts';
+import {
+  readShardResult,
+  countRemainingSeeds,
+  type ShardResult,
+  mergeShardResults,
+} from '../../explore/shard-result.ts';
+import { formatShard } from '../../harness/plan/shard.ts';
+import { type Moved, copyResults, withMovedFolders } from '../../harness/results/join.ts';
+import { readRecords, recordsFolder, removeRecords } from '../../harness/results/records.ts';
+import { linkRuns } from '../../harness/results/store.ts';
+import { type MatrixPlan, Progress } from '../../matrix/progress.ts';
+import {
+  describeGaps,
+  type StoredShard,
+  groupShards,
+  describeMissing,
+  describeUnfinished,
+  type ShardGroup,
+} from '../../matrix/shards.ts';
+import type { CommandRecord } from '../../report/run-summary.ts';
+import { type RemainingSeeds, campaignRow } from '../execution/campaign-row.ts';
+import { type SavedFailure, formatDetails, formatJson, formatVerdict } from '../execution/campaign-text.ts';
+import type { CommandRows } from '../results/command-rows.ts';
+import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
+import { resumeCommand, showMatrix } from './matrix-run.ts';
+import { programName } from '../program.ts';
+import { createCommandRows } from '../results/row-reporters.ts';
+import type { Terminal } from '../terminal.ts';
+import { formatCommand, singleSeedCommand } from '../execution/work-flags.ts';
+import { requireFolder } from '../results/writable.ts';
+
+export async function mergeCommand(flags: FlagValues, terminal: Terminal): Promise<number> {
+  const stores = parseInputs(flags['stores']);
+  const target = readString(flags, 'store') ?? defaultResultsFolder;
+  requireFolder(target, '--store');
+  requireSeparateTarget(stores, target);
+  const groups = groupShards(stores.flatMap(readShards));
+  const moved = copyAll(stores, target);
+  terminal.note(`Merged ${pluralize(stores.length, 'results folder')} into ${target}.`);
+  if (groups.length === 0) {
+    terminal.note('None of them contains a result from --shard, so there is nothing to judge.');
+    return 2;
+  }
+  const texts: string[] = [];
+  const json = flags['json'] === true;
+  const screen = json ? { ...terminal, print: (text: string) => void texts.push(text) } : terminal;
+  const codes: number[] = [];
+  for (const group of groups) {
+    for (const text of describeGaps(group)) terminal.note(text);
+    const ids = group.shards.map(({ record }) => record.id);
+    // Replace the record of an earlier merge, which may have had fewer shards.
+    for (const folder of [recordsFolder(target), readString(flags, 'past-results')])
+      if (folder !== undefined) removeRecords(folder, ids);
+    codes.push(await judgeShards(group, moved, flags, screen));
+  }
+  if (json) terminal.print(texts.length === 1 ? texts.join('') : `[${texts.join(',\n')}]`);
+  return codes.includes(1) ? 1 : Math.max(...codes);
+}
+
+function parseInputs(given: unknown): readonly string[] {
+  const stores = [given ?? []].flat().map(String);
+  if (stores.length === 0)
+    throw new UsageError('Name the results folders to merge, for example: harness merge one two --store all.');
+  const missing = stores.find((store) => !existsSync(store));
+  if (missing !== undefined)
+    throw new UsageError(
+      `The results folder ${missing} does not exist. Pass the folders that the shards wrote with --store.`,
+    );
+  return stores;
+}
+
+/** Refuses a target inside one of the inputs, which must not be modified. */
+function requireSeparateTarget(stores: readonly string[], target: string): void {
+  if (!existsSync(target)) return;
+  const into = realpathSync(target) + sep;
+  const same = stores.find((store) => into.startsWith(realpathSync(store) + sep));
+  if (same !== undefined)
+    throw new UsageError(
+      `${target} is inside the input folder ${same}, which must not be modified. Choose another --store.`,
+    );
+}
+
+function copyAll(stores: readonly string[], target: string): ReadonlyMap<string, Moved> {
+  try {
+    const moved = new Map(stores.map((store) => [store, copyResults(store, target)]));
+    linkRuns(target);
+    return moved;
+  } catch (error) {
+    throw machineError(error, inResultsFolder(target)) ?? error;
+  }
+}
+
+const isShard = (record: CommandRecord): record is StoredShard['record'] => record.shard !== undefined;
+
+const readShards = (store: string): readonly StoredShard[] =>
+  readRecords(store)
+    .filter(isShard)
+    .map((record) => {
+      const { command, matrix, shard } = record;
+      const { asked, left } = matrix === undefined ? explorationWork(store, record) : matrixWork(matrix);
+      const sorted = Object.entries(asked).toSorted(([one], [other]) => (one < other ? -1 : 1));
+      return { store, record, groupKey: JSON.stringify([command, shard.count, sorted, matrix?.cells]), left };
+    });
+
+type Work = Pick<ShardResult, 'asked'> & Pick<StoredShard, 'left'>;
+
+const matrixWork = ({ asked, left }: NonNullable<CommandRecord['matrix']>): Work => ({
+  asked,
+  left: left.length === 0 ? null : pluralize(left.length, 'cell'),
+});
+
+function explorationWork(store: string, { id, shard }: StoredShard['record']): Work {
+  const part = readShardResult(store, id);
+  if (part === null)
+    throw new UsageError(
+      `${store} is missing parts/${id}.json, the result of shard ${formatShard(shard)}. Copy the whole results folder, or ` +
+        'rerun the shard.',
+    );
+  const left = countRemainingSeeds(part, shard);
+  return { asked: part.asked, left: left === 0 ? null : pluralize(left, 'seed') };
+}
+
+/**
+ * Judges the shards of one command together, then prints and saves the result as that command would. `moved` holds the
+ * copied run folders, by source folder. Resolves to the exit code.
+ */
+async function judgeShards(
+  group: ShardGroup,
+  moved: ReadonlyMap<string, Moved>,
+  flags: FlagValues,
+  terminal: Terminal,
+): Promise<number> {
+  const { shards } = group;
+  const [first] = shards;
+  if (first === undefined) return 2;
+  const target = readString(flags, 'store') ?? defaultResultsFolder;
+  const { command, id } = first.record;
+  const timing = {
+    id,
+    startedAt: shards.map(({ record }) => record.startedAt).reduce((one, other) => (one < other ? one : other)),
+    seconds: shards.reduce((sum, { record }) => sum + record.seconds, 0),
+  };
+  const relocated = shards.map(({ store, record }) => ({
+    store,
+    record: { ...record, rows: record.rows.map((row) => withMovedFolders(row, moved.get(store) ?? new Map())) },
+  }));
+  const rows = createCommandRows(command, flags, terminal);
+  const json = flags['json'] === true;
+  if (command !== 'matrix')
+    return await judgeExplorationShards(relocated, group, rows, timing, {
+      store: target,
+      verbose: flags['verbose'] === true || rows.isQuiet,
+      json: json ? terminal.print : null,
+    });
+  const repeat = resumeCommand(target);
+  const asked = { ...first.record.matrix?.asked, ...(flags['fail-on-skip'] === true ? { 'fail-on-skip': true } : {}) };
+  const record = await judgeMatrixShards(relocated, rows, timing, {
+    asked,
+    cells: first.record.matrix?.cells ?? [],
+    whyLeft: (cell) => ({ sentence: whyLeft(cell, group), repeat }),
+  });
+  showMatrix(record, { terminal, json });
+  return record.exitCode;
+}
+
+/** A cell that no shard mentions belongs to a missing shard. */
+function whyLeft(cell: number, group: ShardGroup): string {
+  const shard = group.shards.find(({ record }) => record.matrix?.left.includes(cell) === true);
+  return shard === undefined ? describeMissing(group) : describeUnfinished(shard);
+}
+
+type Timing = Pick<CommandRecord, 'id' | 'startedAt' | 'seconds'>;
+type RelocatedShards = readonly Pick<StoredShard, 'store' | 'record'>[];
+
+async function judgeMatrixShards(
+  shards: RelocatedShards,
+  rows: CommandRows,
+  timing: Timing,
+  plan: Pick<MatrixPlan, 'asked' | 'cells' | 'whyLeft'>,
+): Promise<CommandRecord> {
+  const progress = new Progress({ ...plan, own: [...plan.cells.keys()], shard: null }, null);
+  for (const { record } of shards) {
+    for (const [index, cell] of record.matrix?.rows.entries() ?? []) {
+      const row = record.rows[index];
+      if (row !== undefined) progress.add(cell, row);
+    }
+    for (const [index, cell] of record.matrix?.skipped.entries() ?? [])
+      progress.skip(cell, record.skipped[index]?.reason ?? '');
+  }
+  const complete = (record: CommandRecord): CommandRecord => ({ ...progress.complete(record), ...timing });
+  for (const row of complete({ ...timing, schema: 1, command: 'matrix', exitCode: 0, rows: [], skipped: [] }).rows)
+    rows.add(row);
+  return await rows.end(progress.exitCode, complete);
+}
+
+async function judgeExplorationShards(
+  shards: RelocatedShards,
+  group: ShardGroup,
+  rows: CommandRows,
+  timing: Timing,
+  {
+    store,
+    verbose,
+    json,
+  }: { readonly store: string; readonly verbose: boolean; readonly json: ((text: string) => void) | null },
+): Promise<number> {
+  const { totals, seconds, commands } = mergeShardResults(readResults(shards));
+  const deciding = shards.find(({ record }) => record.rows.some(({ seeds }) => seeds.failed > 0));
+  const [part] = readResults(shards);
+  const undecided = shards.find(({ record }) => record.exitCode === 2);
+  const row = (deciding ?? undecided ?? shards[0])?.record.rows[0];
+  if (part === undefined || row === undefined) return 2;
+  const { wanted, checksDeterminism } = part;
+  const fullCommand = (seed: number): string => commands[seed] ?? '';
+  const explored = judgeExploration(totals, wanted);
+  const all = shards.flatMap(({ record }) => record.rows);
+  const folders = all.flatMap(({ folder, others = [] }) => [...(folder === null ? [] : [folder]), ...others]);
+  const kept = deciding === undefined ? null : row;
+  if (json === null) {
+    // A shard's row describes only its first failure.
+    const saved = new Map<number, SavedFailure>();
+    if (explored.failing !== null && kept?.folder != null)
+      saved.set(explored.failing.seed, { path: `${store}/${kept.folder}`, cause: kept.sentence });
+    const shortCommand = (seed: number): string => singleSeedCommand(part.asked, seed);
+    const details = { exploration: explored, requested: wanted, seconds, checksDeterminism, verbose, saved };
+    rows.print(formatVerdict(explored));
+    rows.print(formatDetails({ ...details, program: programName(), shortCommand, fullCommand }));
+  } else json(formatJson(explored, seconds, fullCommand));
+  const left = remainingShards(group, part, totals.count);
+  rows.add(campaignRow({ identity: row, startedAt: timing.startedAt, report: explored, totals, kept, folders, left }));
+  return (await rows.end(explored.outcome.exitCode, (whole) => ({ ...whole, ...timing }))).exitCode;
+}
+
+/** Describes the missing and unfinished shards, with the command that runs the first of them. */
+function remainingShards(group: ShardGroup, { asked, wanted }: ShardResult, done: number): RemainingSeeds | null {
+  const { shards, missing } = group;
+  const unfinished = shards.filter(({ left }) => left !== null);
+  const index = missing[0] ?? unfinished[0]?.record.shard.index;
+  const count = shards[0]?.record.shard.count;
+  if (index === undefined || count === undefined) return null;
+  const why = [...(missing.length === 0 ? [] : [describeMissing(group)]), ...unfinished.map(describeUnfinished)].join(
+    ' ',
+  );
+  return {
+    count: wanted - done,
+    why,
+    repeat: formatCommand('explore', asked, { shard: formatShard({ index, count }) }),
+  };
+}
+
+function* readResults(shards: RelocatedShards): Generator<ShardResult> {
+  for (const { store, record } of shards) {
+    const part = readShardResult(store, record.id);
+    if (part !== null) yield part;
+  }
+}

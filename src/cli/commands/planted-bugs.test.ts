@@ -1,0 +1,42 @@
+import { describe, expect, it } from 'vitest';
+import { catalogue } from '../catalogue.ts';
+import { simulated } from '../execution/environments.ts';
+import { type Planted, plantedBugs, drawRequests } from './planted-bugs.ts';
+import { planTest } from '../execution/run-test.ts';
+
+const chosen = simulated();
+const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
+const findBug = ({ system, bug }: Planted) =>
+  Object.values(catalogue.systems)
+    .find(({ name }) => name === system)
+    ?.bugs.find(({ name }) => name === bug);
+
+describe('the search for a planted bug', () => {
+  it.each(plantedBugs().map((planted) => [planted.bug, planted] as const))(
+    '%s and its control runs always get the options, nodes and nemeses of the bug, and sometimes a liveness phase',
+    (_name, planted) => {
+      const { buggy, correct } = drawRequests(planted, chosen);
+      const bug = findBug(planted);
+      const nemeses = bug?.nemeses.map((nemesis) => nemesis.split(':')[0]) ?? [];
+      const livenessFlags: unknown[] = [];
+      for (const seed of seeds) {
+        const [one, other] = [buggy(seed), correct(seed)].map(
+          (request) => planTest({ request, chosen, catalogue }, seed).plan,
+        );
+        expect(one?.bug).toBe(planted.bug);
+        expect(other).toEqual({ ...one, bug: null });
+        expect(other?.workload).toBe(bug?.workload ?? 'register');
+        expect(other?.systemOptions).toMatchObject(bug?.options ?? {});
+        livenessFlags.push(other?.liveness);
+        expect([other?.nodes.length, undefined]).toContain(bug?.nodeCount);
+        expect([(other?.nemesisInterval ?? 0) / 1e9, undefined]).toContain(bug?.nemesisInterval);
+        for (const nemesis of other?.nemeses ?? []) expect([...nemeses, 'none']).toContain(nemesis.split(':')[0]);
+      }
+      expect(livenessFlags).toContain(true);
+    },
+  );
+
+  it('uses the nemeses of --nemesis if it is given', () => {
+    for (const { request } of plantedBugs({ nemesis: 'none' })) expect(request.nemesis).toBe('none');
+  });
+});

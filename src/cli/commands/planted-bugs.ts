@@ -1,0 +1,89 @@
+/** Lists the planted bugs in the catalogue and builds the runs that search for them. */
+import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import type { BugTarget } from '../../explore/scoreboard.ts';
+import { repeatCommand } from '../../harness/plan/command.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { catalogue } from '../catalogue.ts';
+import type { ChosenEnvironment } from '../execution/environments.ts';
+import { createSwarm } from '../execution/seed-draws.ts';
+import { programName } from '../program.ts';
+import type { SeedPool } from '../execution/seed-pool.ts';
+import { planTest } from '../execution/run-test.ts';
+
+export interface Planted {
+  readonly system: string;
+  readonly bug: string;
+  /** The request without the bug, but with the options, workload and nodes that the bug needs. */
+  readonly request: PlanRequest;
+}
+
+export interface BugFilter {
+  readonly system?: string | undefined;
+  readonly bug?: string | undefined;
+  /** Overrides the nemeses that the bug lists. */
+  readonly nemesis?: string | undefined;
+}
+
+/** Lists the planted bugs that match the filter. Throws a UsageError if none do. */
+export function plantedBugs({ system: systemName, bug: bugName, nemesis }: BugFilter = {}): readonly Planted[] {
+  const { systems } = catalogue;
+  if (systemName !== undefined && !Object.hasOwn(systems, systemName))
+    throw unknownName('system', systemName, Object.keys(systems));
+  const all = Object.values(systems)
+    .filter(({ name }) => systemName === undefined || name === systemName)
+    .flatMap(({ name, bugs }) =>
+      bugs.map((bug): Planted => {
+        const { nemeses, workload, nodeCount, nemesisInterval } = bug;
+        const set = Object.entries(bug.options).map(([option, value]) => `system.${option}=${value}`);
+        const broken = nemesis ?? nemeses.join(',');
+        return {
+          system: name,
+          bug: bug.name,
+          request: {
+            system: name,
+            workload,
+            nemesis: broken,
+            nodeCount,
+            nemesisInterval,
+            set,
+            seed: 0,
+            liveness: true,
+          },
+        };
+      }),
+    );
+  const wanted = all.filter(({ bug }) => bugName === undefined || bug === bugName);
+  if (wanted.length > 0) return wanted;
+  if (bugName !== undefined) throw unknownName('bug', bugName, [...new Set(all.map(({ bug }) => bug))]);
+  throw new UsageError(`The system ${systemName} has no planted bugs.`);
+}
+
+/**
+ * Returns functions that draw each seed's request with and without the bug. The two requests are otherwise identical.
+ */
+export function drawRequests(
+  { bug, request }: Planted,
+  chosen: ChosenEnvironment,
+): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
+  const correct = createSwarm(request, chosen);
+  return { buggy: (seed) => ({ ...correct(seed), bug }), correct };
+}
+
+export function createTarget(
+  planted: Planted,
+  chosen: ChosenEnvironment,
+  pools: { readonly ordinary: Pick<SeedPool, 'runners'>; readonly blind: Pick<SeedPool, 'runners'> },
+): BugTarget {
+  const { buggy, correct } = drawRequests(planted, chosen);
+  const repeat = (requestFor: (seed: number) => PlanRequest) => (seed: number) =>
+    repeatCommand(planTest({ request: requestFor(seed), chosen, catalogue }, seed), programName());
+  return {
+    system: planted.system,
+    bug: planted.bug,
+    buggy: pools.ordinary.runners(buggy),
+    blind: pools.blind.runners(buggy),
+    correct: pools.ordinary.runners(correct),
+    repeat: { buggy: repeat(buggy), correct: repeat(correct) },
+  };
+}

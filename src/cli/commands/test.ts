@@ -1,0 +1,140 @@
+/** `harness test`: one run, or several with consecutive seeds. */
+import { UnsupportedError, UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import type { EnvironmentName } from '../../environments/environment.ts';
+import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
+import { type RunPlan, type Test, defaultsOf } from '../../harness/plan/plan.ts';
+import { primaryTargets, randomPrimaryRemarks } from '../../harness/plan/primary-targets.ts';
+import { timeLimitFor } from '../../harness/plan/scheduled-faults.ts';
+import { readSchedule } from '../../harness/results/schedule-file.ts';
+import { summaryOf } from '../../../reports/rows/summary.ts';
+import type { System } from '../../protocol/system.ts';
+import { batchCommand } from './batch.ts';
+import { catalogue as own } from '../catalogue.ts';
+import { configure } from '../configuration.ts';
+import { chooseEnvironment, environmentNames } from '../execution/environments.ts';
+import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
+import { noChoices, testFlags } from '../flag-definitions.ts';
+import { readNodeLimits, readRequest } from '../execution/request.ts';
+import { progressView } from '../execution/progress.ts';
+import { createCommandRows } from '../results/row-reporters.ts';
+import { type Terminal, interruptible } from '../terminal.ts';
+import { type TestCommand, runTest, showRun, planTest } from '../execution/run-test.ts';
+
+export async function testCommand(given: FlagValues, terminal: Terminal): Promise<number> {
+  const { catalogue, reports, flags, source } = await configure(given, own);
+  checkDefaults(source?.defaults ?? []);
+  const file = readString(flags, 'schedule');
+  const schedule = file === undefined ? undefined : readSchedule(file, flags['liveness'] === true);
+  const requested = { ...readRequest(flags, Object.keys(catalogue.systems)), schedule, source };
+  const count = readCount(flags, 'seeds', 1);
+  const pull = pullPolicyOf(readString(flags, 'pull'));
+  rejectCustomProtocolOnRealNodes(catalogue.systems[requested.system], readString(flags, 'env'));
+  const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster);
+  const request = given['time-limit'] === undefined ? extendForSchedule(requested, choice.name) : requested;
+  const json = flags['json'] === true;
+  // Validate the arguments before anything slow is built.
+  const planned = expand(request, choice, catalogue);
+  const { plan } = planned;
+  if (request.seed > Number.MAX_SAFE_INTEGER - count + 1)
+    throw new UsageError(`--seed ${request.seed} is too large for ${count} seeds. Use a smaller one.`);
+  const rows = createCommandRows('test', flags, terminal);
+  const announce = json ? terminal.note : (text: string) => rows.print(text);
+  announce(`Environment: ${choice.name}, because ${choice.reason}. Seed: ${request.seed}.`);
+  if (request.nemesis?.trim() === 'all') announce(describeSelection(plan.nemeses, catalogue, choice.name));
+  // A single run prints this remark in its summary instead.
+  if (count > 1 && planned.system.leadership === 'leaderless')
+    for (const remark of randomPrimaryRemarks(plan.system, primaryTargets(planned))) announce(remark);
+  for (const warning of scheduleWarnings(plan)) terminal.note(warning);
+  return interruptible(terminal.note, async (signal) => {
+    const environment = await unlessAborted(
+      () =>
+        choice.open({
+          tryPackets: /\b(?:packets|all)\b/.test(request.nemesis ?? ''),
+          pull,
+          progress: terminal.note,
+          signal,
+        }),
+      signal,
+    );
+    if (environment === null) return interruptedCode;
+    const chosen = { environment, reason: choice.reason };
+    const store = readString(flags, 'store') ?? defaultResultsFolder;
+    const command: TestCommand = { request, chosen, catalogue, reports, store, json, terminal, rows };
+    const test = planTest(command, request.seed);
+    return count === 1 ? runSingle(command, test, signal) : batchCommand(command, count, signal);
+  });
+}
+
+/** Extends the default time limit, whether built in or configured, to cover the schedule. */
+function extendForSchedule(request: PlanRequest, environment: EnvironmentName): PlanRequest {
+  const { schedule, timeLimit = defaultsOf(environment).timeLimit } = request;
+  return schedule === undefined ? request : { ...request, timeLimit: Math.max(timeLimit, timeLimitFor(schedule)) };
+}
+
+/** Warns before the run if the time limit is known to cut off faults. */
+function scheduleWarnings({ schedule, timeLimit }: RunPlan): readonly string[] {
+  if (schedule?.timesFrom === undefined || schedule.faults.every(({ at }) => at < timeLimit)) return [];
+  const needed = `--time-limit ${timeLimitFor(schedule)}`;
+  return [`Warning: ${schedule.file} has faults after the time limit, so the run cannot pass. It needs ${needed}.`];
+}
+
+/**
+ * @throws UnsupportedError if a user-defined protocol is to run on real nodes, whose program contains only the built-in
+ * systems.
+ */
+export function rejectCustomProtocolOnRealNodes(system: System | undefined, environment: string | undefined): void {
+  if (system?.kind !== 'protocol' || Object.values<System>(own.systems).includes(system)) return;
+  const isReal = environmentNames.some((name) => name !== 'sim' && name === (environment ?? 'local'));
+  if (!isReal) return;
+  throw new UnsupportedError(
+    `${system.name} runs only in simulation, because it is a protocol from your configuration. Use --env sim.`,
+  );
+}
+
+/** @throws UsageError if a default in the configuration is not a flag, and so would have no effect. */
+export function checkDefaults(defaults: readonly string[]): void {
+  const known = Object.keys(testFlags(noChoices));
+  const unknown = defaults.find((flag) => !known.includes(flag));
+  if (unknown !== undefined) throw unknownName('flag in the defaults of the configuration', unknown, known);
+}
+
+/** Describes which nemeses `--nemesis all` has selected and skipped. */
+function describeSelection(selected: readonly string[], { nemeses }: Catalogue, environment: string): string {
+  const names = Object.keys(nemeses).filter((name) => nemeses[name]?.variants.length !== 0 && !selected.includes(name));
+  const rest = names.length === 0 ? '' : ` Skipped: ${names.join(', ')}; run with --nemesis ${names[0]} to see why.`;
+  return `Faults in the environment ${environment}: ${selected.join(', ')}.${rest}`;
+}
+
+const interruptedCode = 2;
+
+/** Resolves to null if `open` fails after the signal has been aborted. */
+export async function unlessAborted<T>(open: () => Promise<T>, signal: AbortSignal): Promise<T | null> {
+  try {
+    return await open();
+  } catch (error) {
+    if (signal.aborted) return null;
+    throw error;
+  }
+}
+
+async function runSingle(command: TestCommand, test: Test, signal: AbortSignal): Promise<number> {
+  const view = await progressView(process.stderr, () => performance.now(), command.rows.progressEvery);
+  try {
+    const finished = await runTest(command, test, signal, (progress) => view.show(progress));
+    view.end();
+    await showRun(command, finished);
+    const { report, folder } = finished;
+    command.rows.add(summaryOf(report, folder?.name ?? null));
+    if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
+    return (await command.rows.end(report.outcome.exitCode)).exitCode;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    command.terminal.note('Interrupted before there was anything to check.');
+    return interruptedCode;
+  } finally {
+    view.end();
+  }
+}

@@ -1,0 +1,207 @@
+/** Formats the results of batches and explorations. */
+import { printable } from 'knossos-ts';
+import { markOf } from '../../../reports/rows/brief.ts';
+import { duration, versionText } from '../../../reports/wording.ts';
+import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
+import type { Exploration } from '../../explore/exploration.ts';
+import type { BatchReport } from '../../harness/batch.ts';
+import { quote } from '../../harness/plan/command.ts';
+import type { FinishedRun } from '../../harness/run.ts';
+import type { SeedResult } from '../../harness/seed-result.ts';
+import type { SavedRun } from './campaign.ts';
+
+const maxReasons = 5;
+const maxFailures = 20;
+const maxInconclusiveReasons = 3;
+const maxRareInputs = 5;
+const maxUnseenInputs = 12;
+
+export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
+  const { proven, outcome } = report;
+  const faults = formatCounts(Object.entries(proven));
+  const tested = saved === null ? '' : versionText({ ...saved.report.plan, version: saved.report.versions.store });
+  return [
+    '',
+    outcome.headline,
+    ...outcome.reasons.slice(0, maxReasons).map(indent),
+    '',
+    ...(tested === '' ? [] : [field('tested', tested)]),
+    ...formatStatistics(report, seconds, {
+      seeds: [],
+      faults: [
+        field('faults', faults.length === 0 ? `none (--nemesis ${nemesis})` : `confirmed: ${faults.join(', ')}`),
+      ],
+    }),
+    ...(saved?.folder == null ? [] : [field('saved', `seed ${saved.report.plan.seed}: ${saved.folder.path}`)]),
+  ].join('\n');
+}
+
+/** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
+export function formatVerdict({ outcome, failures }: Exploration): string {
+  const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
+  return ['', `${markOf(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
+}
+
+/** A failed run in the results folder. */
+export interface SavedFailure {
+  readonly path: string;
+  /** The description of its first incident, or null. */
+  readonly cause: string | null;
+}
+
+export interface ExplorationDetails {
+  readonly exploration: Exploration;
+  /** The number of seeds that were requested. */
+  readonly requested: number;
+  readonly seconds: number;
+  readonly checksDeterminism: boolean;
+  /** Whether to add statistics and full commands. */
+  readonly verbose: boolean;
+  /** The name by which the user calls harness. */
+  readonly program: string;
+  /** The saved runs, by seed. */
+  readonly saved: ReadonlyMap<number, SavedFailure>;
+  /** Returns the `explore` command that runs only this seed. */
+  readonly shortCommand: (seed: number) => string;
+  /** Returns the `test` command that spells out every option drawn for this seed. */
+  readonly fullCommand: (seed: number) => string;
+}
+
+/** The lines after `formatVerdict`: how to reproduce each failure, then the totals. */
+export function formatDetails(details: ExplorationDetails): string {
+  const { exploration, requested, seconds, verbose } = details;
+  const { failures } = exploration;
+  const hidden = failures.length - maxFailures;
+  const ran = countSeeds(exploration);
+  const seeds = `${ran === requested ? '' : `${formatCount(ran)} of `}${pluralize(requested, 'seed')}`;
+  const outcomes = ran === 0 ? '' : `: ${formatOutcomes(exploration)}`;
+  return [
+    ...failures.slice(0, maxFailures).flatMap((failure, index) => [
+      // The verdict is the headline of the first failure.
+      ...(index === 0 ? [] : ['', `${markOf({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
+      ...formatFailure(failure, details),
+    ]),
+    ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
+    '',
+    ...(verbose
+      ? formatExplorationStatistics(details)
+      : [`Ran ${seeds} in ${duration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
+  ].join('\n');
+}
+
+function formatFailure({ seed, kind, reasons }: SeedResult, details: ExplorationDetails): readonly string[] {
+  const { verbose, program, shortCommand, fullCommand } = details;
+  const saved = details.saved.get(seed);
+  // The reasons list only findings, so a violation has to be explained by its saved run.
+  const violation = kind === 'violated' && saved?.cause != null ? [printable(saved.cause)] : [];
+  const causes = [...new Set([...violation, ...reasons])].slice(0, verbose ? maxReasons : 2);
+  return [
+    ...(causes.length === 0 ? [] : [field('cause', causes.join('\n'))]),
+    ...(saved === undefined
+      ? []
+      : [field('replay', `${program} replay ${quote(saved.path)}`), field('report', `${saved.path}/index.html`)]),
+    ...(verbose
+      ? [field('repeat', fullCommand(seed))]
+      : saved === undefined
+        ? [field('repeat', shortCommand(seed))]
+        : []),
+  ];
+}
+
+function formatExplorationStatistics({
+  exploration,
+  seconds,
+  checksDeterminism,
+}: ExplorationDetails): readonly string[] {
+  const { provenVariants, inputs, doubts, neverMet, compared } = exploration;
+  const faults = formatCounts(Object.entries(provenVariants));
+  const pairs = Object.entries(inputs).toSorted(([, one], [, other]) => one - other);
+  const rarest = formatCounts(pairs.slice(0, maxRareInputs));
+  const hidden = neverMet.length - maxUnseenInputs;
+  const unseen = [...neverMet.slice(0, maxUnseenInputs), ...(hidden > 0 ? [`and ${hidden} more (see --json)`] : [])];
+  return formatStatistics(exploration, seconds, {
+    seeds: [
+      ...doubts
+        .slice(0, maxInconclusiveReasons)
+        .map(({ reason, seeds, first }) =>
+          field('', `${formatCount(seeds)} inconclusive, such as seed ${first}: ${reason}`),
+        ),
+      ...(checksDeterminism ? [field('run twice', `${pluralize(compared, 'seed')}, to check determinism`)] : []),
+    ],
+    faults: [
+      field('faults', faults.length === 0 ? 'none confirmed' : `confirmed: ${wrapList(faults)}`),
+      field('inputs', `${pluralize(pairs.length, '(input > role) pair')} seen; rarest: ${wrapList(rarest)}`),
+      ...(unseen.length === 0 ? [] : [field('not seen', `${pluralize(neverMet.length, 'pair')}: ${wrapList(unseen)}`)]),
+    ],
+  });
+}
+
+/** The statistics of any campaign. `extra` holds the lines that follow the seed counts, and the lines about faults. */
+function formatStatistics(
+  report: BatchReport,
+  seconds: number,
+  extra: { readonly seeds: readonly string[]; readonly faults: readonly string[] },
+): readonly string[] {
+  const { first, last, counts, conclusiveShare, leaderChanges, events } = report;
+  const seeds = countSeeds(report);
+  const eventRate = events === 0 ? '' : `, ${formatCount(Math.round(events / seconds))} events/s`;
+  return [
+    field('seeds', `${formatCount(seeds)} (${first} to ${last}): ${formatOutcomes(report)}`),
+    field('conclusive', `${formatPercentFloor(conclusiveShare)} of the seeds`),
+    ...extra.seeds,
+    field(
+      'operations',
+      `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`,
+    ),
+    ...extra.faults,
+    field('leaders', pluralize(leaderChanges, 'change')),
+    field('speed', `${(seeds / seconds).toFixed(1)} seeds/s${eventRate}, ${duration(seconds * 1e9)} in total`),
+  ];
+}
+
+/** Formats an exploration for `--json`. Each failure gets the full command that repeats it. */
+export function formatJson(exploration: Exploration, seconds: number, fullCommand: (seed: number) => string): string {
+  const failures = exploration.failures.map((failure) => ({ ...failure, command: fullCommand(failure.seed) }));
+  return JSON.stringify({ ...exploration, failures, failing: failures[0] ?? null, seconds }, null, 2);
+}
+
+/** Returns warnings if a run could not be saved, or if the saved run differs from the one that was judged. */
+export function formatSaveWarnings({
+  result,
+  run,
+  error,
+}: SavedRun<{ readonly report: Pick<SeedResult, 'trace'> }>): readonly string[] {
+  const { seed, trace } = result;
+  return [
+    ...(error === null ? [] : [`The run of seed ${seed} could not be saved: ${error}`]),
+    ...(run === null || run.report.trace?.hash === trace?.hash
+      ? []
+      : [
+          `Seed ${seed} produced a different trace when it was rerun. Use --check-determinism to find the first difference.`,
+        ]),
+  ];
+}
+
+const countSeeds = ({ kinds }: BatchReport): number => Object.values(kinds).reduce((sum, seeds) => sum + seeds, 0);
+
+/** For example `11 valid, 1 violated`. */
+const formatOutcomes = ({ kinds }: BatchReport): string =>
+  Object.entries(kinds)
+    .flatMap(([kind, seeds]) => (seeds === 0 ? [] : [`${formatCount(seeds)} ${kind}`]))
+    .join(', ');
+
+const formatCounts = (counts: readonly (readonly [string, number])[]): readonly string[] =>
+  counts.map(([name, times]) => `${name} ${formatCount(times)}`);
+
+const labelWidth = 12;
+
+/** A labeled value. Further lines of the value are aligned with its first line. */
+const field = (label: string, value: string): string =>
+  indent(label.padEnd(labelWidth) + value.replaceAll('\n', `\n${' '.repeat(labelWidth)}`));
+
+const indent = (text: string): string => `  ${text.replaceAll('\n', '\n  ')}`;
+
+const itemsPerLine = 6;
+
+const wrapList = (items: readonly string[]): string =>
+  items.map((item, index) => (index === 0 ? '' : index % itemsPerLine === 0 ? ',\n' : ', ') + item).join('');

@@ -1,0 +1,210 @@
+/**
+ * Runs a campaign: many consecutive seeds that are judged together. `test --seeds`, `explore` and each cell of `matrix`
+ * are campaigns. They differ only in the request of each seed, the verdict, and the runs that they save.
+ */
+import { UsageError, messageOf } from '../../core/errors.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import type { BatchReport } from '../../harness/batch.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { faultNemesisNames } from '../../harness/plan/plan.ts';
+import { writeReports } from '../../harness/reporting.ts';
+import type { FinishedRun } from '../../harness/run.ts';
+import { type Seeds, runSeeds } from '../../harness/run-seeds.ts';
+import { type SeedResult, isFailing, seedResult } from '../../harness/seed-result.ts';
+import type { SeedTotals } from '../../harness/seed-totals.ts';
+import { reporters, reportersOfBatches } from '../reporters.ts';
+import type { SeedPool } from './seed-pool.ts';
+import { type RunCommand, runTest, showRun, planTest } from './run-test.ts';
+
+export interface Campaign<Report extends BatchReport> {
+  readonly seeds: Seeds;
+  readonly requestFor: (seed: number) => PlanRequest;
+  readonly judge: (totals: SeedTotals) => Report;
+  /** Simulation only: whether to run a seed twice to check determinism. */
+  readonly runsTwice?: (seed: number) => boolean;
+  /** Simulation only: selects the seeds to save. `first` is the result of the lowest seed that finished. */
+  readonly selectSeedsToSave: (totals: SeedTotals, first: SeedResult) => readonly SeedResult[];
+  readonly onResult: (result: SeedResult) => void;
+  /** Called before simulated runs are saved, so that a full disk cannot prevent the verdict from being shown. */
+  readonly onVerdict?: (report: Report, seconds: number) => void;
+  /** Receives the console summary of the first failed run. Null skips that summary. */
+  readonly printSummary: ((text: string) => void) | null;
+}
+
+export interface CampaignResult<Report extends BatchReport> {
+  readonly report: Report;
+  readonly totals: SeedTotals;
+  readonly startedAt: string;
+  /** The real time that the seeds took, without the time to save simulated runs. */
+  readonly seconds: number;
+  /** The selected runs. On real nodes, this is the failed run or else the first one. */
+  readonly saved: readonly SavedRun[];
+  /** The names of all run folders that were written. */
+  readonly folders: readonly string[];
+}
+
+export interface SavedRun<Run = FinishedRun> {
+  /** The result that counts for the verdict. */
+  readonly result: SeedResult;
+  /** Null if the seed could not be rerun. */
+  readonly run: Run | null;
+  /** Why the run folder is missing or incomplete; null if it is complete. */
+  readonly error: string | null;
+}
+
+/** Runs simulated seeds in parallel on `pool`. If `pool` is null, runs the seeds one at a time on real nodes. */
+export async function runCampaign<Report extends BatchReport>(
+  command: RunCommand,
+  campaign: Campaign<Report>,
+  pool: Pick<SeedPool, 'runners'> | null,
+  signal: AbortSignal,
+): Promise<CampaignResult<Report>> {
+  const startedAt = new Date().toISOString();
+  const start = performance.now();
+  const { totals, save } =
+    pool === null
+      ? await runOnRealNodes(command, campaign, signal)
+      : await runSimulated(command, campaign, pool, signal);
+  const seconds = (performance.now() - start) / 1000;
+  const report = campaign.judge(totals);
+  campaign.onVerdict?.(report, seconds);
+  return { report, totals, startedAt, seconds, ...(await save()) };
+}
+
+type RunOptions = Omit<Campaign<BatchReport>, 'judge' | 'onVerdict'>;
+
+interface FinishedSeeds {
+  readonly totals: SeedTotals;
+  readonly save: () => Promise<Pick<CampaignResult<BatchReport>, 'saved' | 'folders'>>;
+}
+
+/** Simulated runs write nothing to disk. Because they are deterministic, a run is saved by running its seed again. */
+async function runSimulated(
+  command: RunCommand,
+  campaign: RunOptions,
+  pool: Pick<SeedPool, 'runners'>,
+  signal: AbortSignal,
+): Promise<FinishedSeeds> {
+  let first: SeedResult | null = null;
+  const onResult = (result: SeedResult): void => {
+    if (first === null || result.seed < first.seed) first = result;
+    campaign.onResult(result);
+  };
+  const totals = await runSeeds(
+    campaign.seeds,
+    pool.runners(campaign.requestFor, campaign.runsTwice),
+    onResult,
+    signal,
+  );
+  return {
+    totals,
+    async save() {
+      const selected = first === null ? [] : campaign.selectSeedsToSave(totals, first);
+      const saved = await saveRuns(selected, (seed) =>
+        rerun(command, campaign, seed, seed === totals.failures[0]?.seed),
+      );
+      return { saved, folders: saved.flatMap(({ run }) => run?.folder?.name ?? []) };
+    },
+  };
+}
+
+/** Reruns each seed in turn. An error is recorded with its seed and does not stop the others. */
+export async function saveRuns<Run extends Pick<FinishedRun, 'saveError'>>(
+  results: readonly SeedResult[],
+  runSeed: (seed: number) => Promise<Run>,
+): Promise<readonly SavedRun<Run>[]> {
+  const saved: SavedRun<Run>[] = [];
+  for (const result of results) {
+    try {
+      const run = await runSeed(result.seed);
+      saved.push({ result, run, error: run.saveError });
+    } catch (error) {
+      saved.push({ result, run: null, error: messageOf(error) });
+    }
+  }
+  return saved;
+}
+
+/** Runs a seed and writes its reports. It cannot be interrupted: it takes a second, and only a complete trace is comparable. */
+async function rerun(
+  command: RunCommand,
+  { requestFor, printSummary }: RunOptions,
+  seed: number,
+  isFirstFailure: boolean,
+): Promise<FinishedRun> {
+  const { terminal, json } = command;
+  const run = await runTest(
+    command,
+    planTest({ ...command, request: requestFor(seed) }, seed),
+    new AbortController().signal,
+  );
+  if (isFirstFailure && printSummary !== null) {
+    await showRun({ ...command, json: false, rows: { print: printSummary } }, run);
+    return run;
+  }
+  const isFeatured = isFirstFailure && !json;
+  if (isFeatured) for (const warning of run.warnings) terminal.note(`Warning: ${warning}`);
+  const files = (isFeatured ? Object.values(reporters) : reportersOfBatches).filter(({ name }) => name !== 'console');
+  await writeReports(run, files, { print: terminal.note, colour: false });
+  return run;
+}
+
+/** Runs on real nodes cannot be reproduced, so every one of them is saved as it runs. */
+async function runOnRealNodes(
+  command: RunCommand,
+  { seeds, requestFor, onResult, printSummary }: RunOptions,
+  signal: AbortSignal,
+): Promise<FinishedSeeds> {
+  const { terminal, json, reports = [] } = command;
+  const chosen = seeds.count === 1 ? [...Object.values(reporters), ...reports] : reportersOfBatches;
+  const folders: string[] = [];
+  let selected: Omit<SavedRun, 'error'> | null = null;
+  let firstError: string | null = null;
+  const stop = new AbortController();
+  const runSeed = async (seed: number): Promise<SeedResult> => {
+    const test = planTest({ ...command, request: requestFor(seed) }, seed);
+    const run = await runTest(command, test, signal).catch((error: unknown) => {
+      // The earlier seeds still count if, for example, the disk fills up overnight.
+      if (selected !== null && (error instanceof UsageError || error instanceof MachineError)) {
+        terminal.note(`Seed ${seed} and later seeds could not be run. ${error.message}`);
+        stop.abort();
+      }
+      throw error;
+    });
+    if (run.folder !== null) folders.push(run.folder.name);
+    firstError ??= run.saveError;
+    const result = seedResult(run, faultNemesisNames(test));
+    if (selected === null || isFailing(result)) selected = { result, run };
+    await writeReports(
+      run,
+      chosen.filter(({ name }) => name !== 'console' || (isFailing(result) && printSummary !== null)),
+      { print: printSummary ?? terminal.note, colour: terminal.colour && !json },
+    );
+    return result;
+  };
+  const totals = await runSeeds(seeds, [runSeed], onResult, AbortSignal.any([signal, stop.signal]));
+  return {
+    totals,
+    save: async () => ({ saved: selected === null ? [] : [{ ...selected, error: firstError }], folders }),
+  };
+}
+
+/** Returns an `onResult` callback that logs the progress of `total` seeds at most every `interval` milliseconds. */
+export function logProgress(
+  note: (text: string) => void,
+  interval: number,
+  total: number,
+): (result: SeedResult) => void {
+  const start = performance.now();
+  let next = start + interval;
+  let done = 0;
+  let failed = 0;
+  return (result) => {
+    done++;
+    if (isFailing(result)) failed++;
+    const now = performance.now();
+    if (now < next) return;
+    next = now + interval;
+    note(`${done} of ${total} seeds, ${((1000 * done) / (now - start)).toFixed(1)} seeds/s, ${failed} failed`);
+  };
+}

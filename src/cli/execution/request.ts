@@ -1,0 +1,80 @@
+/** Builds the request for a run from the flags of a command. */
+import { randomInt } from 'node:crypto';
+import { UsageError } from '../../core/errors.ts';
+import { durationLimits } from '../../harness/plan/duration-limits.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
+
+/** Returns undefined if `--nodes` was not given. */
+function readCluster(flags: FlagValues): PlanRequest['cluster'] {
+  const nodes = readString(flags, 'nodes');
+  const faults = readString(flags, 'fault-script') ?? null;
+  if (nodes !== undefined && readString(flags, 'node-count') !== undefined)
+    throw new UsageError('--nodes already determines the number of nodes. Remove --node-count.');
+  if (nodes !== undefined) return { nodes, faults };
+  if (faults !== null)
+    throw new UsageError('--fault-script needs a running cluster. Add its addresses: --nodes host:port,host:port.');
+  return undefined;
+}
+
+export function readRequest(flags: FlagValues, systems: readonly string[]): PlanRequest {
+  const system = readString(flags, 'system');
+  if (system === undefined)
+    throw new UsageError(
+      `Choose a system to test: --system ${systems.length === 1 ? systems[0] : systems.join(' | ')}.`,
+    );
+  const cluster = readCluster(flags);
+  return {
+    system,
+    bug: readString(flags, 'bug'),
+    workload: readString(flags, 'workload'),
+    // `harness matrix` joins nemeses with a plus sign, so it is accepted here too.
+    nemesis: readString(flags, 'nemesis')?.replaceAll('+', ','),
+    nodeCount: cluster?.nodes.split(',').length ?? readNumber(flags, 'node-count'),
+    cluster,
+    concurrency: readString(flags, 'concurrency'),
+    rate: readNumber(flags, 'rate'),
+    timeLimit: readDuration(flags, 'time-limit'),
+    nemesisInterval: readDuration(flags, 'nemesis-interval'),
+    strikes: readDuration(flags, 'fault-bursts'),
+    shifts: readNumber(flags, 'quorum-churn'),
+    attemptTimeout: readDuration(flags, 'attempt-timeout'),
+    operationTimeout: readDuration(flags, 'operation-timeout'),
+    seed: readNumber(flags, 'seed') ?? randomInt(2 ** 32),
+    weather: readString(flags, 'network'),
+    nodeLimits: readNodeLimits(flags),
+    liveness: flags['liveness'] === true,
+    stopsEarly: flags['stop-early'] === true,
+    promise: readString(flags, 'claim'),
+    set: (flags['set'] as readonly string[] | undefined) ?? [],
+  };
+}
+
+const byteUnits: { readonly [unit: string]: number } = { '': 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
+/** Node.js itself needs this much memory. */
+const minMemory = 64 * 2 ** 20;
+
+/** Reads the resource limits of a node. Memory is in bytes. */
+export function readNodeLimits(flags: FlagValues): { readonly memory?: number; readonly cpus?: number } {
+  const memory = readString(flags, 'node-memory');
+  const cpus = readNumber(flags, 'node-cpus');
+  if (cpus !== undefined && !(cpus >= 0.01 && cpus <= 1_000))
+    throw new UsageError(`--node-cpus must be a number from 0.01 to 1000, for example 0.5; got ${cpus}.`);
+  if (memory === undefined) return cpus === undefined ? {} : { cpus };
+  const [, count = '', unit = ''] = /^(\d+)([kmg]?)$/i.exec(memory) ?? [];
+  const bytes = Number(count) * (byteUnits[unit.toLowerCase()] ?? 0);
+  if (!(bytes >= minMemory))
+    throw new UsageError(`--node-memory must be at least 64m, for example 256m or 2g; got "${memory}".`);
+  return { memory: bytes, ...(cpus === undefined ? {} : { cpus }) };
+}
+
+/** Reads a duration in seconds, and checks it against the limits for that flag. */
+function readDuration(flags: FlagValues, flag: keyof typeof durationLimits): number | undefined {
+  const seconds = readSeconds(flags, flag);
+  const [min, max] = durationLimits[flag];
+  const given = readString(flags, flag)?.trim();
+  // The plan validates plain numbers itself. Durations with a unit are checked here, so that the error quotes them as
+  // typed.
+  if (seconds === undefined || String(seconds) === given || (seconds >= min && seconds <= max)) return seconds;
+  throw new UsageError(`--${flag} must be from ${min} to ${max} seconds, for example 30s; got "${given}".`);
+}

@@ -1,0 +1,108 @@
+/** Runs a single test and prints its result. Shared by all commands that run tests. */
+import { identityOf } from '../../../reports/rows/summary.ts';
+import { inSeconds } from '../../core/time.ts';
+import type { Progress } from '../../harness/drive/progress.ts';
+import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
+import type { Catalogue } from '../../harness/plan/catalogue.ts';
+import { repeatCommand } from '../../harness/plan/command.ts';
+import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
+import type { Test } from '../../harness/plan/plan.ts';
+import { writeReports } from '../../harness/reporting.ts';
+import { type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
+import type { Reporter } from '../../report/reporter.ts';
+import type { CommandRows } from '../results/command-rows.ts';
+import type { ChosenEnvironment } from './environments.ts';
+import { defaultResultsFolder } from '../flag-values.ts';
+import { programName, harnessVersion } from '../program.ts';
+import { reporters } from '../reporters.ts';
+import { StatusFile } from '../results/running-tests.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** Everything that is needed to run the seeds of one plan. */
+export interface RunCommand {
+  readonly request: PlanRequest;
+  readonly chosen: ChosenEnvironment;
+  readonly catalogue: Catalogue;
+  /** Additional reports from the user's configuration. */
+  readonly reports?: readonly Reporter[];
+  readonly store: string;
+  readonly json: boolean;
+  readonly terminal: Terminal;
+}
+
+export interface TestCommand extends RunCommand {
+  readonly rows: CommandRows;
+}
+
+/** Expands the request into a complete test with the given seed. */
+export const planTest = (
+  { request, chosen: { environment, reason }, catalogue }: Pick<RunCommand, 'request' | 'chosen' | 'catalogue'>,
+  seed: number,
+): Test => expand({ ...request, seed }, { ...environment, reason }, catalogue);
+
+/** Returns the results folder if a printed command has to name it, and undefined for the default folder. */
+export const customResultsFolder = ({ store }: Pick<RunCommand, 'store'>): string | undefined =>
+  store === defaultResultsFolder ? undefined : store;
+
+/** Runs a test and saves it in the results folder. Publishes its progress for `harness serve`. */
+export async function runTest(
+  command: RunCommand,
+  test: Test,
+  signal: AbortSignal,
+  onProgress: (progress: Progress) => void = () => {},
+): Promise<FinishedRun> {
+  const settings = buildRunSettings(command, test, signal);
+  const { plan } = test;
+  const { title } = identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, settings.program));
+  const about = `${plan.environment}, seed ${plan.seed}`;
+  using status = new StatusFile(command.store, { title, about }, inSeconds(plan.timeLimit));
+  const show = (progress: Progress): void => {
+    status.show(progress);
+    onProgress(progress);
+  };
+  return await run({ ...settings, onProgress: show });
+}
+
+const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal): RunSettings => ({
+  test,
+  completed: () => (test.system.kind === 'service' ? planTest(command, test.plan.seed) : test),
+  environment: command.chosen.environment,
+  resultsFolder: command.store,
+  version: harnessVersion(),
+  program: programName(),
+  namedStore: customResultsFolder(command),
+  limits: ordinaryLimits,
+  signal,
+});
+
+/**
+ * Writes all reports, and prints the summary or, with `--json`, the JSON report. If `rows` is given, the summary is
+ * printed through it.
+ */
+export async function showRun(
+  {
+    terminal,
+    json,
+    reports = [],
+    rows,
+  }: Pick<RunCommand, 'terminal' | 'json' | 'reports'> & { readonly rows?: Pick<CommandRows, 'print'> },
+  finished: FinishedRun,
+): Promise<void> {
+  for (const warning of finished.warnings) terminal.note(`Warning: ${warning}`);
+  const print = json ? terminal.note : (text: string) => (rows ?? terminal).print(text);
+  const chosen = [...Object.values(reporters), ...reports].filter(({ name }) => !json || name !== 'console');
+  const report = await writeReports(finished, chosen, { print, colour: terminal.colour && !json });
+  if (json) {
+    const write = async (_path: string, content: string | Uint8Array): Promise<void> =>
+      terminal.print(String(content).trimEnd());
+    await reporters['json']?.write(report, finished.history, {
+      folder: null,
+      write,
+      print: terminal.note,
+      colour: false,
+    });
+    return;
+  }
+  if (report.trace !== null)
+    print(`  trace       ${report.trace.events.toLocaleString('en')} events, hash ${report.trace.hash}`);
+}

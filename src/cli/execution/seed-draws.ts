@@ -1,0 +1,33 @@
+/** Connects the command line to the swarm, which draws the options of each seed. */
+import { UsageError } from '../../core/errors.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { type Search, drawSwarm, isSearch, maxNodes, searches } from '../../explore/swarm.ts';
+import type { PlanRequest } from '../../harness/plan/expand.ts';
+import { catalogue } from '../catalogue.ts';
+import type { ChosenEnvironment } from './environments.ts';
+import { type FlagValues, readString } from '../flag-values.ts';
+import { planTest } from './run-test.ts';
+
+/** Reads `--search`. Throws a UsageError for an unknown name. */
+export function parseSearch(flags: FlagValues): Search {
+  const search = readString(flags, 'search') ?? 'mixed';
+  if (isSearch(search)) return search;
+  throw unknownName('search', search, searches);
+}
+
+/** Returns a function that draws the request of each seed. Throws a UsageError if the request cannot be run. */
+export function createSwarm(
+  request: PlanRequest,
+  chosen: ChosenEnvironment,
+  search: Search = 'mixed',
+): (seed: number) => PlanRequest {
+  if (search === 'classic' && request.strikes !== undefined)
+    throw new UsageError('--search classic does not use fault bursts. Remove either --search or --fault-bursts.');
+  const widest = planTest(
+    { request: { ...request, nodeCount: request.nodeCount ?? maxNodes }, chosen, catalogue },
+    request.seed,
+  );
+  const nodeCount = request.nodeCount ?? widest.bug?.nodeCount;
+  const nemesisInterval = request.nemesisInterval ?? widest.bug?.nemesisInterval;
+  return (seed) => drawSwarm({ ...request, nodeCount, nemesisInterval }, widest, seed, search);
+}

@@ -1,0 +1,156 @@
+/**
+ * Collects the result rows of a command. Passes each row to the reporters, and saves all of them in the results folder.
+ */
+import { messageOf } from '../../core/errors.ts';
+import { inResultsFolder, machineError } from '../../core/machine-error.ts';
+import { addPastResult } from '../../harness/results/history.ts';
+import { newRecordId, writeRecord } from '../../harness/results/records.ts';
+import { changesOf } from '../../report/changes.ts';
+import type { RowReporter } from '../../report/row-reporter.ts';
+import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';
+import { loadRecords, maxRecentRecords } from './load-records.ts';
+
+export interface CommandRowsSettings {
+  readonly command: CommandRecord['command'];
+  readonly store: string;
+  /** The folder given with `--past-results`. */
+  readonly history: string | undefined;
+  readonly reporters: readonly RowReporter[];
+  /** The files requested with `--reporter`. */
+  readonly files: readonly ResultFile[];
+  /** Whether the log shows only one line per row, without the detailed output. */
+  readonly isQuiet: boolean;
+  readonly note: (text: string) => void;
+}
+
+/** A file that is written when the command ends. */
+export interface ResultFile {
+  /** The name used in error messages, such as `junit file`. */
+  readonly name: string;
+  readonly write: (record: CommandRecord) => void | Promise<void>;
+}
+
+/** Adds the command-specific fields to a record. */
+export type CompleteRecord = (record: CommandRecord) => CommandRecord;
+
+export class CommandRows {
+  readonly #settings: CommandRowsSettings;
+  readonly #startedAt = new Date();
+  /** The ID of the command's record. */
+  readonly id: string = newRecordId(this.#startedAt);
+  readonly #start = performance.now();
+  readonly #rows: RunSummary[] = [];
+  readonly #lost: Gap[] = [];
+  #text: string[] = [];
+
+  constructor(settings: CommandRowsSettings) {
+    this.#settings = settings;
+  }
+
+  /** Whether the log shows one row per run, as in CI, and hides or folds the long text. */
+  get isQuiet(): boolean {
+    return this.#settings.isQuiet;
+  }
+
+  /** The interval between progress lines in milliseconds, if the output is not a terminal. */
+  get progressEvery(): number {
+    return this.#settings.isQuiet ? 60_000 : 5_000;
+  }
+
+  /** Prints part of the detailed output that belongs to the next row. */
+  print(text: string): void {
+    this.#text.push(text);
+    for (const reporter of this.#settings.reporters) reporter.text?.(text);
+  }
+
+  /**
+   * Adds a row. Runs that execute concurrently cannot print as they go, so they pass their whole output as `details`.
+   */
+  add(row: RunSummary, details: string = this.#text.join('\n')): void {
+    this.#text = [];
+    this.#rows.push(row);
+    for (const reporter of this.#settings.reporters) reporter.row(row, details);
+  }
+
+  /** Saves the rows so far, in case the command is killed. */
+  save(exitCode: number, complete: CompleteRecord): void {
+    const { store, note } = this.#settings;
+    try {
+      writeRecord(store, complete({ ...this.#record(exitCode), isOpen: true }));
+    } catch (error) {
+      note(`The record of this command could not be saved: ${messageOf(error)}`);
+    }
+    // If the index still cannot be written when the command ends, `end` reports the error.
+    this.#writeIndex().catch(() => undefined);
+  }
+
+  /** Reports that a requested output could not be saved. `reason` consists of full sentences. */
+  lose(title: string, reason: string): void {
+    this.#settings.note(`The ${title} could not be saved: ${reason}`);
+    this.#lost.push({ title, brief: 'not kept', sentence: reason, repeat: null });
+  }
+
+  /**
+   * Writes and reports the results. If an output cannot be saved, the record lists it as a gap and exit code 0 becomes
+   * 2. Other exit codes stay as they are.
+   */
+  async end(exitCode: number, complete: CompleteRecord = (record) => record): Promise<CommandRecord> {
+    const { store, history, reporters, files, note } = this.#settings;
+    const whole = complete(this.#record(exitCode));
+    const wanted: readonly ResultFile[] = [
+      { name: 'record of this command', write: (record) => writeRecord(store, record) },
+      ...(history === undefined
+        ? []
+        : [{ name: 'past results', write: (record: CommandRecord) => addPastResult(history, record) }]),
+      { name: 'results index', write: () => this.#writeIndex() },
+      ...files,
+    ];
+    const failed = new Set<ResultFile>();
+    let record = whole;
+    let lost = -1;
+    // After a failed write, write the other files again so that they list the gap.
+    while (lost < this.#lost.length) {
+      lost = this.#lost.length;
+      record = withGaps(whole, this.#lost);
+      for (const file of wanted.filter((one) => !failed.has(one))) {
+        try {
+          await file.write(record);
+        } catch (error) {
+          failed.add(file);
+          this.lose(file.name, machineError(error, inResultsFolder(store))?.message ?? messageOf(error));
+        }
+      }
+    }
+    const earlier = loadRecords({ store, history }, maxRecentRecords).filter(({ id }) => id !== record.id);
+    const changes = changesOf([...earlier, record]);
+    for (const reporter of reporters)
+      await reporter
+        .end(record, changes)
+        .catch((error: unknown) => note(`The reporter ${reporter.name} failed: ${messageOf(error)}`));
+    return record;
+  }
+
+  async #writeIndex(): Promise<void> {
+    const { store, history } = this.#settings;
+    const { writeIndexPage } = await import('./index-page.ts');
+    writeIndexPage({ store, history });
+  }
+
+  #record(exitCode: number): CommandRecord {
+    return {
+      schema: 1,
+      id: this.id,
+      command: this.#settings.command,
+      startedAt: this.#startedAt.toISOString(),
+      seconds: (performance.now() - this.#start) / 1000,
+      exitCode,
+      rows: this.#rows,
+      skipped: [],
+    };
+  }
+}
+
+const withGaps = (record: CommandRecord, lost: readonly Gap[]): CommandRecord =>
+  lost.length === 0
+    ? record
+    : { ...record, exitCode: record.exitCode === 0 ? 2 : record.exitCode, gaps: [...(record.gaps ?? []), ...lost] };

@@ -1,0 +1,27 @@
+/** Renders the index page of the results folder, which lists its results. */
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { buildListing } from '../../../reports/site/listing.ts';
+import { indexPage } from '../../../reports/site/page.ts';
+import { writeAtomically } from '../../harness/results/whole-file.ts';
+import { type RecordSources, loadRecords, maxRecentRecords } from './load-records.ts';
+import { harnessVersion } from '../program.ts';
+
+/** The number of results that a browser can show without a noticeable delay. */
+const maxResults = 2_000;
+
+export function writeIndexPage(sources: RecordSources): void {
+  writeAtomically(join(sources.store, 'index.html'), renderIndexPage(sources));
+}
+
+/** `isServed` is true for `harness serve`, whose page also shows the running tests. */
+export function renderIndexPage(sources: RecordSources, isServed: boolean = false): string {
+  const { store } = sources;
+  const hasPage = (folder: string): boolean => existsSync(join(store, folder, 'index.html'));
+  return indexPage({
+    listing: buildListing(loadRecords(sources, maxRecentRecords), hasPage, maxResults),
+    store: basename(resolve(store)),
+    version: harnessVersion(),
+    isServed,
+  });
+}

@@ -1,0 +1,102 @@
+/**
+ * Loads the records in the results folder and in `--past-results`, and creates records for runs that have none. A run
+ * lacks a record if an older version wrote it, if it was copied in, or if its command was killed.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { summaryOf } from '../../../reports/rows/summary.ts';
+import { parseRecord } from '../../harness/results/record-schema.ts';
+import { readRecords, readRecordsIn, writeRecord } from '../../harness/results/records.ts';
+import { type StoredRun, runFolders } from '../../harness/results/run-folders.ts';
+import type { RunReport } from '../../report/run-report.ts';
+import type { CommandRecord } from '../../report/run-summary.ts';
+
+export interface RecordSources {
+  readonly store: string;
+  /** The folder given with `--past-results`. */
+  readonly history?: string | undefined;
+}
+
+/** Enough records to compare a run with its predecessors. Reading this many takes about 100 ms. */
+export const maxRecentRecords = 1_000;
+
+/**
+ * Returns the records, oldest first. Reads only the `limit` newest of each folder, since old folders hold thousands.
+ */
+export function loadRecords({ store, history }: RecordSources, limit: number = Infinity): readonly CommandRecord[] {
+  const saved = readRecords(store, limit);
+  const past = history === undefined ? [] : readRecordsIn(history, limit);
+  const all = new Map([...past, ...saved].map((record) => [record.id, record]));
+  const [synthetic, written] = [
+    [...all.values()].filter(isSynthetic),
+    [...all.values()].filter((record) => !isSynthetic(record)),
+  ];
+  // Drop a synthetic record if the run's command has since written a real one.
+  const known = collectRunFolders(written);
+  const stillNeeded = synthetic.filter(({ rows }) => !known.has(rows[0]?.folder ?? null));
+  // Older runs may belong to records that were not read.
+  const since = saved.length < limit ? 0 : Date.parse(saved[0]?.startedAt ?? '');
+  return [
+    ...written,
+    ...stillNeeded,
+    ...backfillRecords(store, collectRunFolders([...written, ...stillNeeded]), since),
+  ].toSorted((one, other) => (one.id < other.id ? -1 : 1));
+}
+
+const collectRunFolders = (records: readonly CommandRecord[]): ReadonlySet<string | null> =>
+  new Set(records.flatMap(({ rows }) => rows.flatMap(({ folder, others = [] }) => [folder, ...others])));
+
+/**
+ * The time limit for creating records, in milliseconds. A large report takes several milliseconds to read; the next
+ * command handles any remaining runs.
+ */
+const backfillBudgetMs = 2_000;
+
+/** Creates records for runs that have none, and saves them so that each report is read only once. */
+function backfillRecords(store: string, known: ReadonlySet<string | null>, since: number): readonly CommandRecord[] {
+  const end = performance.now() + backfillBudgetMs;
+  return runFolders(store)
+    .filter(({ name, startedAt }) => startedAt >= since && !known.has(name))
+    .toReversed()
+    .flatMap((run) => (performance.now() > end ? [] : (createRecord(store, run) ?? [])));
+}
+
+/** Derives the ID from the run's name, so that all processes that find the run create the same record. */
+const syntheticId = (run: string): string =>
+  `${basename(run)}-${createHash('sha256').update(run).digest('hex').slice(0, 4)}`;
+
+/** Whether the record was created by `backfillRecords`. */
+const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
+  typeof row?.folder === 'string' && id === syntheticId(row.folder);
+
+/** Returns null if the run has not ended or its report cannot be read. */
+function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
+  try {
+    const report = JSON.parse(readFileSync(join(store, name, 'results.json'), 'utf8')) as RunReport;
+    const row = summaryOf(report, name);
+    const record = {
+      schema: 1,
+      id: syntheticId(name),
+      command: 'test',
+      startedAt: new Date(startedAt).toISOString(),
+      seconds: row.seconds,
+      exitCode: row.exitCode,
+      rows: [row],
+      skipped: [],
+    } as const;
+    const checked = parseRecord(JSON.stringify(record));
+    if (checked !== null) trySave(store, checked);
+    return checked;
+  } catch {
+    return null;
+  }
+}
+
+function trySave(store: string, record: CommandRecord): void {
+  try {
+    writeRecord(store, record);
+  } catch {
+    // A read-only results folder can still be listed.
+  }
+}

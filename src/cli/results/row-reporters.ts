@@ -1,0 +1,115 @@
+/** Chooses the reporters for a command's rows, based on the flags, the configuration and the CI environment. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { rowReporters } from '../../../reports/rows/index.ts';
+import { UsageError } from '../../core/errors.ts';
+import { machineError } from '../../core/machine-error.ts';
+import { unknownName } from '../../core/suggest.ts';
+import { writeAtomically } from '../../harness/results/whole-file.ts';
+import type { RowReporterKind } from '../../report/row-reporter.ts';
+import type { CommandRecord } from '../../report/run-summary.ts';
+import { CommandRows, type ResultFile } from './command-rows.ts';
+import { type FlagValues, defaultResultsFolder, readString } from '../flag-values.ts';
+import type { Terminal } from '../terminal.ts';
+import { requireFile, requireFolder } from './writable.ts';
+
+/** The properties of the process that determine the default reporter. */
+export interface Host {
+  readonly variables: { readonly [name: string]: string | undefined };
+  /** Whether standard output is a terminal. */
+  readonly isTerminal: boolean;
+  /** Prints a line without escaping, so that the CI service interprets it as a command. */
+  readonly command: (line: string, stream: 'stdout' | 'stderr') => void;
+}
+
+const currentHost = (): Host => ({
+  variables: process.env,
+  isTerminal: process.stdout.isTTY,
+  command: (line, stream) => void process[stream].write(`${line}\n`),
+});
+
+/** Creates the row collector for a command. `flags` must include the defaults from the configuration. */
+export function createCommandRows(
+  command: CommandRecord['command'],
+  flags: FlagValues,
+  { print, note }: Pick<Terminal, 'print' | 'note'>,
+  host: Host = currentHost(),
+): CommandRows {
+  const json = flags['json'] === true;
+  const store = readString(flags, 'store') ?? defaultResultsFolder;
+  const output = {
+    print: json ? note : print,
+    command: (line: string) => host.command(line, json ? 'stderr' : 'stdout'),
+    variables: host.variables,
+    store,
+  };
+  const history = readString(flags, 'past-results');
+  if (history !== undefined) requireFolder(history, '--past-results');
+  const chosen = chooseReporters(readString(flags, 'reporter'), json, host);
+  return new CommandRows({
+    command,
+    store,
+    history,
+    reporters: chosen.flatMap(({ kind }) => (kind.kind === 'log' ? [kind.make(output)] : [])),
+    files: chosen.flatMap((choice) =>
+      choice.kind.kind === 'file' ? [prepareResultFile(choice, choice.kind, store)] : [],
+    ),
+    isQuiet: chosen.some(({ name, kind }) => name !== 'console' && kind.kind === 'log'),
+    note,
+  });
+}
+
+interface Choice {
+  readonly name: string;
+  readonly kind: RowReporterKind;
+  /** The output file, or undefined for the reporter's default. */
+  readonly file: string | undefined;
+}
+
+/** File reporters are added to the log reporter, whereas a log reporter replaces the default one. */
+function chooseReporters(given: string | undefined, json: boolean, host: Host): readonly Choice[] {
+  const chosen = given === undefined ? [] : given.split(',').map((word) => parseReporter(word.trim()));
+  const logs = chosen.filter(({ kind }) => kind.kind === 'log');
+  if (logs.length > 1)
+    throw new UsageError(`--reporter takes only one log format. Keep ${logs.map(({ name }) => name).join(' or ')}.`);
+  const fallback = logs.length === 0 ? defaultLog(json, host) : null;
+  return [...(fallback === null ? [] : [parseReporter(fallback)]), ...chosen];
+}
+
+function parseReporter(word: string): Choice {
+  const [, name = '', file] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+  const kind = Object.entries(rowReporters).find(([known]) => known === name)?.[1];
+  if (kind === undefined) throw unknownName('reporter', name, Object.keys(rowReporters));
+  if (file !== undefined && kind.kind === 'log')
+    throw new UsageError(`The reporter ${name} does not write a file. Use --reporter ${name}.`);
+  if (file !== undefined) requireFile(file, `--reporter ${name}=FILE`);
+  return { name, kind, file };
+}
+
+function defaultLog(json: boolean, { variables, isTerminal }: Host): string | null {
+  if (variables['GITHUB_ACTIONS'] === 'true') return 'github';
+  if (json) return null;
+  const isCi = !['', 'false', '0'].includes(variables['CI'] ?? '');
+  return isCi && !isTerminal ? 'brief' : 'console';
+}
+
+function prepareResultFile(
+  { name, file }: Choice,
+  { file: defaultFile, content }: Extract<RowReporterKind, { kind: 'file' }>,
+  store: string,
+): ResultFile {
+  const path = file ?? join(store, defaultFile);
+  // Remove the previous file, so that it is not mistaken for the result if this command ends early.
+  rmSync(path, { force: true });
+  const destination = { path, alternative: `choose another file with --reporter ${name}=FILE` };
+  return {
+    name: `${name} file`,
+    write(record) {
+      try {
+        writeAtomically(path, content(record, store));
+      } catch (error) {
+        throw machineError(error, destination) ?? error;
+      }
+    },
+  };
+}
