@@ -62,7 +62,7 @@ export const lock: Workload = {
 };
 
 interface LockCallsPlan {
-  /** Number of locks that are in use at once. */
+  /** Number of locks in use at a time. */
   readonly keys: number;
   readonly operationsPerKey: number;
   /** Probability that an operation on a held lock releases it. */

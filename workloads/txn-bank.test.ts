@@ -90,7 +90,7 @@ test('on a single-copy store, histories are strictly serializable and the total 
 
   expect(transactionModels.map((model) => verdicts.get(model)?.valid)).toEqual([true, true, true]);
   expect(txnBank.remarks?.(pairOperations(events), defaults)).toEqual([
-    expect.stringMatching(/^The total balance was 500 in all \d+ reads of all accounts\.$/u),
+    expect.stringMatching(/^The total balance was 500 in all [\d,]+ reads of all accounts\.$/u),
   ]);
 });
 
@@ -117,12 +117,12 @@ test('a wrong total is reported, with the process that read it and the time', ()
 
   expect(txnBank.remarks?.(pairOperations(events), { accounts: 2, balance: 100 })).toMatchInlineSnapshot(`
     [
-      "The total of all accounts is 200, but 1 of 1 times that it was read it was not: process 3 found 170 at 2.00 s.",
+      "The total balance should be 200, but 1 of 1 read of all accounts saw a different total: process 3 read 170 at 2.00 s.",
     ]
   `);
   expect(txnBank.remarks?.([], defaults)).toMatchInlineSnapshot(`
     [
-      "Nobody has read all accounts at once.",
+      "No transaction read all accounts.",
     ]
   `);
 });

@@ -8,7 +8,7 @@ import type { Generator, GeneratorContext, GeneratorStep } from './generator.ts'
 import { KeyRotation } from './key-rotation.ts';
 
 export interface ChangesAndReadsPlan {
-  /** Number of objects that are in use at once. */
+  /** Number of objects in use at a time. */
   readonly keys: number;
   readonly operationsPerKey: number;
   /** Fraction of the operations that are reads, on threads that also update. */

@@ -13,14 +13,14 @@ const drift = (rate: number, ...of: NodeId[]): Fault => ({ kind: 'clock', nodes:
 const disk = (type: 'torn' | 'full'): Fault => ({ kind: 'disk', nodes: [n3], trouble: { type } });
 
 test('a node is unreachable if it is killed, paused, removed or cut off, its disk fails, or its frames are held', () => {
-  const away = (...active: Fault[]): number => nodes.length - largestConnectedGroup(active, nodes).length;
-  expect(away()).toBe(0);
-  expect(away(kill(n1, n2), { kind: 'pause', nodes: [n2, n3] })).toBe(3);
-  expect(away(disk('torn'))).toBe(1);
-  expect(away(disk('full'), { kind: 'membership', node: n2 })).toBe(2);
-  expect(away({ kind: 'membership', node: n2, leads: true })).toBe(0);
-  expect(away({ kind: 'partition', cut: links })).toBe(1);
-  expect(away(packets({ type: 'hold' }), kill(n1))).toBe(1);
+  const unreachable = (...active: Fault[]): number => nodes.length - largestConnectedGroup(active, nodes).length;
+  expect(unreachable()).toBe(0);
+  expect(unreachable(kill(n1, n2), { kind: 'pause', nodes: [n2, n3] })).toBe(3);
+  expect(unreachable(disk('torn'))).toBe(1);
+  expect(unreachable(disk('full'), { kind: 'membership', node: n2 })).toBe(2);
+  expect(unreachable({ kind: 'membership', node: n2, leads: true })).toBe(0);
+  expect(unreachable({ kind: 'partition', cut: links })).toBe(1);
+  expect(unreachable(packets({ type: 'hold' }), kill(n1))).toBe(1);
 });
 
 test('slow disks, packet loss and wrong clocks make no node unreachable', () => {

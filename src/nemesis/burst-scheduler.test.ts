@@ -21,20 +21,20 @@ const runBursts = (seed: number, more: Partial<Parameters<typeof run>[0]> = {}) 
   });
 
 test('faults are short, eventually target every node, and stop in time for a fault-free period', () => {
-  const hit = new Set<string>();
+  const targeted = new Set<string>();
   for (const seed of seeds) {
     const { faults, doneTimes } = runBursts(seed);
     expect(faults.length).toBeGreaterThan(3);
     expect(doneTimes).toBe(1);
     for (const { nodes: some, startAt, endAt, healed, variant } of faults) {
-      for (const node of some) hit.add(node);
+      for (const node of some) targeted.add(node);
       expect(variant).toBe('strike');
       expect(startAt).toBeLessThan(seconds(20));
       expect((endAt ?? 0) - startAt).toBeLessThanOrEqual(5 * pace + milliseconds(5));
       expect(healed).not.toBeNull();
     }
   }
-  expect([...hit].toSorted()).toEqual([...nodes]);
+  expect([...targeted].toSorted()).toEqual([...nodes]);
 });
 
 test('every nemesis has a turn before any nemesis has a second one', () => {

@@ -12,7 +12,8 @@ import { explainExcess } from './bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisView, PlannedFault } from './nemesis.ts';
-import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
 import type { NemesisSelection } from './selection.ts';
 import { primary } from './targets.ts';
 
@@ -40,14 +41,14 @@ interface Burst {
   readonly relatedNodes: readonly NodeId[];
 }
 
-/** Minimum duration of a fault, as a multiple of the pace. */
+/** Minimum duration of a fault, as a multiple of the system's longest timeout. */
 const minDuration = 0.05;
 
 /** The settings that a run uses for all of its bursts. They are drawn independently, because no value suits every bug. */
 interface BurstProfile {
   /** Number of faults in a burst. */
   readonly burst: number;
-  /** Maximum duration of a fault, as a multiple of the pace. */
+  /** Maximum duration of a fault, as a multiple of the system's longest timeout. */
   readonly maxDuration: number;
   /** Probability that a killed node restarts immediately. */
   readonly quickRestarts: number;
@@ -107,7 +108,7 @@ export class BurstScheduler implements FaultScheduler {
     const next = this.#next;
     if (next === null || next.until > now) return;
     if (next.stage === 'pausing') this.#inspect(now, next, effects);
-    else this.#strike(now, next, effects);
+    else this.#injectNext(now, next, effects);
   }
 
   onInspection(_now: Instant, round: number, node: NodeId, result: Result<Inspection>): void {
@@ -128,7 +129,7 @@ export class BurstScheduler implements FaultScheduler {
     for (const node of this.#context.nodes) effects.inspect(this.#round, node);
   }
 
-  #strike(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
+  #injectNext(now: Instant, { burst }: Stage, effects: ScheduleEffects): void {
     const { active, nodes, assumes } = this.#context;
     const random = this.#random;
     const view = { nodes, inspections: this.#inspections, active: [...active.values()], random, assumes };

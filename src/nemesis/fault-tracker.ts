@@ -6,7 +6,7 @@ import { type Instant, inMilliseconds, plus } from '../core/time.ts';
 import type { Result, FaultId } from '../environments/faults.ts';
 import type { FaultRecord, ScheduleEffects } from './fault-record.ts';
 import type { PlannedFault } from './nemesis.ts';
-import type { SchedulerContext } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
 
 /** A fault that has been requested and has not ended yet. `until` is the deadline of its current stage. */
 type TrackedFault = { readonly fault: FaultRecord; readonly until: Instant } & (

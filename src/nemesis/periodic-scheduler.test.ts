@@ -2,7 +2,7 @@ import { expect, test, describe } from 'vitest';
 import { seeded } from '../core/random.ts';
 import { seconds, instant, type Instant } from '../core/time.ts';
 import type { FaultRecord } from './fault-record.ts';
-import type { NemesisVariant, Nemesis, NemesisView, PlannedFault } from './nemesis.ts';
+import type { NemesisVariant, Nemesis, PlannedFault } from './nemesis.ts';
 import { VariantBag } from './periodic-scheduler.ts';
 import { run, nemesis, nodes, paused } from './testing/schedule-run.ts';
 
@@ -48,12 +48,12 @@ test('if nothing can be planned, nothing is dealt and no variant is lost', () =>
 function countOverlaps(stopsRemoved: boolean): number {
   let count = 0;
   const always = (name: 'pause' | 'membership'): Nemesis => {
-    const plan = ({ nodes }: NemesisView): PlannedFault => {
-      const hit = nodes.slice(0, 1);
+    const plan = (): PlannedFault => {
+      const targeted = nodes.slice(0, 1);
       return {
-        fault: name === 'pause' ? { kind: name, nodes: hit } : { kind: name, node: hit[0]! },
+        fault: name === 'pause' ? { kind: name, nodes: targeted } : { kind: name, node: targeted[0]! },
         targets: '',
-        nodes: hit,
+        nodes: targeted,
       };
     };
     return { name, summary: '', needs: [name], variants: [{ name: 'first', summary: '', minimumNodes: 1, plan }] };

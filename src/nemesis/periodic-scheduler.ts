@@ -11,7 +11,8 @@ import { explainExcess } from './bounds.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { NemesisVariant, NemesisView, PlannedFault } from './nemesis.ts';
-import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
 import type { NemesisSelection } from './selection.ts';
 import { primary } from './targets.ts';
 

@@ -4,11 +4,10 @@
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
-import type { Instant, Duration } from '../core/time.ts';
-import type { Result, Trigger, FaultId } from '../environments/faults.ts';
+import type { Instant } from '../core/time.ts';
+import type { Result, Trigger } from '../environments/faults.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import type { FaultTracker } from './fault-tracker.ts';
-import type { ActiveFault, Assumptions } from './nemesis.ts';
 
 export interface FaultScheduler {
   /** Tracks this scheduler's faults. The schedule forwards the environment's results to it. */
@@ -45,19 +44,3 @@ export interface CompletedOperation {
 /** Returns the earlier of two instants, ignoring null. */
 export const earlier = (one: Instant | null, other: Instant | null): Instant | null =>
   one === null || (other !== null && other < one) ? other : one;
-
-/** The settings and state shared by all fault schedulers of a schedule. */
-export interface SchedulerContext {
-  readonly nodes: readonly NodeId[];
-  readonly interval: Duration;
-  readonly inspectTimeout: Duration;
-  readonly resultTimeout: Duration;
-  readonly assumes: Assumptions;
-  readonly stopsRemoved?: boolean;
-  /** See `SchedulePlan`. */
-  readonly awaitsLeader?: readonly string[];
-  /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
-  readonly active: Map<FaultId, ActiveFault>;
-  nextRound(): number;
-  nextFault(): FaultId;
-}

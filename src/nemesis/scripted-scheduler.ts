@@ -3,7 +3,8 @@ import type { Instant } from '../core/time.ts';
 import type { ScheduleEffects } from './fault-record.ts';
 import { FaultTracker } from './fault-tracker.ts';
 import type { PlannedFault } from './nemesis.ts';
-import { type FaultScheduler, earlier, type SchedulerContext } from './scheduler.ts';
+import { type FaultScheduler, earlier } from './scheduler.ts';
+import type { SchedulerContext } from './scheduler-context.ts';
 
 export interface ScriptedFault extends PlannedFault {
   readonly nemesis: string;

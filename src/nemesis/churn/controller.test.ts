@@ -14,8 +14,12 @@ import { follower, leader } from '../testing/view.ts';
 
 const nodes = nodeNames(3);
 const [n1, n2, n3] = nodes as [NodeId, NodeId, NodeId];
-const pausing: ChurnHook = (hit) => ({ fault: { kind: 'pause', nodes: hit }, targets: hit.join(' '), nodes: hit });
-const able: Nemesis = {
+const pausing: ChurnHook = (targeted) => ({
+  fault: { kind: 'pause', nodes: targeted },
+  targets: targeted.join(' '),
+  nodes: targeted,
+});
+const withHooks: Nemesis = {
   ...nemesis('able', ['only']),
   shifts: { sideline: pausing, freeze: pausing, restart: pausing },
 };
@@ -49,7 +53,7 @@ function makeController(seed: number) {
     nextRound: () => 0,
     nextFault: () => ++faults,
   };
-  const selections = [{ nemesis: able, variants: able.variants }];
+  const selections = [{ nemesis: withHooks, variants: withHooks.variants }];
   const plan = { selections, pace: seconds(1), first: now, until: instant(1e12), transitions: 100 };
   const [cluster, random] = [new ClusterView(nodes), seeded(seed)];
   for (const node of nodes) cluster.observe(node, node === n1 ? leader(1) : follower);

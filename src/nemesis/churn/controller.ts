@@ -326,7 +326,10 @@ export class ChurnController {
   }
 }
 
-/** The cluster is given time to recover if no write has succeeded for this many paces or transitions. */
+/**
+ * The cluster is given time to recover once no write has succeeded for `paces` times the system's longest timeout, or
+ * for more than `transitions` transitions.
+ */
 const stuckAfter = { paces: 8, transitions: 6 };
 
 /** Counts transitions and detects when no writes succeed between them. */

@@ -15,6 +15,7 @@ export interface ChurnProfile {
   readonly targetLeader: number;
   /** Probability that a new set of sidelined nodes is exactly half of an even number of nodes. */
   readonly evenSplit: number;
+  /** Probability of each additional fault, named after the `Nemesis` hook that plans it. */
   readonly freeze: number;
   readonly restart: number;
   readonly stall: number;

@@ -12,7 +12,7 @@ import type { ScheduleEffects } from '../fault-record.ts';
 import { FaultTracker } from '../fault-tracker.ts';
 import { others } from '../grudge.ts';
 import type { NemesisView, PlannedFault, ChurnHooks } from '../nemesis.ts';
-import type { SchedulerContext } from '../scheduler.ts';
+import type { SchedulerContext } from '../scheduler-context.ts';
 import type { NemesisSelection } from '../selection.ts';
 import { primary } from '../targets.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -32,7 +32,7 @@ export interface Transition {
   readonly lag?: ChurnFault | null;
   /** The fault that freezes the sidelined nodes until the next transition, if any. */
   readonly freeze: ChurnFault | null;
-  /** Faults that end on their own. `duration` is a multiple of the pace. */
+  /** Faults that end on their own. `duration` is a multiple of the system's longest timeout. */
   readonly shortFaults: readonly { readonly fault: ChurnFault; readonly duration: number }[];
   /** Whether exactly half of the nodes are sidelined. */
   readonly isEvenSplit: boolean;
@@ -179,7 +179,10 @@ function drawSidelined({ view, profile, sidelined, members, triggerNodes }: Chur
   return nodes.filter((node) => side.includes(node));
 }
 
-/** Determines when the next transition happens and when clients send requests. Times are multiples of the pace. */
+/**
+ * Determines when the next transition happens and when clients send requests. Times are multiples of the
+ * pace, the system's longest timeout.
+ */
 export interface WaitPlan {
   /** The next transition happens after this time at the latest. */
   readonly timeout: number;
@@ -192,7 +195,7 @@ export interface WaitPlan {
   readonly requestDelay: number | null;
 }
 
-/** Time in which most systems become available again, as a multiple of the pace. */
+/** Time in which most systems become available again, as a multiple of the system's longest timeout. */
 export const recoveryTime = 3;
 
 /** `isStuck` means that no write has succeeded for a long time, so the cluster gets the full recovery time. */

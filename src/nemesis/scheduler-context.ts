@@ -1,0 +1,20 @@
+import type { NodeId } from '../core/ids.ts';
+import type { Duration } from '../core/time.ts';
+import type { FaultId } from '../environments/faults.ts';
+import type { ActiveFault, Assumptions } from './nemesis.ts';
+
+/** The settings and state shared by all fault schedulers of a schedule. */
+export interface SchedulerContext {
+  readonly nodes: readonly NodeId[];
+  readonly interval: Duration;
+  readonly inspectTimeout: Duration;
+  readonly resultTimeout: Duration;
+  readonly assumes: Assumptions;
+  readonly stopsRemoved?: boolean;
+  /** See `SchedulePlan`. */
+  readonly awaitsLeader?: readonly string[];
+  /** The faults of all schedulers that have been requested and not yet confirmed as healed. */
+  readonly active: Map<FaultId, ActiveFault>;
+  nextRound(): number;
+  nextFault(): FaultId;
+}
