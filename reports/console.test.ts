@@ -23,7 +23,7 @@ const controls = /(?!\n)[\p{Cc}\p{Cf}]/u;
 test('a violation is reported, from the verdict to the command that repeats it', () => {
   expect(summaryText(violated().run, plain)).toMatchInlineSnapshot(`
     "
-    ✗ Raft promised linearizable and did not keep it.
+    ✗ Raft violated linearizability.
       21 of 51 keys have reads that no order can explain.
 
       models      ✗ linearizable  violated (claimed): 21 of 51 keys violated
@@ -32,7 +32,7 @@ test('a violation is reported, from the verdict to the command that repeats it',
                   read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
                   ran for 60.0 s, checked in 90.0 ms; 4 leader changes
       faults      3 injected, all confirmed and healed: 1 partition, 1 kill, 1 pause
-      incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written.
+      incident    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged.
                   at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
                   also affects 19 other keys
                   and 1 more incident, see index.html

@@ -41,7 +41,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
   expect(brief(violated)).toMatchInlineSnapshot(`
     [
       "✗ raft × partition,kill,pause   linearizability violated",
-      "  Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)",
+      "  Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)",
       "  during: partition n1 (primary) n2 | n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
@@ -50,7 +50,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
   expect(brief(crashed)).toMatchInlineSnapshot(`
     [
       "✗ raft × partition,kill,pause   n5 failed",
-      "  n5 stopped itself 92 ms after it had come back from being killed: entry 811 would be replaced, but all up to 811 are committed.",
+      "  n5 crashed 92 ms after it was restarted: entry 811 would be replaced, but all up to 811 are committed.",
       "  during: kill n2 n5, ended 372 ms earlier; n3 is the leader (since 18.45 s)",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
@@ -71,7 +71,7 @@ test('what is missing from a run is its sentence', () => {
   expect(brief(inconclusive)).toMatchInlineSnapshot(`
     [
       "? raft × partition,kill,pause   inconclusive",
-      "  What was checked is linearizable, but the run proved too little.",
+      "  The history is linearizable, but coverage was too low.",
       "  repeat: harness test --system raft --nemesis partition,kill,pause --time-limit 60 --env local --seed 42",
       "  report: reports/raft-register-partition+kill+pause/20261120T134502.123Z/index.html",
     ]

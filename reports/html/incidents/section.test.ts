@@ -15,9 +15,9 @@ describe('an incident', () => {
     const titles = [violated, transactions, diverged, crashed, stuck].map((make) => texts(section(make()), 'h3')[0]);
     expect(titles).toMatchInlineSnapshot(`
       [
-        "Linearizable violation on n1 at 18.94 s (20 keys)",
-        "Strict-serializable violation on n2 at 38.50 s (3 keys)",
-        "Eventual violation on n1, n2 at 61.20 s (key k5)",
+        "Linearizability violation on n1 at 18.94 s (20 keys)",
+        "Strict serializability violation on n2 at 38.50 s (3 keys)",
+        "Eventual consistency violation on n1, n2 at 61.20 s (key k5)",
         "Crash on n5 at 38.50 s",
         "No progress on 5 nodes at 69.50 s",
       ]

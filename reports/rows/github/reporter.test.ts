@@ -156,7 +156,7 @@ test('the summary shows failures with their details, and a table of all', async 
 
     #### ✗ raft (bug x) × partition: linearizability violated
 
-    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)
+    Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)
 
     During: partition n1 (primary) n2 &#124; n3 n4 n5; n3 is the leader (since 18.45 s), n1 still acts as leader
 
