@@ -26,7 +26,7 @@ test('a violation is reported, from the verdict to the command that repeats it',
     ✗ Raft violated linearizability.
       21 of 51 keys have reads that no order can explain.
 
-      models      ✗ linearizable  violated (claimed): 21 of 51 keys violated
+      models      ✗ linearizable  violated (claimed): 21 of 51 keys are not linearizable
                   ✓ sequential    holds (not claimed): one order explains all 51 keys
       operations  9,787 total: 8,182 ok, 1,547 fail, 58 info; 3,615 ok during faults
                   read 4,410 of 4,893 ok, write 2,360 of 2,936 ok, cas 1,412 of 1,958 ok
@@ -48,7 +48,7 @@ test('lost writes are counted', () => {
 
 test('a weaker promise that was kept is reported with what held, what did not, and how stale reads were', () => {
   expect(summaryText(weakerClaim().run, plain)).toContain(`
-  models      ✗ linearizable  does not hold (not claimed): 21 of 51 keys violated
+  models      ✗ linearizable  does not hold (not claimed): 21 of 51 keys are not linearizable
               ✓ sequential    holds (claimed): no anomalies found
               1 weaker model also holds (pram)
   staleness   380 of 4,410 reads were stale, by up to 9 writes and 165 ms
@@ -71,8 +71,8 @@ test('an inconclusive run says what is missing and what to do about it', () => {
   faults      2 injected, 1 confirmed, 1 healed: 1 partition, 1 kill
               ? kill n2 n5: no probe answered within 2 s
   coverage    2 of 4 requirements not met
-              ? cas: no cas swapped; raise --time-limit or the share of cas
-              ? fault 3: kill n2 n5 was never proved: no probe answered within 2 s
+              ? cas: no cas swapped; raise --time-limit or the fraction of cas
+              ? fault 3: kill n2 n5 was never confirmed: no probe answered within 2 s
 `);
 });
 
@@ -125,7 +125,7 @@ describe('colour', () => {
   });
 
   test('is red for a broken promise, and not for a planted bug that was found', () => {
-    const red = '\u001b[31m✗\u001b[39m \u001b[1mRaft promised';
+    const red = '\u001b[31m✗\u001b[39m \u001b[1mRaft violated';
     expect(summaryText(violated().run, { ...plain, colour: true })).toContain(red);
     expect(summaryText(planted().run, { ...plain, colour: true })).not.toContain(red);
   });

@@ -15,7 +15,7 @@ const linearizable: ModelReport = {
   claimed: true,
   judged: true,
   valid: true,
-  summary: '51 of 51 keys proven',
+  summary: '51 of 51 keys are linearizable',
   keys: { proven: 51, violated: 0, undecided: 0 },
   counterexamples: [],
 };
@@ -81,7 +81,7 @@ const base: RunReport = {
 const violatedModel = (counterexamples: readonly Counterexample[]): ModelReport => ({
   ...linearizable,
   valid: false,
-  summary: '21 of 51 keys violated',
+  summary: '21 of 51 keys are not linearizable',
   keys: { proven: 30, violated: 21, undecided: 0 },
   counterexamples,
 });
@@ -138,13 +138,13 @@ export const unknown = (): Fixture => ({
       kind: 'unknown',
       exitCode: 2,
       headline: 'Undecided: key 17 could not be checked within 2 GB.',
-      reasons: ['50 of 51 keys are proven.', 'Key 17 has 23 operations without a response.'],
+      reasons: ['50 of 51 keys are linearizable.', 'Key 17 has 23 operations without a response.'],
     },
     models: [
       {
         ...linearizable,
         valid: 'unknown',
-        summary: '50 of 51 keys proven; key 17 undecided: memory',
+        summary: '50 of 51 keys are linearizable; key 17 undecided: memory',
         keys: { proven: 50, violated: 0, undecided: 1 },
       },
     ],
@@ -285,10 +285,10 @@ export function weakerClaimViolated(): Fixture {
       claimed: true,
       judged: true,
       ...broken,
-      summary: 'read-your-writes is broken',
+      summary: 'read-your-writes is violated',
       impliedBy: 'read-your-writes',
     },
-    { model: 'read-your-writes', claimed: false, judged: false, ...broken, summary: 'broken by 2 operations' },
+    { model: 'read-your-writes', claimed: false, judged: false, ...broken, summary: 'violated by 2 operations' },
   ];
   const outcome = {
     kind: 'violated',

@@ -15,6 +15,6 @@ test('a report of version 0.1.0 makes a page with the violation, its node and it
     lines.map((line) => JSON.parse(line) as HistoryEvent),
   );
   expect(text).toContain('<p class="lede">Process 5 read 2 from key k2 at node n1, 716 ms after');
-  expect(text).toMatch(/<h3>2\.58 s, n1, 2 keys, linearizable<\/h3>/);
+  expect(text).toMatch(/<h3>Linearizability violation on n1 at 2\.58 s \(2 keys\)<\/h3>/);
   expect(text).toContain('partition n1 (primary) | n2 n3 n4 n5');
 });

@@ -63,12 +63,12 @@ test('each run is a group with its long text, and what did not pass is annotated
     [
       'error',
       'title=raft × partition,kill,pause: linearizability violated',
-      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3 had been told that 42 was written. (first of 21 failures)',
+      'Process 7 read 41 from key 17 at node n1, which a partition had cut off, 431 ms after process 3’s write of 42 was acknowledged. (first of 21 failures)',
     ],
     [
       'warning',
       'title=raft × partition,kill,pause: inconclusive',
-      'What was checked is linearizable, but the run proved too little.',
+      'The history is linearizable, but coverage was too low.',
     ],
   ]);
   expect(log.match(/^long text$/gm)).toHaveLength(3);
