@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeId } from '../src/core/ids.ts';
 import type { Cluster } from '../src/environments/environment.ts';
-import { drive } from '../src/harness/drive/drive.ts';
+import { drive } from '../src/harness/drive/driver.ts';
 import { expand } from '../src/harness/plan/expand.ts';
 import { Journal, fileSink } from '../src/harness/results/journal.ts';
 import type { Test } from '../src/harness/plan/plan.ts';

@@ -6,10 +6,10 @@
  * in less time.
  */
 import { type Random, seeded } from '../core/random.ts';
-import { longestTimeout } from '../harness/plan/pace.ts';
+import { longestTimeout } from '../harness/plan/options.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import type { Test } from '../harness/plan/plan.ts';
-import { maxDelay } from '../harness/plan/weather.ts';
+import { maxDelay } from '../harness/plan/network.ts';
 import {
   logUniform,
   drawSystem,

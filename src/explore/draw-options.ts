@@ -5,8 +5,7 @@ import type { Random } from '../core/random.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
 import { originalOptionName } from '../harness/plan/aliases.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { parseSettings } from '../harness/plan/options.ts';
-import { durationOptions } from '../harness/plan/pace.ts';
+import { parseSettings, durationOptions } from '../harness/plan/options.ts';
 import { type Test, defaultsOf, systemOptionsOf } from '../harness/plan/plan.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { longestTimeout, durationOptions } from '../harness/plan/pace.ts';
+import { longestTimeout, durationOptions } from '../harness/plan/options.ts';
 import { type Test, claimsOf } from '../harness/plan/plan.ts';
 import {
   logUniform,

@@ -3,19 +3,18 @@
  * faults, and how quickly the cluster recovered. The runs depend only on the seed, so the same code gives the same
  * numbers on every machine.
  */
-import { type Duration, nanoseconds } from '../core/time.ts';
 import { nodeNames } from '../core/ids.ts';
+import { type Duration, nanoseconds } from '../core/time.ts';
 import { type Availability, type Share, type Shares, availabilityOf } from '../harness/judge/availability.ts';
-import { isFailing } from '../harness/seed-result.ts';
-import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { extremes } from '../harness/judge/consistency.ts';
-import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { ordinaryLimits } from '../harness/judge/model-reports.ts';
-import { type OptionSet, systemOptionSets } from '../harness/plan/option-sets.ts';
-import { workloadFallbacks } from '../harness/plan/options.ts';
-import { unsupported } from '../harness/plan/support.ts';
-import { type FinishedRun, type RunSettings, run } from '../harness/run.ts';
+import type { Catalogue } from '../harness/plan/catalogue.ts';
+import { type PlanRequest, expand } from '../harness/plan/expand.ts';
+import { type OptionSet, systemOptionSets, workloadFallbacks } from '../harness/plan/options.ts';
 import { minorityAway, noMajority, oneDown } from '../harness/plan/situations.ts';
+import { unsupported } from '../harness/plan/workload-support.ts';
+import { type FinishedRun, type RunSettings, run } from '../harness/run.ts';
+import { isFailing } from '../harness/seed-result.ts';
 
 /** The settings shared by all runs. The generated page lists them. */
 export const conditions = {

@@ -1,7 +1,7 @@
 /** Stores the scoreboard, so that an interrupted one can be resumed. */
 import { existsSync, readFileSync } from 'node:fs';
 import { UsageError, messageOf } from '../core/errors.ts';
-import { writeAtomically } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/atomic-write.ts';
 import { type Entry, detections, type BugTarget } from './scoreboard.ts';
 import { shortCode } from './track-record.ts';
 import * as v from 'valibot';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { upgradeFlags } from '../harness/plan/aliases.ts';
 import { seedRange } from '../harness/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../harness/seed-totals.ts';
-import { writeAtomically } from '../harness/results/whole-file.ts';
+import { writeAtomically } from '../harness/results/atomic-write.ts';
 import type { Shard } from '../report/run-summary.ts';
 
 export interface ShardResult {

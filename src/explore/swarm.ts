@@ -8,7 +8,7 @@
  */
 import { type Random, seeded } from '../core/random.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { longestTimeout } from '../harness/plan/pace.ts';
+import { longestTimeout } from '../harness/plan/options.ts';
 import type { Test } from '../harness/plan/plan.ts';
 import { drawKnobs, drawSystem, nodeCountsFor, rounded, userSettings } from './draw-options.ts';
 import { drawQuorumChurn } from './draw-quorum-churn.ts';

@@ -2,14 +2,13 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Fault } from '../environments/faults.ts';
 import type { RunReport } from '../report/run-report.ts';
-import { readRecording } from './results/recorded.ts';
-import { type FinishedRun, finish, run } from './run.ts';
-import { writeReports } from './reporting.ts';
+import type { PlanRequest } from './plan/expand.ts';
+import { readRecording } from './results/read-run.ts';
+import { type FinishedRun, finish, run, writeReports } from './run.ts';
 import { type FakeBehaviour, fakeEnvironment, serve } from './testing/fake-cluster.ts';
 import { fakeCatalogue, fakeTest, ledger } from './testing/fake-test.ts';
-import type { Fault } from '../environments/faults.ts';
-import type { PlanRequest } from './plan/expand.ts';
 
 let store = '';
 beforeEach(() => {

@@ -7,20 +7,21 @@ import { type HistoryEvent, formatEdnLines } from 'knossos-ts';
 import { messageOf } from '../core/errors.ts';
 import { MachineError, inResultsFolder } from '../core/machine-error.ts';
 import type { Deployment, Environment } from '../environments/environment.ts';
+import type { Reporter } from '../report/reporter.ts';
 import type { RunReport } from '../report/run-report.ts';
+import { drive } from './drive/driver.ts';
+import type { Progress } from './drive/phases.ts';
+import { collectGarbage, limitHeapGrowth } from './gc.ts';
+import type { CheckLimits } from './judge/model-reports.ts';
 import { type Recording, analyse } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
-import { drive } from './drive/drive.ts';
-import { collectGarbage, limitHeapGrowth } from './frugal-heap.ts';
+import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
 import { Journal, fileSink } from './results/journal.ts';
 import { marksOf } from './results/marks.ts';
 import { listLogFiles, createLogReader } from './results/node-logs.ts';
-import type { CheckLimits } from './judge/model-reports.ts';
-import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
-import type { Progress } from './drive/progress.ts';
+import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/run-folders.ts';
 import { type RunLog, fileLog, silentLog } from './results/run-log.ts';
 import { formatSchedule } from './results/schedule-file.ts';
-import { type RunFolder, createRunFolder, formatFolderTime, renameRun } from './results/store.ts';
 import { formatStoredPlan } from './results/stored-plan.ts';
 
 export interface RunSettings {
@@ -232,4 +233,43 @@ async function record(
       warnings.push(messageOf(error));
     }
   }
+}
+
+export interface Console {
+  readonly print: (text: string) => void;
+  readonly colour: boolean;
+}
+
+/**
+ * Passes a finished run to each reporter. If one throws, the error is printed and the others still run. Returns the
+ * report, extended by the files that the reporters wrote.
+ */
+export async function writeReports(
+  finished: Pick<FinishedRun, 'report' | 'history' | 'folder'>,
+  reporters: Iterable<Reporter>,
+  { print, colour }: Console,
+): Promise<RunReport> {
+  const { history } = finished;
+  let { folder, report } = finished;
+  for (const reporter of reporters) {
+    collectGarbage(history.length);
+    const files = folder;
+    try {
+      await reporter.write(report, history, {
+        folder: files?.path ?? null,
+        write: async (path, content, summary) => {
+          files?.write(path, content);
+          if (files !== null && summary !== undefined)
+            report = { ...report, files: [...report.files, { path, summary }] };
+        },
+        print,
+        colour,
+      });
+    } catch (error) {
+      print(`The ${reporter.name} report failed: ${messageOf(error)}`);
+      // The other reporters would fail in the same way, so run them without a folder.
+      if (error instanceof MachineError) folder = null;
+    }
+  }
+  return report;
 }

@@ -6,7 +6,7 @@ import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
 import { currentOptionName } from '../harness/plan/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
-import { systemOptionSets } from '../harness/plan/option-sets.ts';
+import { systemOptionSets } from '../harness/plan/options.ts';
 import { type Test, claimsOf, defaultsOf } from '../harness/plan/plan.ts';
 
 export interface Axes {

@@ -36,7 +36,7 @@ import {
   describeProblem,
   scoreTable,
 } from '../../explore/track-record.ts';
-import { writeAtomically } from '../../harness/results/whole-file.ts';
+import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { hashBuiltCode } from './code-hash.ts';
 import { simulated } from '../execution/environments.ts';
 import {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { writeRecord } from '../../harness/results/records.ts';
-import { createRunFolder } from '../../harness/results/store.ts';
+import { createRunFolder } from '../../harness/results/run-folders.ts';
 import { recordOf } from '../../report/testing/rows.ts';
 import { main } from '../main.ts';
 

@@ -7,8 +7,7 @@ import { type ShardResult, writeShardResult } from '../../explore/shard-result.t
 import { representativeSeed } from '../../harness/batch.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
-import { faultNemesisNames } from '../../harness/plan/plan.ts';
-import { randomPrimaryRemarks } from '../../harness/plan/primary-targets.ts';
+import { faultNemesisNames, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
 import { formatShard, seedRange } from '../../harness/plan/shard.ts';
 import type { Seeds } from '../../harness/run-seeds.ts';
 import type { RunSummary, Shard } from '../../report/run-summary.ts';

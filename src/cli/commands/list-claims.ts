@@ -8,7 +8,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { claimsTable } from '../../explore/claims-table.ts';
 import { consistencyPage } from '../../explore/consistency-page.ts';
 import { type Measurement, listOptionSets, measure } from '../../explore/measure.ts';
-import { writeAtomically } from '../../harness/results/whole-file.ts';
+import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { catalogue } from '../catalogue.ts';
 import { simulated } from '../execution/environments.ts';
 import { type FlagValues, readCount, readString } from '../flag-values.ts';

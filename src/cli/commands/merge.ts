@@ -15,9 +15,9 @@ import {
   mergeShardResults,
 } from '../../explore/shard-result.ts';
 import { formatShard } from '../../harness/plan/shard.ts';
-import { type Moved, copyResults, withMovedFolders } from '../../harness/results/join.ts';
+import { type Moved, copyResults, withMovedFolders } from '../../harness/results/merge.ts';
 import { readRecords, recordsFolder, removeRecords } from '../../harness/results/records.ts';
-import { linkRuns } from '../../harness/results/store.ts';
+import { linkRuns } from '../../harness/results/run-folders.ts';
 import { type MatrixPlan, Progress } from '../../matrix/progress.ts';
 import {
   describeGaps,

@@ -1,7 +1,7 @@
 /**
  * Shows the progress of a run: as a block that updates in place on a terminal, otherwise as a line every few seconds.
  */
-import type { Progress } from '../../harness/drive/progress.ts';
+import type { Progress } from '../../harness/drive/phases.ts';
 
 export interface ProgressView {
   show(progress: Progress): void;

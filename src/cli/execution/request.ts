@@ -1,7 +1,7 @@
 /** Builds the request for a run from the flags of a command. */
 import { randomInt } from 'node:crypto';
 import { UsageError } from '../../core/errors.ts';
-import { durationLimits } from '../../harness/plan/duration-limits.ts';
+import { durationLimits } from '../../harness/plan/plan.ts';
 import type { PlanRequest } from '../../harness/plan/expand.ts';
 import { type FlagValues, readNumber, readSeconds, readString } from '../flag-values.ts';
 

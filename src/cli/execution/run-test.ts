@@ -1,14 +1,13 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
 import { identityOf } from '../../../reports/rows/summary.ts';
 import { inSeconds } from '../../core/time.ts';
-import type { Progress } from '../../harness/drive/progress.ts';
+import type { Progress } from '../../harness/drive/phases.ts';
 import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
 import type { Test } from '../../harness/plan/plan.ts';
-import { writeReports } from '../../harness/reporting.ts';
-import { type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
+import { writeReports, type FinishedRun, type RunSettings, run } from '../../harness/run.ts';
 import type { Reporter } from '../../report/reporter.ts';
 import type { CommandRows } from '../results/command-rows.ts';
 import type { ChosenEnvironment } from './environments.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { buildListing } from '../../../reports/site/listing.ts';
 import { indexPage } from '../../../reports/site/page.ts';
-import { writeAtomically } from '../../harness/results/whole-file.ts';
+import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { type RecordSources, loadRecords, maxRecentRecords } from './load-records.ts';
 import { harnessVersion } from '../program.ts';
 

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { gapsIn } from '../../../reports/rows/gaps.ts';
 import { outcomeWords, summaryOf } from '../../../reports/rows/summary.ts';
 import { readRecords, writeRecord } from '../../harness/results/records.ts';
-import type { RunFolder } from '../../harness/results/store.ts';
+import type { RunFolder } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
 import { writeIndexPage } from './index-page.ts';

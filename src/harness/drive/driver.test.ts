@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from 'knossos-ts';
 import { instant, seconds } from '../../core/time.ts';
 import type { Claim } from '../../protocol/system.ts';
-import { drive } from './drive.ts';
+import { drive, guard } from './driver.ts';
 import { Journal } from '../results/journal.ts';
 import { type Mark, marksOf } from '../results/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import type { Test } from '../plan/plan.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from './phases.ts';
 
 const never = new AbortController().signal;
 
@@ -273,5 +273,20 @@ describe('a run', () => {
       },
     };
     await expect(driven(broken)).rejects.toThrow('no idea');
+  });
+});
+
+describe('the guard', () => {
+  it('catches an error, reports it once, and calls nothing afterwards', () => {
+    const failures: unknown[] = [];
+    const calls: number[] = [];
+    const safe = guard((error) => void failures.push(error));
+    const callback = safe((number: number) => {
+      calls.push(number);
+      if (number === 2) throw new Error('two');
+    });
+    for (const number of [1, 2, 3]) callback(number);
+    expect(calls).toEqual([1, 2]);
+    expect(failures).toEqual([new Error('two')]);
   });
 });

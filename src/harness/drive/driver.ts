@@ -5,31 +5,67 @@
  * The driver uses only callbacks and the cluster's clock, so the same code drives simulations and real processes. Every
  * wait has a deadline; a missed deadline adds a note to the history.
  */
+import { Interruption } from '../../core/errors.ts';
 import { type Cancel, type Duration, type Instant, inSeconds, plus, seconds, since } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
-import type { Faults } from '../../environments/faults.ts';
-import { ConvergenceCheck } from './agreement.ts';
-import { FaultInjector } from './breaking.ts';
-import type { DriveOptions } from './drive-plan.ts';
-import { FinalPhase } from './final-phase.ts';
-import { type Guard, guardedFaults, guardedWorld } from './guarded.ts';
-import { agreementLimit } from './converge-limit.ts';
-import type { Journal } from '../results/journal.ts';
-import { LeaderWatch } from './leader-watch.ts';
-import { Liveness } from './liveness.ts';
-import { MajorityWatch } from './majority-watch.ts';
-import { type Mark, markEvent } from '../results/marks.ts';
-import { EventRecorder } from './news.ts';
-import { type Operations, createOperations } from './operations.ts';
-import { shouldInspect, finalLimit, healLimit, quiesceLimit, setupLimit, tick, tickInterval } from './pace.ts';
+import type { Faults, Done } from '../../environments/faults.ts';
+import { ViolationWatch } from '../judge/violation-watch.ts';
 import { type Test, canPeek } from '../plan/plan.ts';
 import { mainPhaseLength } from '../plan/scheduled-faults.ts';
-import type { Phase, Progress } from './progress.ts';
-import { serviceRequirement, recoversWithin } from './recovery.ts';
-import { createSchedule } from './schedule-of.ts';
-import { checkStepBudget } from './step-budget.ts';
-import { StallDetector } from './standstill.ts';
-import { ViolationWatch } from '../judge/violation-watch.ts';
+import type { Journal } from '../results/journal.ts';
+import { type Mark, markEvent } from '../results/marks.ts';
+import { ConvergenceCheck } from './convergence.ts';
+import { FaultInjector, createSchedule } from './fault-injector.ts';
+import { FinalPhase } from './final-phase.ts';
+import { LeaderWatch, MajorityWatch } from './leader-watch.ts';
+import { Liveness } from './liveness.ts';
+import { type Operations, createOperations } from './operations.ts';
+import {
+  shouldInspect,
+  finalLimit,
+  healLimit,
+  quiesceLimit,
+  setupLimit,
+  tick,
+  tickInterval,
+  checkStepBudget,
+  type Progress,
+  type Phase,
+  StallDetector,
+} from './phases.ts';
+import { agreementLimit, serviceRequirement, recoversWithin } from './recovery.ts';
+
+export interface DriveOptions {
+  readonly test: Test;
+  readonly cluster: Cluster;
+  readonly journal: Journal;
+  /** Aborting heals the faults and ends the run early. */
+  readonly signal: AbortSignal;
+  /** Called about every 100 ms of cluster time. */
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+/**
+ * Drives a cluster through one run, and resolves when the end mark is in the journal. An error in the harness itself
+ * ends the run and rejects the promise.
+ */
+export async function drive(options: DriveOptions): Promise<void> {
+  const failures: unknown[] = [];
+  let driver: Driver | undefined;
+  await options.cluster.run((finish) => {
+    const safe = guard((error) => {
+      failures.push(error);
+      options.journal.flush();
+      finish();
+    });
+    safe(() => {
+      driver = new Driver(options, safe, finish);
+      driver.start();
+    })();
+  });
+  if (failures.length > 0) throw failures[0];
+  driver?.close();
+}
 
 /** The state machine of one run. `drive` starts it, and closes it after the cluster has stopped. */
 export class Driver {
@@ -331,3 +367,81 @@ export class Driver {
     this.#finish();
   }
 }
+
+/** Records events from outside the driver in the journal: findings, environment failures and interruptions. */
+export class EventRecorder {
+  readonly #cluster: Pick<Cluster, 'findings' | 'failures'>;
+  readonly #mark: (mark: Mark) => void;
+  #findings = 0;
+  #troubles = 0;
+
+  constructor(cluster: Pick<Cluster, 'findings' | 'failures'>, mark: (mark: Mark) => void) {
+    this.#cluster = cluster;
+    this.#mark = mark;
+  }
+
+  /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
+  get environmentFailed(): boolean {
+    return this.#troubles > 0;
+  }
+
+  /** Returns whether the run was interrupted, and records the reason unless it was Ctrl-C. */
+  reportInterruption({ aborted, reason }: AbortSignal): boolean {
+    if (aborted && reason instanceof Interruption) this.#mark({ mark: 'note', text: reason.message });
+    return aborted;
+  }
+
+  /** Records the findings and environment failures since the last call. */
+  report(): void {
+    for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
+      this.#mark({ mark: 'finding', kind, node, at, text });
+    this.#findings = this.#cluster.findings().length;
+    const troubles = (this.#cluster.failures?.() ?? []).slice(this.#troubles);
+    if (troubles.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${troubles.join(' ')}` });
+    this.#troubles += troubles.length;
+  }
+}
+
+/**
+ * Wraps a callback that the harness passes to the cluster (a timer, a reply, a response of the environment). The first
+ * error is passed to `failed`, which ends the run. No wrapped callback runs after that.
+ */
+export type Guard = <Args extends readonly unknown[]>(callback: (...args: Args) => void) => (...args: Args) => void;
+
+export function guard(failed: (error: unknown) => void): Guard {
+  let broken = false;
+  return (callback) =>
+    (...args) => {
+      if (broken) return;
+      try {
+        callback(...args);
+      } catch (error) {
+        broken = true;
+        failed(error);
+      }
+    };
+}
+
+const guardedWorld = ({ world }: Cluster, safe: Guard): World => ({
+  now: () => world.now(),
+  after: (delay: Duration, fire) => world.after(delay, safe(fire)),
+  connect: (client, receiver) =>
+    world.connect(client, {
+      reply: safe((attempt, body) => receiver.reply(attempt, body)),
+      undeliverable: safe((attempt, when, why) => receiver.undeliverable(attempt, when, why)),
+    }),
+});
+
+const guardedFaults = ({ faults }: Cluster, safe: Guard): Faults => {
+  const answer = <T>(done: Done<T>): Done<T> => safe(done);
+  return {
+    kinds: faults.kinds,
+    inject: (id, fault, done) => faults.inject(id, fault, answer(done)),
+    heal: (id, done) => faults.heal(id, answer(done)),
+    inspect: (node, done) => faults.inspect(node, answer(done)),
+    peek: (node, key, done) => faults.peek(node, key, answer(done)),
+    awaitInput: (random, done) => faults.awaitInput?.(random, safe(done)),
+    watchTriggers: (favoured, done) => faults.watchTriggers?.(favoured, safe(done)),
+    countSteps: (countdown) => faults.countSteps?.(countdown),
+  };
+};

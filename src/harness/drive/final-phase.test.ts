@@ -7,7 +7,7 @@ import { Journal } from '../results/journal.ts';
 import { marksOf } from '../results/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
-import { drive } from './drive.ts';
+import { drive } from './driver.ts';
 import { FinalPhase, type FinalPhaseOptions } from './final-phase.ts';
 
 const simulated = { events: 1, hash: 'x' };

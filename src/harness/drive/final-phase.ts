@@ -13,7 +13,7 @@ import { finalReadId } from '../judge/final-coverage.ts';
 import { writtenBy } from '../judge/observed.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';
-import { finalLimit } from './pace.ts';
+import { finalLimit } from './phases.ts';
 import { type ServiceRequirement, recoversWithin } from './recovery.ts';
 
 export interface FinalPhaseOptions {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { nodeNames } from '../../core/ids.ts';
+import { nodeNames, type NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { Faults } from '../../environments/faults.ts';
-import { LeaderWatch } from './leader-watch.ts';
+import { LeaderWatch, CounterTotals } from './leader-watch.ts';
 
 /** Polls once. A node whose inspection is null does not respond. */
 function watching(...inspections: readonly (Inspection | null)[]) {
@@ -72,4 +72,28 @@ describe('a leader', () => {
     watch.poll();
     expect(seen).toEqual(['n1 null', 'n2 null']);
   });
+});
+
+const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
+
+it('sums the counters of all nodes without counting repeated reports twice', () => {
+  const counting = new CounterTotals();
+  expect(counting.sums).toBeNull();
+
+  counting.observe(n1, { role: 'scribe', counters: { lines: 3 } });
+  counting.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 1 } });
+  counting.observe(n2, { role: 'scribe', counters: { lines: 10 } });
+  counting.observe(n2, { role: 'scribe' });
+
+  expect(counting.sums).toEqual({ lines: 15, blots: 1 });
+});
+
+it('keeps counting when nodes restart from zero', () => {
+  const counting = new CounterTotals();
+
+  counting.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 2 } });
+  counting.observe(n1, { role: 'scribe', counters: { lines: 2, blots: 2 } });
+  counting.observe(n1, { role: 'scribe', counters: { lines: 4, blots: 2 } });
+
+  expect(counting.sums).toEqual({ lines: 9, blots: 4 });
 });

@@ -3,11 +3,12 @@
  * stable majority, and to collect the nodes' counters.
  */
 import type { NodeId } from '../../core/ids.ts';
-import { isLeading } from '../../core/inspection.ts';
-import type { Inspection } from '../../core/inspection.ts';
+import { isLeading, type Inspection } from '../../core/inspection.ts';
+import type { Duration, Instant } from '../../core/time.ts';
 import type { Faults } from '../../environments/faults.ts';
-import { CounterTotals } from './counting.ts';
-import type { Counters } from './counting.ts';
+import { largestConnectedGroup } from '../../nemesis/bounds.ts';
+import type { FaultRecord } from '../../nemesis/fault-record.ts';
+import type { Mark } from '../results/marks.ts';
 
 export interface Leader {
   readonly node: NodeId;
@@ -112,5 +113,86 @@ export class LeaderWatch {
     if (!isNew) return;
     this.#leader = { node, term };
     this.#onLeader(this.#leader);
+  }
+}
+
+export type Counters = { readonly [name: string]: number };
+
+/**
+ * Sums the counters that nodes report in their inspections. Counters reset to zero on restart, so increments between the
+ * last inspection and a restart are lost.
+ */
+export class CounterTotals {
+  readonly #last = new Map<NodeId, Counters>();
+  readonly #sums: { [name: string]: number } = {};
+
+  observe(node: NodeId, { counters }: Inspection): void {
+    if (counters === undefined) return;
+    const last = this.#last.get(node) ?? {};
+    this.#last.set(node, counters);
+    // A counter that has decreased means that the node has restarted.
+    const isSameIncarnation = Object.entries(last).every(([name, count]) => (counters[name] ?? 0) >= count);
+    for (const [name, count] of Object.entries(counters))
+      this.#sums[name] = (this.#sums[name] ?? 0) + count - (isSameIncarnation ? (last[name] ?? 0) : 0);
+  }
+
+  /** The totals over all nodes. Null if no node reports counters. */
+  get sums(): Counters | null {
+    return Object.keys(this.#sums).length === 0 ? null : { ...this.#sums };
+  }
+}
+
+export interface MajorityWatchOptions {
+  readonly nodes: readonly NodeId[];
+  readonly operationTimeout: Duration;
+  /** Returns the faults that have been injected and not yet healed. */
+  readonly active: () => readonly FaultRecord[];
+  readonly mark: (mark: Mark) => void;
+}
+
+/** One timeout for the operations that were in flight when the leader took over, and one for the next operations. */
+const timeoutsToFindLeader = 2;
+
+/**
+ * Detects periods in which faults leave a connected majority with a leader. Clients should be served in such a period, so
+ * the coverage check then requires that some operation succeeds during faults.
+ */
+export class MajorityWatch {
+  readonly #options: MajorityWatchOptions;
+  /**
+   * For each node that leads a majority: the start of the period, and the faults that have been active throughout it.
+   */
+  readonly #periods = new Map<NodeId, { readonly since: Instant; readonly faults: readonly number[] }>();
+
+  constructor(options: MajorityWatchOptions) {
+    this.#options = options;
+  }
+
+  /** Must be called after every inspection. `leads` is false for a node that did not respond. */
+  inspected(now: Instant, node: NodeId, leads: boolean): void {
+    const inEffect = leads ? this.#faultsWhileInMajority(node) : [];
+    const period = this.#periods.get(node);
+    const faults = period?.faults.filter((id) => inEffect.includes(id)) ?? [];
+    if (period === undefined || faults.length === 0) {
+      this.#periods.set(node, { since: now, faults: inEffect });
+    } else if (now - period.since < timeoutsToFindLeader * this.#options.operationTimeout) {
+      this.#periods.set(node, { since: period.since, faults });
+    } else {
+      this.#options.mark({ mark: 'led-majority', node, since: period.since });
+      this.#periods.set(node, { since: now, faults: inEffect });
+    }
+  }
+
+  /** Returns the IDs of the active, confirmed faults, or none unless the node is in a connected majority. */
+  #faultsWhileInMajority(node: NodeId): readonly number[] {
+    const { nodes } = this.#options;
+    const active = this.#options.active();
+    const confirmed = active.filter(({ confirmation, endAt }) => confirmation?.ok === true && endAt === null);
+    if (confirmed.length === 0) return [];
+    const connected = largestConnectedGroup(
+      active.map(({ fault }) => fault),
+      nodes,
+    );
+    return connected.includes(node) && 2 * connected.length > nodes.length ? confirmed.map(({ id }) => id) : [];
   }
 }

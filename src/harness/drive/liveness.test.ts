@@ -4,18 +4,17 @@ import type { Json } from '../../core/json.ts';
 import { seeded } from '../../core/random.ts';
 import { instant, plus, seconds } from '../../core/time.ts';
 import type { Result, Fault, FaultKind, Faults } from '../../environments/faults.ts';
+import { keyName } from '../../generators/key-rotation.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import type { Claim } from '../../protocol/system.ts';
-import { keyName } from '../../generators/key-rotation.ts';
-import { drive } from './drive.ts';
-import { type Candidates, pickFaults, pickHealthySet } from './healthy-set.ts';
-import { Journal } from '../results/journal.ts';
-import { Liveness } from './liveness.ts';
-import { type Mark, type MarkEvent, marksOf } from '../results/marks.ts';
 import type { PlanRequest } from '../plan/expand.ts';
 import type { Test } from '../plan/plan.ts';
+import { Journal } from '../results/journal.ts';
+import { type Mark, type MarkEvent, marksOf } from '../results/marks.ts';
 import { type FakeBehaviour, FakeCluster, serve } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
+import { drive } from './driver.ts';
+import { type Candidates, pickFaults, pickHealthySet, Liveness } from './liveness.ts';
 
 const functions = ['read', 'write', 'cas'];
 const majority: Claim = {

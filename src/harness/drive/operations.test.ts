@@ -1,9 +1,11 @@
-import { expect, test } from 'vitest';
-import { nodeNames } from '../../core/ids.ts';
-import { type Cancel, type Instant, seconds } from '../../core/time.ts';
+import { expect, test, describe, it } from 'vitest';
+import { nodeNames, nodeId, processId } from '../../core/ids.ts';
+import { type Cancel, type Instant, seconds, milliseconds } from '../../core/time.ts';
 import type { World } from '../../environments/environment.ts';
-import { createOperations } from './operations.ts';
+import type { ClientMachine } from '../../protocol/client.ts';
+import { FakeCluster } from '../testing/fake-cluster.ts';
 import { fakeTest } from '../testing/fake-test.ts';
+import { createOperations, ClientProcess } from './operations.ts';
 
 /** A world that never responds, and whose clock only the test advances. */
 function standing() {
@@ -54,4 +56,96 @@ test('a client counts as hung after repeated late sweeps, not after one stall of
     expect.stringMatching(/^The client of process 0 did not complete its \w+ within the 5000 ms timeout\.$/),
   ]);
   expect(ended).toEqual(['info']);
+});
+
+const call = { f: 'read', key: 'k', value: null };
+const ok = { type: 'ok', value: 1 } as const;
+
+/** Runs a client process with this step function, and returns what its listener received. */
+async function heardOf(
+  step: ClientMachine['step'],
+  act: (process: ClientProcess) => void = () => {},
+): Promise<readonly string[]> {
+  const cluster = new FakeCluster();
+  const heard: string[] = [];
+  await cluster.run((finish) => {
+    const process = new ClientProcess(processId(3), { step }, cluster.world, {
+      completed: (outcome) => void heard.push(outcome.type),
+      misbehaved: (text) => void heard.push(text),
+    });
+    process.invoke(call);
+    act(process);
+    cluster.world.after(milliseconds(100), finish);
+  });
+  return heard;
+}
+
+describe('a client process', () => {
+  it('completes as info and reports the error when its state machine throws', async () => {
+    const heard = await heardOf(() => {
+      throw new Error('oops');
+    });
+    expect(heard).toMatchInlineSnapshot(`
+      [
+        "The client threw an exception while handling the invoke event: oops",
+        "info",
+      ]
+    `);
+  });
+
+  it('reports a second completion of the same operation', async () => {
+    const heard = await heardOf((_now, _input, effects) => {
+      effects.complete(ok);
+      effects.complete(ok);
+    });
+    expect(heard).toMatchInlineSnapshot(`
+      [
+        "ok",
+        "The client completed an operation that was not in progress.",
+      ]
+    `);
+  });
+
+  it('has named timers that can be reset and cleared', async () => {
+    const heard = await heardOf((_now, input, effects) => {
+      if (input.kind === 'timer') return effects.complete({ ...ok, value: input.timer });
+      effects.setTimer('a', milliseconds(5));
+      effects.setTimer('a', milliseconds(20));
+      effects.setTimer('b', milliseconds(10));
+      effects.clearTimer('b');
+    });
+    expect(heard).toEqual(['ok']);
+  });
+
+  it('receives neither replies nor timers after it is closed', async () => {
+    const inputs: string[] = [];
+    const heard = await heardOf(
+      (_now, input, effects) => {
+        inputs.push(input.kind);
+        effects.request(1, nodeId('n1'), { type: 'read', key: 'k', value: null });
+        effects.setTimer('a', milliseconds(5));
+      },
+      (process) => process.close(),
+    );
+    expect({ inputs, heard }).toEqual({ inputs: ['invoke'], heard: [] });
+  });
+});
+
+describe('an input that is queued during a step', () => {
+  it('is dropped if that step closes the process', () => {
+    const inputs: string[] = [];
+    const step: ClientMachine['step'] = (_now, input, effects) => {
+      inputs.push(input.kind);
+      effects.complete(ok);
+    };
+    const process: ClientProcess = new ClientProcess(processId(3), { step }, new FakeCluster().world, {
+      completed: () => {
+        process.invoke(call);
+        process.close();
+      },
+      misbehaved: () => {},
+    });
+    process.invoke(call);
+    expect(inputs).toEqual(['invoke']);
+  });
 });

@@ -4,7 +4,7 @@ import { inSeconds } from '../../core/time.ts';
 import { type AnyConsistencyModel, type Claim, anyConsistencyModels } from '../../protocol/system.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { exceeded } from './assumptions.ts';
-import { convergesWithin, mustAgreeWithin } from '../drive/converge-limit.ts';
+import { convergesWithin, mustAgreeWithin } from '../drive/recovery.ts';
 import { type CheckBudget, decide, isObservant, keyType } from './consistency.ts';
 import { deciderOf } from './isolation.ts';
 import { type Found, undecided } from './model-finding.ts';

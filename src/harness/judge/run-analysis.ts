@@ -1,28 +1,34 @@
 /** Analyses a plan and a history, and makes the report of the run. Used by `test` and `analyze`. */
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
-import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { Violation } from '../../protocol/violation.ts';
+import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { repeatCommand } from '../plan/command.ts';
+import {
+  type RunPlan,
+  type Test,
+  faultNemesisNames,
+  systemOptionsOf,
+  primaryTargets,
+  randomPrimaryRemarks,
+} from '../plan/plan.ts';
+import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results/marks.ts';
+import type { ReadLogs } from '../results/node-logs.ts';
+import { extremes, isObservant, keyType } from './consistency.ts';
 import { coverageOf } from './coverage.ts';
 import { failoverRemark } from './failover.ts';
 import { type FaultCoverageInput, unservedRemarks } from './fault-coverage.ts';
 import { type LoggedFault, faultLog, withinSome } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { incidentsOf } from './incidents/incidents.ts';
-import { type Evidence, judge } from './outcome.ts';
-import { operationErrors } from './operation-errors.ts';
-import { type MarkEvent, type MarkOf, mainPhaseStart, marksOf } from '../results/marks.ts';
-import { extremes, isObservant, keyType } from './consistency.ts';
 import { deciderOf } from './isolation.ts';
 import { type Found, noKeys, undecided } from './model-finding.ts';
 import { type CheckLimits, modelReports, unclaimed } from './model-reports.ts';
+import { operationErrors } from './operation-errors.ts';
+import { type Evidence, judge } from './outcome.ts';
 import { replicasOf, stalenessReport } from './replicas.ts';
-import { type RunPlan, type Test, faultNemesisNames, systemOptionsOf } from '../plan/plan.ts';
-import { primaryTargets, randomPrimaryRemarks } from '../plan/primary-targets.ts';
-import type { ReadLogs } from '../results/node-logs.ts';
 
 export interface Recording {
   readonly test: Test;

@@ -7,7 +7,7 @@ import type { OptionValues } from '../../generators/workload.ts';
 import { currentFlagName } from './aliases.ts';
 import { type Test, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
-import { formatNetwork } from './weather.ts';
+import { formatNetwork } from './network.ts';
 
 /** `program` is how the user invokes the harness, such as `./bin/harness`. */
 export function repeatCommand({ plan, system, bug, workload }: Test, program: string, resultsFolder?: string): string {

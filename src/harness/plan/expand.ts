@@ -4,7 +4,7 @@ import { nodeNames } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { inSeconds, seconds } from '../../core/time.ts';
 import type { EnvironmentName, Limitations } from '../../environments/environment.ts';
-import type { FaultKind } from '../../environments/faults.ts';
+import { type FaultKind, affectedNodes } from '../../environments/faults.ts';
 import {
   type NemesisContext,
   nemesisNames,
@@ -17,11 +17,10 @@ import { assumptionsOf } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { currentOptionName, renameKeys } from './aliases.ts';
 import { type Catalogue, find } from './catalogue.ts';
-import { validateSchedule, validateFaultBursts } from './fault-refusals.ts';
-import { durationLimits } from './duration-limits.ts';
+import { parseNetwork } from './network.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';
-import { parseNetwork } from './weather.ts';
 import {
+  durationLimits,
   type PlannedSchedule,
   type RunPlan,
   type RunningCluster,
@@ -32,8 +31,7 @@ import {
   defaultsOf,
   isFaulty,
 } from './plan.ts';
-import { supportedBy, unsupported } from './support.ts';
-import { defaultWorkload } from './usual-workload.ts';
+import { supportedBy, unsupported, defaultWorkload } from './workload-support.ts';
 
 /** The command-line options of a run. Undefined fields get their defaults. */
 export interface PlanRequest {
@@ -312,4 +310,52 @@ function validateOperations({ plan, system, workload }: Test): void {
     `The workload ${workload.name} uses ${missing.join(', ')}, which ${system.name} does not support ` +
       `(it supports ${supportedBy(system).join(', ')}). Choose another workload${advice}.`,
   );
+}
+
+/** Throws a UsageError if fault bursts or quorum churn conflict with the rest of the plan. */
+function validateFaultBursts({ plan, selections }: Test): void {
+  if (plan.strikes === undefined && plan.shifts !== undefined)
+    throw new UsageError(
+      '--quorum-churn requires --fault-bursts with the longest timeout of the system in seconds. Add --fault-bursts 1, for example.',
+    );
+  if (plan.strikes === undefined) return;
+  if (plan.environment !== 'sim')
+    throw new UsageError('--fault-bursts works only in simulation. Add --env sim, or remove --fault-bursts.');
+  const capable = selections.filter(({ nemesis }) => nemesis.strike !== undefined).map(({ nemesis }) => nemesis.name);
+  if (capable.length === 0)
+    throw new UsageError(
+      'No selected nemesis supports --fault-bursts. Select partition, pause, kill or packets, for example.',
+    );
+  if (plan.shifts !== undefined && plan.nodes.length < 3)
+    throw new UsageError('--quorum-churn needs at least 3 nodes, so that the majority can change. Raise --node-count.');
+  if (plan.shifts !== undefined && !selections.some(({ nemesis }) => nemesis.shifts?.sideline !== undefined))
+    throw new UsageError(
+      '--quorum-churn needs a nemesis that can remove nodes from the quorum. Add partition, pause, kill or packets.',
+    );
+  const variant = plan.nemeses.find((name) => capable.some((one) => name.startsWith(`${one}:`)));
+  if (variant !== undefined)
+    throw new UsageError(
+      `Fault bursts choose their own targets. Use ${variant.replace(/:.*/, '')} instead of ${variant}.`,
+    );
+}
+
+/** Throws a UsageError if the schedule conflicts with the rest of the plan. */
+function validateSchedule({ plan, selections }: Test): void {
+  if (plan.schedule === undefined) return;
+  const { file, faults } = plan.schedule;
+  if (plan.strikes !== undefined)
+    throw new UsageError(
+      '--schedule cannot be combined with --fault-bursts, because it lists every fault. Remove --fault-bursts.',
+    );
+  const names = selections.map(({ nemesis }) => nemesis.name);
+  const unselected = faults.find(({ nemesis }) => !names.includes(nemesis));
+  if (unselected !== undefined)
+    throw new UsageError(
+      `${file} contains faults of the nemesis ${unselected.nemesis}. Add it to --nemesis, or remove --nemesis.`,
+    );
+  const missing = faults.flatMap(({ fault }) => affectedNodes(fault)).find((node) => !plan.nodes.includes(node));
+  if (missing !== undefined)
+    throw new UsageError(
+      `${file} targets node ${missing}, but the node count is ${plan.nodes.length}. Set --node-count.`,
+    );
 }

@@ -1,9 +1,11 @@
 /** The options of systems and workloads: parsing `--set key=value,key=value`, defaults, option sets and timeouts. */
 import { UsageError } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
-import type { OptionDefinition, System } from '../../protocol/system.ts';
+import type { OptionDefinition, System, Claim } from '../../protocol/system.ts';
 import { currentOptionName } from './aliases.ts';
+import type { Test } from './plan.ts';
 
 /** The options of the system or of the workload. `owner` is also an optional name prefix, as in `workload.keys=10`. */
 export interface OptionOwner {
@@ -85,4 +87,66 @@ function parseValue(definition: OptionDefinition, key: string, text: string): Va
   const wanted = range === undefined ? what : `${what} from ${min} to ${max}`;
   const isValid = fractions ? Number.isFinite(number) : Number.isSafeInteger(number);
   return isValid && number >= min && number <= max ? number : reject(wanted);
+}
+
+/** A configuration of a system that is worth comparing with others, because claims and behavior depend on it. */
+export interface OptionSet {
+  /** The options that differ from the defaults. */
+  readonly values: OptionValues;
+  /** The options in `--set` syntax, such as `read=1 write=1`, or `defaults`. */
+  readonly title: string;
+  readonly claims: readonly Claim[];
+}
+
+/**
+ * Lists the defaults, each alternative choice of a single option, and the combinations that the system declares. Omits
+ * sets that the system rejects for this number of nodes.
+ */
+export function systemOptionSets(
+  system: Pick<System, 'options' | 'combinations' | 'claims'>,
+  nodes: readonly NodeId[],
+): readonly OptionSet[] {
+  const { options, combinations = [] } = system;
+  const choices = options.flatMap(({ name, fallback, choices: allowed = [] }) =>
+    allowed.filter((value) => value !== fallback).map((value): OptionValues => ({ [name]: value })),
+  );
+  return [{}, ...choices, ...combinations].flatMap((values) => {
+    const claims = claimsUnder(system, values, nodes);
+    return claims === null ? [] : [{ values, title: formatOptionSet(values), claims }];
+  });
+}
+
+/** Returns the system's claims under these options, or null if it rejects them. */
+function claimsUnder(
+  system: Pick<System, 'options' | 'claims'>,
+  values: OptionValues,
+  nodes: readonly NodeId[],
+): readonly Claim[] | null {
+  try {
+    return system.claims({ bug: null, values: withFallbacks(system.options, values) }, nodes);
+  } catch (error) {
+    if (error instanceof UsageError) return null;
+    throw error;
+  }
+}
+
+function formatOptionSet(values: OptionValues): string {
+  const args = Object.entries(values).map(([name, value]) => `${name}=${value}`);
+  return args.length === 0 ? 'defaults' : args.join(' ');
+}
+
+/** The longest duration among these options, in milliseconds, or 0 if there is none. */
+export const longestTimeout = (definitions: readonly OptionDefinition[], values: OptionValues): number =>
+  Math.max(0, ...durationOptions(definitions).map(({ name, fallback }) => Number(values[name] ?? fallback)));
+
+export const durationOptions = (definitions: readonly OptionDefinition[]): readonly OptionDefinition[] =>
+  definitions.filter(({ unit }) => unit === 'ms');
+
+/**
+ * The system's longest timeout relative to its default, or 1 if it has no timeouts. Timeouts set the pace at which a
+ * system changes state.
+ */
+export function timeoutScale({ system, plan }: Pick<Test, 'system' | 'plan'>): number {
+  const defaultTimeout = longestTimeout(system.options, {});
+  return defaultTimeout === 0 ? 1 : longestTimeout(system.options, plan.systemOptions) / defaultTimeout;
 }

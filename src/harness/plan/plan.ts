@@ -2,16 +2,16 @@
  * The plan of a run: everything that determines the run, as plain data. It is saved in test.json, so that the run can
  * be analyzed and repeated. A `Test` is a plan whose names have been resolved.
  */
-import type { EnvironmentName } from '../../environments/environment.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
+import type { EnvironmentName } from '../../environments/environment.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
-import type { NemesisSelection } from '../../nemesis/selection.ts';
 import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
-import type { SystemOptions } from '../../protocol/protocol.ts';
+import type { NemesisSelection } from '../../nemesis/selection.ts';
 import { plainClaim } from '../../protocol/plain-claims.ts';
+import type { SystemOptions } from '../../protocol/protocol.ts';
 import type { AnyConsistencyModel, Bug, Claim, System } from '../../protocol/system.ts';
-import { type PlannedNetwork, maxRoundTrip } from './weather.ts';
+import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
 /** A user's file that defines parts of the run. */
 export interface Source {
@@ -183,3 +183,34 @@ export const runName = (plan: RunPlan): string =>
   [plan.system, plan.workload, plan.nemeses.map((choice) => choice.replace(':', '.')).join('+')]
     .map((part) => part.replaceAll(/[^\w.+-]/g, '_'))
     .join('-');
+
+/** The minimum and maximum of each duration flag, in seconds. */
+export const durationLimits = {
+  'time-limit': [0.1, 86_400],
+  'nemesis-interval': [0.01, 86_400],
+  'fault-bursts': [0.01, 3_600],
+  'attempt-timeout': [0.01, 3_600],
+  'operation-timeout': [0.01, 3_600],
+} as const;
+
+/**
+ * The names of the faults that the user aimed at the primary, such as `kill:primary`. Empty if the run follows a
+ * schedule.
+ */
+export const primaryTargets = ({ plan, selections }: Test): readonly string[] =>
+  plan.schedule !== undefined
+    ? []
+    : selections
+        .flatMap(({ nemesis, variants }) =>
+          variants.flatMap(({ name, targetsPrimary }) => (targetsPrimary === true ? `${nemesis.name}:${name}` : [])),
+        )
+        .filter((name) => plan.nemeses.includes(name));
+
+/**
+ * Returns a remark that these faults hit a random node because the system is leaderless. Empty if there are no such
+ * faults.
+ */
+export const randomPrimaryRemarks = (system: string, targets: readonly string[]): readonly string[] =>
+  targets.length === 0
+    ? []
+    : [`The system ${system} has no leader, so a random node is chosen for ${targets.join(' and ')}.`];

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { type OldRunCriteria, findOldRuns, removeRun, runSize } from './old-runs.ts';
-import { createRunFolder } from './store.ts';
+import { createRunFolder } from './run-folders.ts';
 
 let store: string;
 beforeEach(() => {

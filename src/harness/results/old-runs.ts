@@ -1,8 +1,7 @@
 /** Finds and deletes old runs. Their records are kept. */
 import { type Dirent, lstatSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type StoredRun, runFolders } from './run-folders.ts';
-import { repairLinks } from './store.ts';
+import { type StoredRun, runFolders, repairLinks } from './run-folders.ts';
 
 export interface OldRunCriteria {
   readonly resultsFolder: string;

@@ -1,7 +1,7 @@
 /** Writes harness.log: a timestamped log of the phases and faults of a run, and of any error that ended it. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Progress } from '../drive/progress.ts';
+import type { Progress } from '../drive/phases.ts';
 
 export interface RunLog {
   write(text: string): void;

@@ -1,16 +1,15 @@
 /** Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import * as v from 'valibot';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { join, basename, dirname, relative, resolve } from 'node:path';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import { plannedSchedule } from './schedule-file.ts';
-import { type StoredSource, locateSource, toStoredSource } from './stored-source.ts';
-import type { PlannedNetwork } from '../plan/weather.ts';
+import * as v from 'valibot';
 
 export interface StoredPlan {
   readonly schema: 1;
@@ -141,3 +140,31 @@ export function readRunSource(folder: string): Source | null {
     return null;
   }
 }
+
+/**
+ * The user's configuration file as stored in test.json. Its path is relative, so that a run can be analyzed in another
+ * checkout, for example from a CI artifact.
+ */
+export interface StoredSource extends Omit<Source, 'path'> {
+  /** Relative to the directory in which harness was started. Older runs have an absolute path. */
+  readonly path: string;
+  /** The directory in which harness was started, relative to the run folder. Missing in older runs. */
+  readonly startedIn?: string | undefined;
+}
+
+/** Makes the path of a source relative. `runFolder` need not exist yet. */
+const toStoredSource = (source: Source, runFolder: string): StoredSource => ({
+  ...source,
+  path: relative('.', source.path),
+  startedIn: relative(realPath(resolve(runFolder)), '.'),
+});
+
+/** Looks for the file at its original position relative to the run, and then relative to the working directory. */
+function locateSource({ startedIn, ...source }: StoredSource, runFolder: string): Source {
+  const besideRun = resolve(realPath(resolve(runFolder)), startedIn ?? '', source.path);
+  return { ...source, path: existsSync(besideRun) ? besideRun : resolve(source.path) };
+}
+
+/** Resolves the symbolic links in the part of an absolute path that exists. */
+const realPath = (path: string): string =>
+  existsSync(path) || path === dirname(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path));

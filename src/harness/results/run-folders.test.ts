@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runName } from '../plan/plan.ts';
-import { createRunFolder, renameRun } from './store.ts';
+import { createRunFolder, renameRun } from './run-folders.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 
 let store = '';

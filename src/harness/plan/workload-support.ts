@@ -1,6 +1,9 @@
 /** Matches workloads against the operations that a system supports. */
+import { UsageError } from '../../core/errors.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { System } from '../../protocol/system.ts';
+import type { Catalogue } from './catalogue.ts';
+import { workloadFallbacks } from './options.ts';
 
 type Capabilities = Pick<System, 'operations' | 'transactions'>;
 
@@ -22,3 +25,26 @@ export const supportedBy = ({ operations, transactions }: Capabilities): readonl
   operations.map((f) => (f === 'txn' && transactions !== undefined ? transactionsOver(transactions) : f));
 
 const transactionsOver = (types: readonly string[]): string => `txn over ${[...new Set(types)].join(' and ')}`;
+
+/**
+ * Returns the first workload that the system supports. If there is none, throws a UsageError that lists what each
+ * workload needs.
+ */
+export function defaultWorkload(
+  system: Pick<System, 'name' | 'operations' | 'transactions'>,
+  workloads: Catalogue['workloads'],
+): string {
+  const needs = Object.entries(workloads).map(([name, workload]) => ({
+    name,
+    workload,
+    values: workloadFallbacks(workload, system),
+  }));
+  const first = needs.find(({ workload, values }) => unsupported(workload, system, values).length === 0);
+  if (first !== undefined) return first.name;
+  const all = needs
+    .map(({ name, workload, values }) => `${name} (${workload.functions(values).join(', ')})`)
+    .join('; ');
+  throw new UsageError(
+    `No workload can test ${system.name}, which supports only ${supportedBy(system).join(', ')}. Implement the functions of one of these workloads: ${all}.`,
+  );
+}

@@ -8,7 +8,7 @@ import type { Catalogue } from '../plan/catalogue.ts';
 import { resolve } from '../plan/expand.ts';
 import type { Source } from '../plan/plan.ts';
 import { withUsageErrors } from './history-errors.ts';
-import { type RunFolder, openRunFolder } from './store.ts';
+import { type RunFolder, openRunFolder } from './run-folders.ts';
 import { readStoredPlan, repairAdvice } from './stored-plan.ts';
 
 /**

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readRecording } from './recorded.ts';
+import { readRecording } from './read-run.ts';
 import { formatStoredPlan } from './stored-plan.ts';
 import { fakeCatalogue, fakeTest } from '../testing/fake-test.ts';
 

@@ -5,10 +5,9 @@
 import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { CommandRecord, RunSummary } from '../../report/run-summary.ts';
+import { makeFolder } from './atomic-write.ts';
 import { cellsLeft, readRecords, writeRecord } from './records.ts';
-import { type StoredRun, runFolders } from './run-folders.ts';
-import { formatFolderTime } from './store.ts';
-import { makeFolder } from './whole-file.ts';
+import { type StoredRun, runFolders, formatFolderTime } from './run-folders.ts';
 
 /** Maps the original name of a run to its new name, for runs whose name was already taken. */
 export type Moved = ReadonlyMap<string, string>;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
-import { defaultWorkload } from './usual-workload.ts';
+import { defaultWorkload } from './workload-support.ts';
 
 const workload = (name: string, ...functions: string[]): Workload => ({
   name,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { fakeTest } from '../testing/fake-test.ts';
-import { checkStepBudget } from './step-budget.ts';
+import { checkStepBudget } from './phases.ts';
 
 const { plan } = fakeTest();
 const shifted = { ...plan, shifts: 60 };

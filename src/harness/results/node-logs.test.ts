@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { readLines } from './read-lines.ts';
+import { readLines } from './node-logs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-lines-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,7 +3,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Json } from '../../core/json.ts';
 import type { Instant } from '../../core/time.ts';
 import type { Done } from '../../environments/faults.ts';
-import { pollReplicas } from './converging.ts';
+import { pollReplicas } from './convergence.ts';
 import type { Mark } from '../results/marks.ts';
 
 /** Polls nodes that return these values for x, one per round, repeating the last. `'silent'` stands for an error. */

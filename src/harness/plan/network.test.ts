@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { microseconds, milliseconds } from '../../core/time.ts';
-import { formatNetwork, parseNetwork } from './weather.ts';
+import { formatNetwork, parseNetwork } from './network.ts';
 
 describe('a network profile', () => {
   it('round-trips through parsing and formatting', () => {

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fakeRow } from '../../matrix/testing/rows.ts';
 import type { CommandRecord } from '../../report/run-summary.ts';
-import { copyResults } from './join.ts';
+import { copyResults } from './merge.ts';
 import { readRecords, writeRecord } from './records.ts';
-import { createRunFolder, linkRuns } from './store.ts';
+import { createRunFolder, linkRuns } from './run-folders.ts';
 
 let place = '';
 beforeEach(() => {

@@ -1,0 +1,78 @@
+import { type Duration, milliseconds, seconds, type Instant, nanoseconds, since } from '../../core/time.ts';
+import type { Cluster } from '../../environments/environment.ts';
+import type { RunPlan } from '../plan/plan.ts';
+
+/** The phases of a run, and the limits on their time and steps. */
+
+export type Phase = 'setup' | 'main' | 'liveness' | 'heal' | 'quiesce' | 'final' | 'converge' | 'end';
+
+/** A snapshot of a running test, for the console and the log. */
+export interface Progress {
+  readonly phase: Phase;
+  readonly counts: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** Descriptions of the active faults, such as `partition n3 | n1 n2 n4 n5`. */
+  readonly active: readonly string[];
+  /** Seconds remaining in the main phase. */
+  readonly left: number;
+}
+
+export const tick: Duration = milliseconds(100);
+/** Setup polls faster, because the user is waiting for it. */
+const setupTick = milliseconds(20);
+
+export const tickInterval = (phase: Phase): Duration => (phase === 'setup' ? setupTick : tick);
+
+/** Whether to inspect the nodes on this tick. `count` starts at 0. */
+export const shouldInspect = (phase: Phase, count: number): boolean => phase === 'setup' || count % 2 === 0;
+
+export const setupLimit: Duration = seconds(15);
+export const healLimit: Duration = seconds(60);
+/** The minimum recovery deadline. Polling cannot reliably detect a faster recovery. */
+export const minRecoveryLimit: Duration = milliseconds(500);
+export const quiesceLimit: Duration = seconds(15);
+export const finalLimit: Duration = seconds(30);
+
+/** A typical run takes about 100 steps per move for every three nodes, including operations. */
+const steps = { base: 100_000, perMove: 1000, perOperation: 50 };
+
+/**
+ * Returns the reason to end a run with quorum churn that has exceeded its step budget, or null.
+ *
+ * Such runs have a fast network, so nodes that bounce a message back and forth forever would take minutes of CPU time
+ * to reach a deadline, while staying below the limit for a message storm. A high step count violates no claim, so the
+ * history is checked as recorded and no finding is added. Seeds with a slower network do reach the deadline.
+ */
+export function checkStepBudget(
+  { shifts, nodes }: RunPlan,
+  phase: Phase,
+  { ok, fail, info }: Progress['counts'],
+  cluster: Pick<Cluster, 'trace'>,
+): string | null {
+  // Replicas get their full time to converge. Stopping early could report a false divergence.
+  if (shifts === undefined || phase === 'converge') return null;
+  const budget = steps.base + nodes.length * (steps.perMove * shifts + steps.perOperation * (ok + fail + info));
+  if ((cluster.trace()?.events ?? 0) <= budget) return null;
+  return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn`;
+}
+
+/** A tick that is less late than this is not a stall. */
+const minStall = milliseconds(500);
+
+/** Measures how long the harness itself was stalled, so that deadlines can be extended by that time. */
+export class StallDetector {
+  readonly #interval: Duration;
+  #tickedAt: Instant;
+
+  /** `interval` is the planned time between two ticks. */
+  constructor(now: Instant, interval: Duration) {
+    this.#tickedAt = now;
+    this.#interval = interval;
+  }
+
+  /** Must be called on every tick. Returns the length of the stall before this tick, or 0 if the tick is on time. */
+  measure(now: Instant): Duration {
+    const stall = nanoseconds(since(this.#tickedAt, now) - this.#interval);
+    this.#tickedAt = now;
+    return stall < minStall ? nanoseconds(0) : stall;
+  }
+}
