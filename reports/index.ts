@@ -1,6 +1,7 @@
 /**
- * The registry of reports: they are written in the order of its keys. A new one is a file and a line here. The plots are
- * first, because the others list their files.
+ * The only module of this folder that the command line imports. Its bundle links each import straight to the module that
+ * declares it, so a command loads only the reports that it uses. The bundler drops unused modules of this
+ * folder, including their side effects (see scripts/build/bundle.js).
  */
 import type { Reporter } from '../src/report/reporter.ts';
 import { consoleReport } from './console.ts';
@@ -8,6 +9,22 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
+export { briefLine, briefText, markOf, sentenceOf } from './rows/brief.ts';
+export { changeTexts } from './rows/change-words.ts';
+export { gapsIn } from './rows/gaps.ts';
+export { withoutCommands } from './rows/github/commands.ts';
+export { rowReporters } from './rows/index.ts';
+export { identityOf, missedText, outcomeWords, rowCodeOf, summaryOf, titleOf, type Identity } from './rows/summary.ts';
+export { buildListing } from './site/listing.ts';
+export { indexPage } from './site/page.ts';
+export type { Running, RunningTest } from './site/running-test.ts';
+export { latestPerPlan } from './site/status.ts';
+export { day, duration, seedsText, versionText } from './wording.ts';
+
+/**
+ * The registry of reports, which are written in the order of its keys. The plots come first, because the other reports
+ * list their files.
+ */
 export const reports: {
   readonly plots: Reporter;
   readonly json: Reporter;

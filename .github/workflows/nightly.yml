@@ -148,7 +148,7 @@ jobs:
         with:
           pattern: simulated-*
           path: shards
-      - run: ./bin/harness merge shards/* --history history
+      - run: ./bin/harness merge shards/* --past-results history
       - uses: actions/cache/save@v6
         if: always()
         with:

@@ -45,7 +45,7 @@ export const published: { readonly [store: string]: { readonly title: string; re
   },
 };
 
-const linearizable = ['--promise', 'linearizable'];
+const linearizable = ['--claim', 'linearizable'];
 /** Locks must be held for longer than their lease. */
 const longHeld = 'lease=2,operations-per-key=1000,release-fraction=0.05';
 /** Long enough to replace the primary. */
@@ -158,7 +158,7 @@ export const cases: readonly StoreCase[] = [
   { store: 'postgres', flags: ['--workload', 'append'], expected: 'kept', note: 'transactions' },
   {
     store: 'postgres',
-    flags: ['--workload', 'append', '--set', 'level=repeatable read', '--promise', 'serializable'],
+    flags: ['--workload', 'append', '--set', 'level=repeatable read', '--claim', 'serializable'],
     expected: 'broken',
     note: 'Write skew.',
   },
@@ -191,7 +191,7 @@ export const cases: readonly StoreCase[] = [
   },
   {
     store: 'galera',
-    flags: ['--workload', 'append', '--set', 'snapshots=false', '--promise', 'snapshot-isolation'],
+    flags: ['--workload', 'append', '--set', 'snapshots=false', '--claim', 'snapshot-isolation'],
     expected: 'broken',
     note: 'Lost updates at the defaults of MariaDB 10.11, also on a single node.',
   },

@@ -32,8 +32,8 @@ jobs:
           restore-keys: harness-
       # Name the faults that your store supports. The job fails if one of them cannot be injected.
       - run: >-
-          npx harness matrix --env docker --nemeses partition,kill,pause --fail-on-skip
-          --time-limit 30 --history harness-history
+          npx harness matrix --env docker --nemesis partition,kill,pause --fail-on-skip
+          --time-limit 30 --past-results harness-history
       - uses: actions/cache/save@v6
         if: always()
         with:

@@ -13,8 +13,8 @@ harness:
     - npm ci
     # Name the faults that your store supports. The job fails if one of them cannot be injected.
     - >-
-      npx harness matrix --env local --nemeses partition,kill,pause --fail-on-skip
-      --time-limit 30 --history harness-history --reporter junit
+      npx harness matrix --env local --nemesis partition,kill,pause --fail-on-skip
+      --time-limit 30 --past-results harness-history --reporter junit
   # The results of earlier nights, with which harness compares these.
   cache:
     key: harness-history

@@ -46,6 +46,10 @@ export async function bundle(root) {
   const split = build({
     ...common,
     input: [...sources],
+    // Otherwise every import from reports/index.ts would load all reports, even when the program starts.
+    treeshake: {
+      moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
+    },
     platform: 'node',
     plugins: [placesOfModules(root, folder)],
     output: {

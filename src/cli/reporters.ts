@@ -1,9 +1,9 @@
-/** The registry of reports. Apart from the catalogue, because threads that run seeds do not need it. */
+/** The built-in reports. They are not in the catalogue, because the threads that run seeds do not need them. */
 import { reports } from '../../reports/index.ts';
 import type { Reporter } from '../report/reporter.ts';
 
-/** In the order in which they are written. */
+/** The reports by name, in the order in which they are written. */
 export const reporters: { readonly [name: string]: Reporter } = reports;
 
-/** For one of many runs: the plots take longer than many a simulated run. */
+/** The reports for one run of a batch. Omits the plots, which often take longer than the simulated run itself. */
 export const reportersOfBatches: readonly Reporter[] = Object.values(reporters).filter(({ name }) => name !== 'plots');

@@ -1,6 +1,6 @@
 /** Terminal output and signal handling. */
 import { printableLines } from 'knossos-ts';
-import { withoutCommands } from '../../reports/rows/github/commands.ts';
+import { withoutCommands } from '../../reports/index.ts';
 import { Interruption } from '../core/errors.ts';
 
 export interface Terminal {

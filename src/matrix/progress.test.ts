@@ -105,7 +105,7 @@ describe('resuming', () => {
 
   it('fails if the flags or the cells differ, and names the difference', () => {
     expect(() => findInterrupted([interrupted()], { systems: 'craq' }, 'store')).toThrow(
-      'The interrupted matrix from 2026-12-01T02:00:00.000Z has --systems raft, not --systems craq.',
+      'The interrupted matrix from 2026-12-01T02:00:00.000Z has --system raft, not --system craq.',
     );
     expect(() => findInterrupted([interrupted()], { set: ['x=1', 'y=2'] }, 'store')).toThrow(
       'has no --set, not --set x=1 --set y=2.',

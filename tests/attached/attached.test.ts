@@ -24,11 +24,11 @@ const testArgs = (...more: readonly string[]): readonly string[] => [
 
 test('a correct store passes under kills and pauses, and all faults are healed at the end', async () => {
   const { code, out } = await running.place.harness(
-    ...testArgs('--faults', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
+    ...testArgs('--fault-script', './faults.sh', '--nemesis', 'all', '--time-limit', '8', '--nemesis-interval', '1'),
   );
   expect(out).toContain('Faults in the environment attached: kill, pause. Skipped: clock, ');
   expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed: \d+ kill, \d+ pause/);
-  expect(out).toMatch(/repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --faults \.\/faults\.sh --seed 1$/m);
+  expect(out).toMatch(/repeat .* --nodes 127\.0\.0\.1:\d+,\S+ --fault-script \.\/faults\.sh --seed 1$/m);
   expect({ code, states: running.states().includes('T') }).toEqual({ code: 0, states: false });
   const calls = readFileSync(running.place.path('calls'), 'utf8').trim().split('\n');
   expect(calls.filter((call) => call.startsWith('begin'))).toHaveLength(calls.length / 2);
@@ -40,7 +40,16 @@ test('a failing script makes the run inconclusive, and its output is shown', asy
     '#!/bin/sh\n[ $1 = list ] && echo kill && exit\n[ $1 = end ] || { echo no key for $3; exit 5; }\n',
   );
   const { code, out } = await running.place.harness(
-    ...testArgs('--faults', './broken.sh', '--nemesis', 'kill:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
+    ...testArgs(
+      '--fault-script',
+      './broken.sh',
+      '--nemesis',
+      'kill:one',
+      '--time-limit',
+      '3',
+      '--nemesis-interval',
+      '0.5',
+    ),
   );
   expect(out).toMatch(/was not confirmed: "\.\/broken\.sh begin kill (127\S+)" failed with exit code 5: no key for \1/);
   expect(code).toBe(2);
@@ -49,7 +58,16 @@ test('a failing script makes the run inconclusive, and its output is shown', asy
 test('a pause is not confirmed if the script has no effect', async () => {
   running.script('idle.sh', '#!/bin/sh\necho pause\n');
   const { code, out } = await running.place.harness(
-    ...testArgs('--faults', './idle.sh', '--nemesis', 'pause:one', '--time-limit', '3', '--nemesis-interval', '0.5'),
+    ...testArgs(
+      '--fault-script',
+      './idle.sh',
+      '--nemesis',
+      'pause:one',
+      '--time-limit',
+      '3',
+      '--nemesis-interval',
+      '0.5',
+    ),
   );
   expect(out).toMatch(/n\d still responds to reads after the pause\. Script output: pause/);
   expect(code).toBe(2);
@@ -57,7 +75,7 @@ test('a pause is not confirmed if the script has no effect', async () => {
 
 test('faults are healed even if harness is killed', async () => {
   const args = testArgs(
-    '--faults',
+    '--fault-script',
     './faults.sh',
     '--nemesis',
     'pause:one',

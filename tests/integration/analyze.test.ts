@@ -8,17 +8,7 @@ beforeAll(async () => {
   place = new Workplace();
   const words = ['test', '--system', 'raft', '--env', 'sim', '--nemesis', 'partition', '--time-limit', '10'];
   const good = await place.harness(...words, '--seed', '1', '--store', 'good');
-  const bad = await place.harness(
-    ...words,
-    '--bug',
-    'stale-read',
-    '--test-count',
-    '30',
-    '--seed',
-    '1',
-    '--store',
-    'bad',
-  );
+  const bad = await place.harness(...words, '--bug', 'stale-read', '--seeds', '30', '--seed', '1', '--store', 'bad');
   if (good.code !== 0 || bad.code !== 1) throw new Error(`The runs to analyse went wrong:\n${good.out}\n${bad.out}`);
 });
 afterAll(() => place[Symbol.dispose]());

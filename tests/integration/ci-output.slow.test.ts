@@ -6,7 +6,7 @@ import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { Workplace } from './harness-program.ts';
 
 const words =
-  'matrix --systems raft,quorum --nemeses partition --env sim --seeds 1 --seed 1 --time-limit 10 --bug raft:stale-read';
+  'matrix --system raft,quorum --nemesis partition --env sim --seeds 1 --seed 1 --time-limit 10 --bug raft:stale-read';
 const sentence = /^While n1 \(primary\) was cut off .* that 7 was written\.$/;
 
 /** Runs the matrix, and returns the sentence of its failure besides what it printed and wrote. */

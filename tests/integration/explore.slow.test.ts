@@ -52,7 +52,9 @@ describe('harness explore', () => {
     expect(report.last).toBe(failure?.seed);
     expect(readdirSync(place.path('one/raft-register-partition'))).toContain('latest');
     const command = failure?.command ?? '';
-    expect(command).toMatch(/^\S*harness test --system raft --bug stale-read .*--shifts \d+.* --env sim --seed \d+$/);
+    expect(command).toMatch(
+      /^\S*harness test --system raft --bug stale-read .*--quorum-churn \d+.* --env sim --seed \d+$/,
+    );
     const again = await place.harness(...command.split(' ').slice(1), '--store', 'two', '--json');
     expect(again.code).toBe(1);
     expect((JSON.parse(again.out) as Failure).trace).toEqual(failure?.trace);
@@ -99,7 +101,7 @@ describe('harness explore', () => {
 });
 
 const bugs = (...words: readonly string[]) => place.harness('bugs', ...words.flatMap((word) => word.split(' ')));
-const short = '--bug stale-read --campaigns 2 --twin-runs 10 --seed 1';
+const short = '--bug stale-read --campaigns 2 --control-runs 10 --seed 1';
 
 interface Json {
   readonly standings: readonly {
@@ -124,22 +126,22 @@ describe('harness bugs', () => {
     );
     expect(record).toMatch(/first seed 1; code [0-9a-f]{12}; Node /);
     expect(record).toContain(
-      'harness bugs --bug stale-read --seed 1 --campaigns 2 --campaign-seconds 120 --twin-runs 10 --fresh\n',
+      'harness bugs --bug stale-read --seed 1 --campaigns 2 --campaign-seconds 120 --control-runs 10 --fresh\n',
     );
     const again = await bugs(`${short} --store score`);
     expect(again.err).toContain('Resuming score/bugs/scoreboard.json after 2 campaigns. Use --fresh to start over.');
     expect(again.err).not.toContain('campaign 1 of 2');
     expect(again.out).toBe(out);
     expect(again.code).toBe(0);
-    const other = await bugs('--bug stale-read --seed 2 --twin-runs 10 --store score');
+    const other = await bugs('--bug stale-read --seed 2 --control-runs 10 --store score');
     expect(other.err).toContain('score/bugs/scoreboard.json has different settings: its seed is 1, not 2.');
     expect(other.code).toBe(254);
-    const fewer = await bugs('--bug stale-read --seed 1 --twin-runs 5 --store score');
+    const fewer = await bugs('--bug stale-read --seed 1 --control-runs 5 --store score');
     expect(fewer.err).toContain('its twinRuns is 10, not 5.');
   });
 
   it('is inconclusive if interrupted, even if every campaign so far found its bug', async () => {
-    const words = 'bugs --bug stale-read --campaigns 1 --twin-runs 100000 --seed 1 --store half';
+    const words = 'bugs --bug stale-read --campaigns 1 --control-runs 100000 --seed 1 --store half';
     const { code, out } = await place.interrupted('found by seed', ...words.split(' '));
     expect(out).toContain('raft stale-read: control runs finished in only 0 of 1 campaigns.');
     expect(out).not.toContain('with no false positives');
@@ -147,7 +149,7 @@ describe('harness bugs', () => {
   });
 
   it('applies the options that a bug needs to both its campaigns and its control runs', async () => {
-    const words = '--bug lease-ignores-drift --campaigns 1 --twin-runs 4 --campaign-seconds 60 --seed 1';
+    const words = '--bug lease-ignores-drift --campaigns 1 --control-runs 4 --campaign-seconds 60 --seed 1';
     const { code, out } = await bugs(`${words} --store lease --json`);
     const [standing] = (JSON.parse(out) as Json).standings;
     expect(standing).toMatchObject({ bug: 'lease-ignores-drift', found: 1, accused: [], complaint: null });
@@ -168,7 +170,7 @@ describe('harness bugs', () => {
   it('does not update the track record with partial results, and discards results from different code', async () => {
     mkdirSync(place.path('docs/generated'), { recursive: true });
     writeFileSync(place.path('docs/generated/track-record.md'), 'precious');
-    const words = '--bug no-fsync --campaigns 1 --twin-runs 2 --seed 1 --store part';
+    const words = '--bug no-fsync --campaigns 1 --control-runs 2 --seed 1 --store part';
     const { err } = await bugs(words);
     expect(err).toContain(
       'docs/generated/track-record.md was not updated for raft. An update needs all bugs of the system, 5 campaigns of 120 s each',

@@ -71,12 +71,12 @@ describe('a store that is full', () => {
   it('does not take the verdicts of many seeds, but a command that lost its results has not passed', async () => {
     using disk = new SmallDisk(256);
     disk.fill(0);
-    const { code, out, err } = await simulated(disk.path, '--test-count', '2');
+    const { code, out, err } = await simulated(disk.path, '--seeds', '2');
     expect(err).toContain(`The run of seed 1 could not be kept: ${noSpace(disk.path)}`);
     expect(err).toContain(`The record of this command could not be saved: ${noSpace(disk.path)}`);
     expect(out).toContain('All 2 seeds passed.');
     expect(code).toBe(2);
-    const words = 'matrix --env sim --systems raft --nemeses kill --seeds 2 --seed 1 --time-limit 4 --reporter junit';
+    const words = 'matrix --env sim --system raft --nemesis kill --seeds 2 --seed 1 --time-limit 4 --reporter junit';
     const matrix = await place.harness(...words.split(' '), '--store', disk.path);
     expect(matrix.out).toMatch(/^1 cell: 1 passed, 0 failed, 0 undecided\.$/m);
     expect(matrix.err).toContain('The run of raft × kill could not be saved: ');
@@ -92,7 +92,7 @@ test('a read-only store is refused before the run', async () => {
     code: 254,
     err: `${disk.path} is on a read-only file system. Make it writable, or choose another folder with --store DIR.`,
   });
-  expect(await simulated(disk.path, '--test-count', '2')).toMatchObject({
+  expect(await simulated(disk.path, '--seeds', '2')).toMatchObject({
     code: 254,
     err: `Cannot write to ${disk.path}: ${disk.path} is on a read-only file system. Choose another folder with --store.`,
   });

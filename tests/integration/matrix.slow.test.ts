@@ -25,7 +25,7 @@ const titles = ({ rows }: Pick<CommandRecord, 'rows'>): readonly string[] => row
 describe('a matrix', () => {
   it('goes on after a planted bug, skips what is not possible, and exits 1', async () => {
     const { code, out, err } = await matrix(
-      '--systems raft,quorum --nemeses partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --store red',
+      '--system raft,quorum --nemesis partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --store red',
     );
     expect(err).toContain('Environment: sim, because --env sim was given. Seed: 1.');
     expect(out).toMatch(/^✗ raft \(bug stale-read\) × partition {2,}read-your-writes/m);
@@ -49,20 +49,20 @@ describe('a matrix', () => {
   });
 
   it('prints only its record with --json', async () => {
-    const { code, out } = await matrix('--systems raft --nemeses kill --seeds 2 --store json --json');
+    const { code, out } = await matrix('--system raft --nemesis kill --seeds 2 --store json --json');
     expect(JSON.parse(out)).toEqual(recordIn('json'));
     expect(code).toBe(0);
   });
 
   it.each([
     [
-      '--systems rfat',
+      '--system rfat',
       'Unknown system "rfat". Did you mean raft? Known: craq, etcd, galera, nats, postgres, quorum, raft, redis, two-phase-commit, zookeeper.',
     ],
-    ['--systems raft --nemeses kil', 'Unknown nemesis "kil". Did you mean kill?'],
-    ['--systems raft --set reads=never', '--set reads must be one of index, lease, local; got "never".'],
-    ['--systems raft,,craq', '--system must be a comma-separated list of names; got "raft,,craq".'],
-    ['--systems raft --set reads=local --set reads=local', '--set lists reads=local twice. Remove the duplicate.'],
+    ['--system raft --nemesis kil', 'Unknown nemesis "kil". Did you mean kill?'],
+    ['--system raft --set reads=never', '--set reads must be one of index, lease, local; got "never".'],
+    ['--system raft,,craq', '--system must be a comma-separated list of names; got "raft,,craq".'],
+    ['--system raft --set reads=local --set reads=local', '--set lists reads=local twice. Remove the duplicate.'],
     ['--bug stale-read', '--bug must include the system, for example raft:stale-read; got "stale-read".'],
     ['--shard 0/5', '--shard counts from 1, so the first of 5 is 1/5; got "0/5".'],
     ['--resume', 'There is no interrupted matrix in store.'],
@@ -73,7 +73,7 @@ describe('a matrix', () => {
   });
 
   it('exits 2 if nothing could be run', async () => {
-    const { code, out } = await matrix('--systems quorum --nemeses membership --store idle');
+    const { code, out } = await matrix('--system quorum --nemesis membership --store idle');
     expect(out.split('\n').at(-1)).toBe('1 cell: 0 passed, 0 failed, 0 undecided, 1 skipped.');
     expect(code).toBe(2);
   });
@@ -98,7 +98,7 @@ describe('a matrix', () => {
 });
 
 // Many short runs, so that a cell takes long enough to be interrupted.
-const three = '--systems raft --nemeses kill,pause,partition --seeds 30 --time-limit 3 --nemesis-interval 1';
+const three = '--system raft --nemesis kill,pause,partition --seeds 30 --time-limit 3 --nemesis-interval 1';
 
 describe('a matrix that is interrupted', () => {
   it('prints its table, and goes on with the cells that are left', async () => {

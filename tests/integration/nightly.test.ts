@@ -102,8 +102,8 @@ describe('the script', () => {
     expect(nightly(['raft'], records, { STORE: 'kept', HISTORY: 'nights' })).toEqual({
       exitCode: 0,
       told: [
-        'matrix --systems raft --env docker --time-limit 30 --store kept --history nights',
-        'explore --system raft --nemesis all --seeds 400 --check-determinism 100 --keep-going --store kept --history nights',
+        'matrix --system raft --env docker --time-limit 30 --store kept --past-results nights',
+        'explore --system raft --nemesis all --seeds 400 --check-determinism 100 --keep-going --store kept --past-results nights',
       ],
       total: 'raft: 3 passed, 0 failed, 1 not supported here',
     });
@@ -111,7 +111,7 @@ describe('the script', () => {
 
   test('tests only the nemeses that it is given, each once, and joins those with a comma', () => {
     const { told } = nightly(['raft', 'kill', 'partition:ring,kill', 'kill'], { matrix: cells([0, 0], 0, 0) });
-    const words = 'matrix --systems raft --nemeses kill,partition:ring+kill --env docker --time-limit 30 --store store';
+    const words = 'matrix --system raft --nemesis kill,partition:ring+kill --env docker --time-limit 30 --store store';
     expect(told).toEqual([words]);
   });
 

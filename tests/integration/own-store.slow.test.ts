@@ -44,7 +44,7 @@ it('finds a store that answers from its own copy, although its client throws out
 it('a matrix gives the command of harness test, without options that nobody has set', async () => {
   using place = new Workplace({ CI: 'true' });
   await place.harness('init');
-  const { code } = await place.harness('matrix', ...run.slice(1), '--nemeses', 'none', '--reporter', 'json');
+  const { code } = await place.harness('matrix', ...run.slice(1), '--nemesis', 'none', '--reporter', 'json');
   expect(code).toBe(0);
   const record = JSON.parse(readFileSync(place.path('store', 'record.json'), 'utf8')) as CommandRecord;
   const [{ folder, repeat, plan, set } = {}] = record.rows as readonly Partial<RunSummary>[];

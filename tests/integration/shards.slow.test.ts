@@ -42,7 +42,7 @@ it.each([
 });
 
 it('a matrix with a planted bug in one cell', async () => {
-  const command = 'matrix --env sim --systems raft,quorum --nemeses partition,membership,pause --seeds 2';
+  const command = 'matrix --env sim --system raft,quorum --nemesis partition,membership,pause --seeds 2';
   const { whole, shards, joined } = await both('matrix', `${command} --bug raft:stale-read`, 2, '--json');
   expect(timeless(joined.out)).toBe(timeless(whole.out));
   expect([whole.code, joined.code]).toEqual([1, 1]);
@@ -77,7 +77,7 @@ it.each([
 });
 
 it('--fail-on-skip fails a matrix with a skipped cell, whether the shards or merge get the flag', async () => {
-  const command = 'matrix --env sim --systems quorum --nemeses kill,membership --seeds 1 --seed 1 --shard 1/1';
+  const command = 'matrix --env sim --system quorum --nemesis kill,membership --seeds 1 --seed 1 --shard 1/1';
   const run = (text: string) => place.harness(...text.split(' '));
   const ended = [
     await run(`${command} --store lenient`),

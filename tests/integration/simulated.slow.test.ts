@@ -16,7 +16,7 @@ const traceIn = (out: string): string => /trace\s+.*hash (\w{16})/.exec(out)?.[1
 describe('the weather of the simulated network', () => {
   it('is what the plan says: where every frame is lost, nobody is elected', async () => {
     const { code, out } = await simulated(
-      '--weather',
+      '--network',
       'loss=1',
       '--time-limit',
       '1',
@@ -26,7 +26,7 @@ describe('the weather of the simulated network', () => {
       'storm',
     );
     expect(out).toMatch(/operations  \d+: 0 ok/);
-    expect(out).toContain('harness test --system raft --time-limit 1 --weather loss=1 --env sim --seed 1');
+    expect(out).toContain('harness test --system raft --time-limit 1 --network loss=1 --env sim --seed 1');
     expect(code).toBe(2);
   });
 });
@@ -77,7 +77,7 @@ describe('a simulated run', () => {
 
   it('finds stale-read within some seeds, stops there, and says how to repeat exactly that seed', async () => {
     const words = ['--bug', 'stale-read', '--nemesis', 'partition', '--time-limit', '10', '--store', 'stale'];
-    const batch = await simulated(...words, '--test-count', '30', '--seed', '1');
+    const batch = await simulated(...words, '--seeds', '30', '--seed', '1');
     expect(batch.code).toBe(1);
     const seed = /Repeat this seed with:\n {2}\S*harness test .* --seed (\d+)/m.exec(batch.out)?.[1];
     expect(seed).toBeDefined();
@@ -93,7 +93,7 @@ describe('a simulated run', () => {
       'kill',
       '--time-limit',
       '8',
-      '--test-count',
+      '--seeds',
       '6',
       '--seed',
       '3',

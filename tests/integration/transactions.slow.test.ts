@@ -22,7 +22,7 @@ it('half of a transaction is found, and analyze says the same of the recorded ru
     'kill',
     '--bug',
     'vote-not-logged',
-    '--test-count',
+    '--seeds',
     '30',
     '--time-limit',
     '10',

@@ -46,5 +46,5 @@ test('every change is tested on each major version of Node that harness supports
 
 test.for(['github', 'gitlab'])('the example for %s fails if one of its faults is skipped', (service) => {
   const text = readFileSync(join(root, `examples/ci/${service}.yml`), 'utf8');
-  expect(text).toMatch(/npx harness matrix .*--nemeses \S+ --fail-on-skip/);
+  expect(text).toMatch(/npx harness matrix .*--nemesis \S+ --fail-on-skip/);
 });

@@ -150,10 +150,10 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   [
     'src/cli/catalogue.ts',
     "import { a } from '../../reports/index.ts';",
-    'only the list of reporters knows reports/index.ts',
+    'only the command line knows reports/index.ts',
   ],
-  ['src/cli/reporters.ts', "import { a } from '../../reports/index.ts';", null],
-  ['src/cli/reporters.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue knows systems/index.ts'],
+  ['src/cli/x.ts', "import { a } from '../../reports/index.ts';", null],
+  ['src/cli/x.ts', "import { a } from '../../reports/rows/a.ts';", 'src/cli may not import reports/rows/a.ts'],
   [
     'src/cli/catalogue.ts',
     "import { a } from '../../systems/raft/system.ts';",

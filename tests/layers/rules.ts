@@ -34,12 +34,10 @@ const reported = 'reports/index.ts';
 const existingStores = 'stores/index.ts';
 /** Runs in one row, which commands show in several ways. */
 const rows = 'reports/rows';
-/** The page of a store, which is written when a command ends. */
-const storePage = 'reports/site';
 const registries = [...runnable, reported, existingStores];
 
-/** The files that pass on what they did not make: the public face of the library, and the entry of the program. */
-const surfaces = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts', 'src/main.ts'];
+/** The files that pass on what they did not make: the public APIs, and the entry points of the program and the reports. */
+const surfaces = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts', 'src/main.ts', reported];
 
 export const rooms: readonly Room[] = [
   { path: 'knossos-ts', may: [], outside: true },
@@ -81,23 +79,20 @@ export const rooms: readonly Room[] = [
       `${real}/process-table.ts`,
       'src/runtimes',
       'src/stores',
-      rows,
-      storePage,
-      'reports/wording.ts',
+      reported,
       existingStores,
       'src/index.ts',
       'src/knossos.ts',
-      ...['catalogue', 'reporters', 'node'].map(cliFile),
+      ...['catalogue', 'node'].map(cliFile),
     ],
     outside: true,
   },
-  // The files of the CLI that know particular parts: the catalogue, the reporters, and the program of a node process.
+  // The files of the CLI that know particular parts: the catalogue, and the program of a node process.
   {
     path: cliFile('catalogue'),
     may: [...engine, 'src/harness', 'src/environments', ...implementations, 'src/cli', ...runnable],
     outside: true,
   },
-  { path: cliFile('reporters'), may: ['src/report', reported], outside: false },
   { path: cliFile('node'), may: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'], outside: true },
   {
     path: 'src/stores',
@@ -144,7 +139,7 @@ function refusedFile(room: Room, { from, kind }: Reference, target: string): str
   if (room.may.includes(target)) return null;
   if (isTest(from) && (kind === 'type' || home.path === room.path)) return null;
   if (registries.includes(target))
-    return `only the ${target === reported ? 'list of reporters' : 'catalogue'} knows ${target}`;
+    return `only the ${target === reported ? 'command line' : 'catalogue'} knows ${target}`;
   if (home.path === room.path) return null;
   if (home.path === 'knossos-ts') return 'knossos-ts is imported by its name';
   if (room.may.some((path) => isWithin(path, target) && path.length >= home.path.length)) return null;

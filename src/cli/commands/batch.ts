@@ -1,5 +1,5 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
-import { identityOf } from '../../../reports/rows/summary.ts';
+import { identityOf } from '../../../reports/index.ts';
 import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import { faultNemesisNames } from '../../harness/plan/plan.ts';

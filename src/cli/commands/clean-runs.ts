@@ -1,8 +1,7 @@
 /** `harness clean --runs`: deletes old runs from the results folder. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildListing } from '../../../reports/site/listing.ts';
-import { latestPerPlan } from '../../../reports/site/status.ts';
+import { buildListing, latestPerPlan } from '../../../reports/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { findOldRuns, removeRun, runSize } from '../../harness/results/old-runs.ts';

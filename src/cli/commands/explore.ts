@@ -1,5 +1,5 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
-import { identityOf } from '../../../reports/rows/summary.ts';
+import { identityOf } from '../../../reports/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';

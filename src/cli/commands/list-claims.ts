@@ -47,11 +47,11 @@ async function measureClaims(flags: FlagValues, terminal: Terminal): Promise<num
     'Interrupted: nothing will be written.',
   );
   if (all === null) return 2;
-  const accusations = all.flatMap((one) => one.accusations);
+  const violations = all.flatMap((one) => one.accusations);
   const gaps = all.flatMap((one) => one.gaps);
-  for (const text of [...accusations, ...gaps]) terminal.note(text);
+  for (const text of [...violations, ...gaps]) terminal.note(text);
   publish(all, { seed, output, isJson: flags['json'] === true }, terminal);
-  return accusations.length > 0 ? 1 : gaps.length > 0 ? 2 : 0;
+  return violations.length > 0 ? 1 : gaps.length > 0 ? 2 : 0;
 }
 
 interface Publication {

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { identityOf, titleOf } from '../../../reports/rows/summary.ts';
+import { identityOf, titleOf } from '../../../reports/index.ts';
 import { UsageError, UnsupportedError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { PullPolicy } from '../../environments/docker/images/pull-policy.ts';

@@ -1,9 +1,7 @@
 /** `harness runs`: lists saved results by command, newest first. */
 import { existsSync } from 'node:fs';
 import { pluralize } from '../../core/format.ts';
-import { briefLine, sentenceOf } from '../../../reports/rows/brief.ts';
-import { changeTexts } from '../../../reports/rows/change-words.ts';
-import { day, seedsText } from '../../../reports/wording.ts';
+import { briefLine, changeTexts, day, seedsText, sentenceOf } from '../../../reports/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Change, changesOf } from '../../report/changes.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Running } from '../../../reports/site/running-test.ts';
+import { type Running } from '../../../reports/index.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { recordsChangedAt } from '../../harness/results/records.ts';
 import { type FlagValues, defaultResultsFolder, readNumber, readString } from '../flag-values.ts';

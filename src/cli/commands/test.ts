@@ -8,7 +8,7 @@ import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { type RunPlan, type Test, defaultsOf, primaryTargets, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
 import { timeLimitFor } from '../../harness/plan/scheduled-faults.ts';
 import { readSchedule } from '../../harness/results/schedule-file.ts';
-import { summaryOf } from '../../../reports/rows/summary.ts';
+import { summaryOf } from '../../../reports/index.ts';
 import type { System } from '../../protocol/system.ts';
 import { batchCommand } from './batch.ts';
 import { catalogue as own } from '../catalogue.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { briefText } from '../../../reports/rows/brief.ts';
+import { briefText } from '../../../reports/index.ts';
 import { batchReport } from '../../harness/batch.ts';
 import { type SeedTotals, emptyTotals } from '../../harness/seed-totals.ts';
 import { rowOf } from '../../report/testing/rows.ts';

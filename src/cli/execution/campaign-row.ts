@@ -1,6 +1,6 @@
 /** Summarizes a campaign in one row. */
 import { formatCount, pluralize } from '../../core/format.ts';
-import { type Identity, missedText, outcomeWords, rowCodeOf, summaryOf } from '../../../reports/rows/summary.ts';
+import { type Identity, missedText, outcomeWords, rowCodeOf, summaryOf } from '../../../reports/index.ts';
 import type { BatchReport } from '../../harness/batch.ts';
 import type { SeedTotals } from '../../harness/seed-totals.ts';
 import type { FinishedRun } from '../../harness/run.ts';

@@ -1,7 +1,6 @@
 /** Formats the results of batches and explorations. */
 import { printable } from 'knossos-ts';
-import { markOf } from '../../../reports/rows/brief.ts';
-import { duration, versionText } from '../../../reports/wording.ts';
+import { duration, markOf, versionText } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../explore/exploration.ts';
 import type { BatchReport } from '../../harness/batch.ts';

@@ -1,5 +1,5 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
-import { identityOf } from '../../../reports/rows/summary.ts';
+import { identityOf } from '../../../reports/index.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Progress } from '../../harness/drive/phases.ts';
 import { ordinaryLimits } from '../../harness/judge/model-reports.ts';

@@ -1,8 +1,7 @@
 /** Renders the index page of the results folder, which lists its results. */
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { buildListing } from '../../../reports/site/listing.ts';
-import { indexPage } from '../../../reports/site/page.ts';
+import { buildListing, indexPage } from '../../../reports/index.ts';
 import { writeAtomically } from '../../harness/results/atomic-write.ts';
 import { type RecordSources, loadRecords, maxRecentRecords } from './load-records.ts';
 import { harnessVersion } from '../program.ts';

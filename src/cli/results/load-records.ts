@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { summaryOf } from '../../../reports/rows/summary.ts';
+import { summaryOf } from '../../../reports/index.ts';
 import { parseRecord, readRecords, readRecordsIn, writeRecord } from '../../harness/results/records.ts';
 import { type StoredRun, runFolders } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { valid, violated } from '../../../reports/testing/runs.ts';
-import { summaryOf } from '../../../reports/rows/summary.ts';
+import { summaryOf } from '../../../reports/index.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { type Host, createCommandRows } from './row-reporters.ts';
 

@@ -1,7 +1,7 @@
 /** Chooses the reporters for a command's rows, based on the flags, the configuration and the CI environment. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { rowReporters } from '../../../reports/rows/index.ts';
+import { rowReporters } from '../../../reports/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { machineError } from '../../core/machine-error.ts';
 import { unknownName } from '../../core/suggest.ts';

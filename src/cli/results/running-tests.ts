@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, readdirSync, rmSync, rmdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as v from 'valibot';
-import type { RunningTest } from '../../../reports/site/running-test.ts';
+import { type RunningTest } from '../../../reports/index.ts';
 import {
   type Liveness,
   type PidScope,

@@ -1,8 +1,7 @@
 /** Updates the records and the results index after `harness analyze` has rechecked a run. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { gapsIn } from '../../../reports/rows/gaps.ts';
-import { outcomeWords, summaryOf } from '../../../reports/rows/summary.ts';
+import { gapsIn, outcomeWords, summaryOf } from '../../../reports/index.ts';
 import { readRecords, writeRecord } from '../../harness/results/records.ts';
 import type { RunFolder } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { recordOf } from '../../report/testing/rows.ts';
+import { parseRecord } from '../results/record-schema.ts';
 import { currentOptionName, originalOptionName, upgradeCommand, upgradeFlags, upgradeTitle } from './aliases.ts';
 
 test('a stored command gets the current names of flags, network keys and options', () => {
@@ -31,4 +33,15 @@ test('the stored flags of a matrix keep their plural names', () => {
 test('a renamed option keeps the label of its random draws', () => {
   expect(originalOptionName('system', { name: 'craq' }, 'snapshotChunk')).toBe('chunk');
   expect(originalOptionName('system', { name: 'raft' }, 'snapshotChunk')).toBe('snapshotChunk');
+});
+
+test('the record of an earlier release names the same test as a new run', () => {
+  const named = (network: string, set: string) => ({
+    system: 'quorum',
+    set,
+    title: `quorum (${set}) × kill`,
+    plan: `--system quorum ${network} --set ${set} --env sim`,
+  });
+  const stored = recordOf(1, [named('--weather slowest=80', 'patience=300')]);
+  expect(parseRecord(JSON.stringify(stored))?.rows).toMatchObject([named('--network slow-max=80', 'timeout=300')]);
 });
