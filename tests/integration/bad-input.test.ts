@@ -150,7 +150,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --set keys=many'),
-      '--set keys must be a whole number from 1 to 1000; got "many". Meaning: Keys that are in use at once.',
+      '--set keys must be a whole number from 1 to 1000; got "many". Meaning: Number of keys in use at a time.',
     ],
     [
       test('--system raft --set write=0 --set read=0 --set cas=0'),

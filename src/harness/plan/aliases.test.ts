@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { recordOf } from '../../report/testing/rows.ts';
-import { parseRecord } from '../results/record-schema.ts';
+import { parseRecord } from '../results/records.ts';
 import { currentOptionName, originalOptionName, upgradeCommand, upgradeFlags, upgradeTitle } from './aliases.ts';
 
 test('a stored command gets the current names of flags, network keys and options', () => {
