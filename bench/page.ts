@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { simulation } from '../src/environments/simulation/simulation.ts';
-import { ordinaryLimits } from '../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../src/harness/judge/model-reports.ts';
 import { expand } from '../src/harness/plan/expand.ts';
 import { type FinishedRun, run } from '../src/harness/run.ts';
 import { nemeses } from '../nemeses/index.ts';
@@ -26,7 +26,7 @@ async function longRun(): Promise<FinishedRun> {
   const request = { system: 'raft', nemesis: 'partition,kill', seed: 1, ...load };
   const test = expand(request, { ...environment, reason: '' }, { systems, workloads, nemeses });
   const signal = new AbortController().signal;
-  return run({ test, environment, resultsFolder: null, version: '', program: '', limits: ordinaryLimits, signal });
+  return run({ test, environment, resultsFolder: null, version: '', program: '', limits: defaultCheckLimits, signal });
 }
 
 interface Opening {

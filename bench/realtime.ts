@@ -4,7 +4,7 @@
  */
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { expand } from '../src/harness/plan/expand.ts';
-import { ordinaryLimits } from '../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../src/harness/judge/model-reports.ts';
 import { run } from '../src/harness/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
@@ -18,7 +18,7 @@ export async function realtimeFigure(): Promise<Figure> {
   const environment = simulation();
   const choice = { ...environment, reason: '' };
   const signal = new AbortController().signal;
-  const limits = { ...ordinaryLimits, workers: 0 };
+  const limits = { ...defaultCheckLimits, workers: 0 };
   const play = async (seed: number): Promise<void> => {
     const load = { nodeCount: 5, concurrency: '10', rate: 50, timeLimit: virtualSeconds, set: ['heartbeat=100'] };
     const request = { system: 'raft', nemesis: 'partition,kill', seed, ...load };

@@ -17,10 +17,10 @@ import {
 
 const plain = { folder: 'store/raft-register-partition+kill+pause/20261120T134502.123Z', colour: false };
 
-/** All control characters but the end of a line. */
+/** Matches all control characters except newline. */
 const controls = /(?!\n)[\p{Cc}\p{Cf}]/u;
 
-test('a violation is reported, from the verdict to the command that repeats it', () => {
+test('prints a violation, from the verdict to the repeat command', () => {
   expect(summaryText(violated().run, plain)).toMatchInlineSnapshot(`
     "
     ✗ Raft violated linearizability.
@@ -46,7 +46,7 @@ test('lost writes are counted', () => {
   expect(summaryText(violated().run, plain)).not.toContain('replicas');
 });
 
-test('a weaker promise that was kept is reported with what held, what did not, and how stale reads were', () => {
+test('a pass under a weaker claim shows which models hold and how stale the reads were', () => {
   expect(summaryText(weakerClaim().run, plain)).toContain(`
   models      ✗ linearizable  does not hold (not claimed): 21 of 51 keys are not linearizable
               ✓ sequential    holds (claimed): no anomalies found
@@ -58,7 +58,7 @@ test('a weaker promise that was kept is reported with what held, what did not, a
   expect(summaryText(weakerClaim().run, plain)).toContain('\n  example     Process 7 read 41');
 });
 
-test('a promise that is broken as a whole is explained in one sentence, with the node and the fault', () => {
+test('a whole-history violation is explained in one sentence, with the node and the fault', () => {
   expect(summaryText(weakerClaimViolated().run, plain)).toContain(`
   incident    Process 7 read 41 from key 17, although the same process had already read 42.
               at 18.94 s on n1, during partition n1 (primary) n2 | n3 n4 n5
@@ -76,14 +76,14 @@ test('an inconclusive run says what is missing and what to do about it', () => {
 `);
 });
 
-test('the reasons of failed and unknown operations come with their numbers', () => {
+test('lists operation errors with their counts', () => {
   expect(summaryText(inconclusive().run, plain)).toContain(`
   errors      1,361 fail: connect ECONNREFUSED <address>
               58 info: no answer in time
 `);
 });
 
-test('figures from the counters of the nodes come below the operations', () => {
+test("prints the system's counters", () => {
   const { run } = faultFree();
   const figures = ['Of 100 reads 20.0% were answered at the tail.'];
 
@@ -100,7 +100,7 @@ test('a crash is explained in one sentence, even if it has a stack trace', () =>
   report `);
 });
 
-test('a planted bug that did not show is said to be missing, instead of a promise that was kept', () => {
+test('a missed planted bug is the headline, instead of the pass', () => {
   expect(summaryText(missed().run, plain)).toMatch(
     /^\n\? The planted bug stale-read was not found\.\n {2}Raft with the bug stale-read passed: the history is linearizable\.\n/u,
   );
@@ -110,12 +110,12 @@ test('a run without faults says so', () => {
   expect(summaryText(faultFree().run, plain)).toContain('\n  faults      none\n');
 });
 
-describe('colour', () => {
-  test('is left out where the output is no terminal', () => {
+describe('color', () => {
+  test('is omitted if the output is not a terminal', () => {
     for (const make of Object.values(fixtures)) expect(summaryText(make().run, plain)).not.toMatch(controls);
   });
 
-  test('changes nothing but colour', () => {
+  test('does not change the text', () => {
     for (const make of Object.values(fixtures)) {
       const { run } = make();
       const coloured = summaryText(run, { ...plain, colour: true });
@@ -124,27 +124,27 @@ describe('colour', () => {
     }
   });
 
-  test('is red for a broken promise, and not for a planted bug that was found', () => {
+  test('is red for a violation, but not for a planted bug that was found', () => {
     const red = '\u001b[31m✗\u001b[39m \u001b[1mRaft violated';
     expect(summaryText(violated().run, { ...plain, colour: true })).toContain(red);
     expect(summaryText(planted().run, { ...plain, colour: true })).not.toContain(red);
   });
 });
 
-test('values of a system cannot drive the terminal, nor make the summary long', () => {
+test('values from a system can neither control the terminal nor flood the summary', () => {
   const lines = summaryText(hostile().run, plain);
   expect(lines).not.toMatch(controls);
   expect(lines.split('\n').length).toBeLessThan(40);
   expect(lines.length).toBeLessThan(20_000);
 });
 
-test('every state fits on a screen', () => {
+test("every fixture's summary fits on one screen", () => {
   for (const make of Object.values(fixtures)) {
     expect(summaryText(make().run, plain).split('\n').length).toBeLessThanOrEqual(25);
   }
 });
 
-test('the reporter prints and writes no file', async () => {
+test('the reporter prints the summary and writes no files', async () => {
   const printed: string[] = [];
   const { run, history } = faultFree();
   await consoleReport.write(run, history, {

@@ -1,4 +1,7 @@
-/** The summary at the end of `harness test`: about twenty lines, the verdict first and the next command last. */
+/**
+ * Prints the summary at the end of `harness test`. It has about twenty lines, from the verdict to the command that
+ * repeats the run.
+ */
 import { printable } from 'knossos-ts';
 import { styleText } from 'node:util';
 import { formatCount, pluralize } from '../src/core/format.ts';
@@ -6,10 +9,19 @@ import type { ReportFiles, Reporter } from '../src/report/reporter.ts';
 import type { Incident } from '../src/report/incident.ts';
 import { coverageLabel, modelNoun } from '../src/report/labels.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
-import { faultsOf, incidentsOf } from './incidents.ts';
+import { getIncidentFaults, getIncidents } from './incidents.ts';
 import { notableModels } from './notable-models.ts';
-import { type Verdict, reasonsOf, verdictOf } from './verdict.ts';
-import { clip, deltaText, duration, moment, tally, faultName, standingOf, versionText } from './wording.ts';
+import { type Verdict, getReasons, getVerdict } from './verdict.ts';
+import {
+  clip,
+  describeDelta,
+  formatDuration,
+  formatTime,
+  tally,
+  faultName,
+  claimStatus,
+  formatVersion,
+} from './wording.ts';
 
 export const consoleReport: Reporter = {
   name: 'console',
@@ -24,7 +36,7 @@ type Paint = (tone: Tone, text: string) => string;
 
 const styles = { good: 'green', bad: 'red', open: 'yellow', quiet: 'dim', strong: 'bold' } as const;
 
-/** Lines without a newline at the end. Escape sequences are in it only where `colour` is true. */
+/** Returns the summary without a trailing newline. It contains escape sequences only if `colour` is true. */
 export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles, 'folder' | 'colour'>): string {
   const paint: Paint = (tone, text) => (colour ? styleText(styles[tone], text, { validateStream: false }) : text);
   const rows: readonly Row[] = [
@@ -34,11 +46,11 @@ export function summaryText(run: RunReport, { folder, colour }: Pick<ReportFiles
     ['replicas', replicaLines(run)],
     ['operations', operationLines(run)],
     ['errors', errorLines(run)],
-    ['counters', (run.figures ?? []).map((figure) => said(figure))],
+    ['counters', (run.figures ?? []).map((figure) => sanitize(figure))],
     ['faults', faultLines(run, paint)],
     ['coverage', coverageLines(run, paint)],
-    [run.outcome.exitCode === 1 ? 'incident' : 'example', becauseLines(run)],
-    ['report', folder === null ? [] : [`${said(folder)}/index.html`]],
+    [run.outcome.exitCode === 1 ? 'incident' : 'example', incidentLines(run)],
+    ['report', folder === null ? [] : [`${sanitize(folder)}/index.html`]],
     ['repeat', [paint('strong', printable(run.command))]],
   ];
   const blocks = rows.filter(([, lines]) => lines.length > 0);
@@ -52,23 +64,23 @@ const nameWidth = 12;
 const block = (name: string, lines: readonly string[], paint: Paint): readonly string[] =>
   lines.map((line, index) => `  ${paint('quiet', (index === 0 ? name : '').padEnd(nameWidth))}${line}`);
 
-const said = (text: string, limit = 400): string => clip(printable(text), limit);
+const sanitize = (text: string, limit = 400): string => clip(printable(text), limit);
 
-/** The first `limit` items, each as its lines, and a line that counts the others. */
-function listed<T>(
+/** Formats the first `limit` items, one per line, and adds a line that counts the rest. */
+function listFirst<T>(
   items: readonly T[],
   limit: number,
-  lineOf: (item: T) => string,
+  format: (item: T) => string,
   { files }: Pick<RunReport, 'files'>,
 ): string[] {
-  const lines = items.slice(0, limit).map(lineOf);
+  const lines = items.slice(0, limit).map(format);
   const where = files.length === 0 ? '' : ', see index.html';
   if (items.length > limit) lines.push(`and ${formatCount(items.length - limit)} more${where}`);
   return lines;
 }
 
-/** A text that quotes the log of a node: its first line, and the last one that the node wrote. */
-function brief(text: string): string {
+/** Shortens a message that quotes a node's log to its first line and the last log line. */
+function condense(text: string): string {
   const [first = '', ...quoted] = text.split('\n').map((line) => line.trim());
   const last = quoted.findLast((line) => line !== '' && !line.startsWith('---'));
   return last === undefined ? first : `${first}: ${last}`;
@@ -85,27 +97,27 @@ const marks = {
 } as const satisfies { readonly [verdict in Verdict]: readonly [Tone, string] };
 
 function headLines(run: RunReport, paint: Paint): readonly string[] {
-  const verdict = verdictOf(run);
+  const verdict = getVerdict(run);
   const [tone, mark] = marks[verdict];
-  const reasons = reasonsOf(run);
+  const reasons = getReasons(run);
   const named = reasons.some((reason) => reason.includes(run.plan.bug ?? ''));
-  const found = verdict === 'found' && !named ? [`  The planted bug ${said(run.plan.bug ?? '')} was found.`] : [];
-  const others = listed(reasons, 3, (reason) => `  ${said(brief(reason))}`, run);
-  return [paint(tone, mark) + ' ' + paint('strong', said(run.outcome.headline)), ...found, ...others];
+  const found = verdict === 'found' && !named ? [`  The planted bug ${sanitize(run.plan.bug ?? '')} was found.`] : [];
+  const others = listFirst(reasons, 3, (reason) => `  ${sanitize(condense(reason))}`, run);
+  return [paint(tone, mark) + ' ' + paint('strong', sanitize(run.outcome.headline)), ...found, ...others];
 }
 
 function versionLines({ plan: { system }, versions: { store: version } }: RunReport): readonly string[] {
   if (version === undefined) return [];
   const hint = version === null ? ': add a `version` function to its definition to report it' : '';
-  return [`${versionText({ system, version })}${hint}`];
+  return [`${formatVersion({ system, version })}${hint}`];
 }
 
 function modelLines(run: RunReport, paint: Paint): readonly string[] {
   const { shown, rest } = notableModels(run);
-  const width = Math.max(...shown.map(({ model }) => said(model, 24).length));
+  const width = Math.max(...shown.map(({ model }) => sanitize(model, 24).length));
   return [
     ...shown.map((model) => modelLine(model, run, width, paint)),
-    ...(rest === '' ? [] : [paint('quiet', said(rest))]),
+    ...(rest === '' ? [] : [paint('quiet', sanitize(rest))]),
   ];
 }
 
@@ -118,22 +130,22 @@ function modelLine(report: ModelReport, run: RunReport, width: number, paint: Pa
         ? ['open', '?', 'unknown']
         : [claimed && judged ? 'bad' : 'quiet', '✗', claimed ? 'violated' : 'does not hold']
   ) as readonly [Tone, string, string];
-  return `${paint(tone, mark)} ${said(model, 24).padEnd(width)}  ${paint(tone, word)} (${standingOf(report, run)}): ${said(summary)}`;
+  return `${paint(tone, mark)} ${sanitize(model, 24).padEnd(width)}  ${paint(tone, word)} (${claimStatus(report, run)}): ${sanitize(summary)}`;
 }
 
-/** Empty unless reads were stale, which most systems never allow. */
+/** Returns no lines unless some reads were stale. */
 function stalenessLines({ staleness }: RunReport): readonly string[] {
   if (staleness === undefined || staleness.stale === 0) return [];
   const { reads, stale, writes, age, delta } = staleness;
-  const lag = (at: 'p50' | 'p99' | 'max'): string => `${pluralize(writes[at], 'write')} and ${duration(age[at])}`;
+  const lag = (at: 'p50' | 'p99' | 'max'): string => `${pluralize(writes[at], 'write')} and ${formatDuration(age[at])}`;
   return [
     `${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale, by up to ${lag('max')}`,
     ...(writes.p99 === 0 && age.p99 === 0 ? [] : [`lag of all reads: p50 ${lag('p50')}, p99 ${lag('p99')}`]),
-    deltaText(delta),
+    describeDelta(delta),
   ];
 }
 
-/** Empty unless writes were lost. */
+/** Returns no lines unless some writes were lost. */
 function replicaLines({ convergence }: RunReport): readonly string[] {
   if (convergence === undefined || convergence.lost === 0) return [];
   return [`${pluralize(convergence.lost, 'acknowledged write')} lost`];
@@ -142,10 +154,10 @@ function replicaLines({ convergence }: RunReport): readonly string[] {
 function operationLines({ counts, functions, durations, leaderChanges }: RunReport): readonly string[] {
   const split = `${formatCount(counts.ok)} ok, ${formatCount(counts.fail)} fail, ${formatCount(counts.info)} info`;
   const each = functions
-    .map(({ f, operations, ok }) => `${said(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
+    .map(({ f, operations, ok }) => `${sanitize(f)} ${formatCount(ok)} of ${formatCount(operations)} ok`)
     .join(', ');
   const leaders = leaderChanges === null ? '' : `; ${pluralize(leaderChanges, 'leader change')}`;
-  const took = `ran for ${duration(durations.run * 1e9)}, checked in ${duration(durations.check * 1e9)}${leaders}`;
+  const took = `ran for ${formatDuration(durations.run * 1e9)}, checked in ${formatDuration(durations.check * 1e9)}${leaders}`;
   return [
     `${formatCount(counts.operations)} total: ${split}; ${formatCount(counts.okDuringFaults)} ok during faults`,
     ...(each === '' ? [] : [each]),
@@ -153,32 +165,33 @@ function operationLines({ counts, functions, durations, leaderChanges }: RunRepo
   ];
 }
 
-/** Why operations did not succeed. The reasons after the third are rarely the cause of anything. */
+/** Lists the three most frequent operation errors. Rarer errors seldom explain a failure. */
 const errorLines = (run: RunReport): readonly string[] =>
-  listed(
+  listFirst(
     run.operationErrors ?? [],
     3,
-    ({ type, text, count: times }) => `${formatCount(times)} ${type}: ${said(text.split('\n', 1)[0] ?? '', 160)}`,
+    ({ type, text, count: times }) => `${formatCount(times)} ${type}: ${sanitize(text.split('\n', 1)[0] ?? '', 160)}`,
     run,
   );
 
 function faultLines(run: RunReport, paint: Paint): readonly string[] {
   const { faults } = run;
   if (faults.length === 0) return ['none'];
-  const proven = faults.filter(({ proof }) => proof.held).length;
+  const confirmed = faults.filter(({ proof }) => proof.held).length;
   const healed = faults.filter((fault) => fault.healed.held).length;
   const status =
-    proven === faults.length && healed === faults.length
+    confirmed === faults.length && healed === faults.length
       ? `${faults.length === 1 ? '' : 'all '}confirmed and healed`
-      : `${formatCount(proven)} confirmed, ${formatCount(healed)} healed`;
-  const sum = `${formatCount(faults.length)} injected, ${status}: ${said(tally(faults.map(({ nemesis }) => nemesis)))}`;
-  const unproven = faults.filter(({ proof }) => !proof.held);
+      : `${formatCount(confirmed)} confirmed, ${formatCount(healed)} healed`;
+  const sum = `${formatCount(faults.length)} injected, ${status}: ${sanitize(tally(faults.map(({ nemesis }) => nemesis)))}`;
+  const unconfirmed = faults.filter(({ proof }) => !proof.held);
   return [
     sum,
-    ...listed(
-      unproven,
+    ...listFirst(
+      unconfirmed,
       2,
-      ({ nemesis, targets, proof }) => `${paint('open', '?')} ${said(nemesis)} ${said(targets)}: ${said(proof.text)}`,
+      ({ nemesis, targets, proof }) =>
+        `${paint('open', '?')} ${sanitize(nemesis)} ${sanitize(targets)}: ${sanitize(proof.text)}`,
       run,
     ),
   ];
@@ -188,41 +201,41 @@ function coverageLines(run: RunReport, paint: Paint): readonly string[] {
   const { coverage } = run;
   const unmet = coverage.filter(({ met }) => !met);
   if (unmet.length === 0) return [];
-  const lines = listed(
+  const lines = listFirst(
     unmet,
     4,
-    ({ name, text }) => `${paint('open', '?')} ${said(coverageLabel(name))}: ${said(brief(text))}`,
+    ({ name, text }) => `${paint('open', '?')} ${sanitize(coverageLabel(name))}: ${sanitize(condense(text))}`,
     run,
   );
   return [`${unmet.length} of ${pluralize(coverage.length, 'requirement')} not met`, ...lines];
 }
 
-/** The first incident, and how many keys and incidents there are beside it. */
-function becauseLines(run: RunReport): readonly string[] {
-  const [first, ...others] = incidentsOf(run);
+/** Describes the first incident, and counts the other affected keys and incidents. */
+function incidentLines(run: RunReport): readonly string[] {
+  const [first, ...others] = getIncidents(run);
   if (first === undefined) return [];
   const { sentence, keyCount, models, likelyCause } = first;
   const weakest = run.models.find(({ model, valid }) => model === models[0] && valid === false)?.impliedBy;
   return [
-    said(sentence),
-    placeOf(first, run),
-    ...(likelyCause === undefined ? [] : [`likely cause: ${said(likelyCause)}`]),
-    ...(weakest === undefined ? [] : [`this also violates a weaker model: ${said(modelNoun(weakest))}`]),
+    sanitize(sentence),
+    locateIncident(first, run),
+    ...(likelyCause === undefined ? [] : [`likely cause: ${sanitize(likelyCause)}`]),
+    ...(weakest === undefined ? [] : [`this also violates a weaker model: ${sanitize(modelNoun(weakest))}`]),
     ...(keyCount > 1 ? [`also affects ${pluralize(keyCount - 1, 'other key')}`] : []),
     ...(others.length > 0 ? [`and ${pluralize(others.length, 'more incident')}, see index.html`] : []),
   ];
 }
 
-/** `18.94 s, node n1, during partition n1 | n2 n3, 494 ms after kill n2` */
-function placeOf(incident: Incident, run: RunReport): string {
+/** Returns a line such as `at 18.94 s on n1, during partition n1 | n2 n3, 494 ms after kill n2`. */
+function locateIncident(incident: Incident, run: RunReport): string {
   const { nodes, window } = incident;
   const where = nodes.length === 0 ? '' : ` on ${nodes.slice(0, 9).join(' ')}`;
-  const when = faultsOf(incident, run)
+  const when = getIncidentFaults(incident, run)
     .slice(0, 2)
     .map((fault) => {
       const { endedAt } = fault;
-      const since = endedAt === null || endedAt > window.to ? 'during' : `${duration(window.to - endedAt)} after`;
+      const since = endedAt === null || endedAt > window.to ? 'during' : `${formatDuration(window.to - endedAt)} after`;
       return `${since} ${faultName(fault)}`;
     });
-  return said([`at ${moment(window.to, 2)}${where}`, ...when].join(', '));
+  return sanitize([`at ${formatTime(window.to, 2)}${where}`, ...when].join(', '));
 }

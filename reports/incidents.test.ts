@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { incidentsOf } from './incidents.ts';
+import { getIncidents } from './incidents.ts';
 import { finding, weakerClaimViolated, older, weakerClaim, valid, violated } from './testing/runs.ts';
 
-const told = ({ run }: ReturnType<typeof valid>): readonly unknown[] =>
-  incidentsOf(run).map(({ evidence, models, promised, nodes, faults, keyCount }) => [
+const summarize = ({ run }: ReturnType<typeof valid>): readonly unknown[] =>
+  getIncidents(run).map(({ evidence, models, promised, nodes, faults, keyCount }) => [
     evidence.kind,
     models,
     promised,
@@ -12,27 +12,29 @@ const told = ({ run }: ReturnType<typeof valid>): readonly unknown[] =>
     keyCount,
   ]);
 
-test('the incidents of a report are taken as they are', () => {
+test('returns the stored incidents unchanged', () => {
   const { run } = violated();
-  expect(incidentsOf(run)).toBe(run.incidents);
+  expect(getIncidents(run)).toBe(run.incidents);
 });
 
-test('an older report gets an incident for each broken promise, with the faults of that time', () => {
+test('derives an incident for each violated claim in an older report, with the faults at that time', () => {
   const during = [{ id: 2, state: 'active' }];
-  expect(told(older())).toEqual([['key', ['linearizable'], true, ['n1'], during, 21]]);
-  expect(told(weakerClaimViolated())).toEqual([['cycle', ['sequential'], true, ['n1'], during, 0]]);
-  expect(told(valid())).toEqual([]);
+  expect(summarize(older())).toEqual([['key', ['linearizable'], true, ['n1'], during, 21]]);
+  expect(summarize(weakerClaimViolated())).toEqual([['cycle', ['sequential'], true, ['n1'], during, 0]]);
+  expect(summarize(valid())).toEqual([]);
 });
 
-test('where no fault was active, the last one before is named', () => {
-  expect(told(finding())).toEqual([['crash', [], true, ['n3'], [], 0]]);
+test('names the most recent fault if none was active', () => {
+  expect(summarize(finding())).toEqual([['crash', [], true, ['n3'], [], 0]]);
   const { run, history } = finding();
   const late = { ...run.findings[0]!, at: 30e9 };
-  expect(told({ run: { ...run, findings: [late] }, history })).toEqual([
+  expect(summarize({ run: { ...run, findings: [late] }, history })).toEqual([
     ['crash', [], true, ['n3'], [{ id: 2, state: 'ended' }], 0],
   ]);
 });
 
-test('what nobody promised is an incident only where every promise was kept', () => {
-  expect(told(weakerClaim())).toEqual([['key', ['linearizable'], false, ['n1'], [{ id: 2, state: 'active' }], 21]]);
+test('a violation of an unclaimed model is an incident only if every claim holds', () => {
+  expect(summarize(weakerClaim())).toEqual([
+    ['key', ['linearizable'], false, ['n1'], [{ id: 2, state: 'active' }], 21],
+  ]);
 });

@@ -1,23 +1,23 @@
 /**
- * The incidents of a run. A report that an older version wrote has none, so they are derived from its counterexamples and
- * findings; node logs and roles are missing then.
+ * Provides the incidents of a run. Reports from older versions have none, so they are derived from the counterexamples
+ * and findings. Derived incidents have no node logs or roles.
  */
 import type { Operation } from 'knossos-ts';
-import { type Incident, type Stretch, keyEvidence } from '../src/report/incident.ts';
+import { type Incident, type Interval, keyEvidence } from '../src/report/incident.ts';
 import type { FaultReport, FindingReport, ModelReport, RunReport } from '../src/report/run-report.ts';
 
-export const incidentsOf = (run: RunReport): readonly Incident[] => run.incidents ?? derived(run);
+export const getIncidents = (run: RunReport): readonly Incident[] => run.incidents ?? deriveIncidents(run);
 
-/** The faults of an incident, in its order. */
-export const faultsOf = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
+/** Returns the faults of an incident, most likely cause first. */
+export const getIncidentFaults = ({ faults }: Incident, run: Pick<RunReport, 'faults'>): readonly FaultReport[] =>
   faults.flatMap(({ id }) => run.faults.find((fault) => fault.id === id) ?? []);
 
-function derived({ models, findings, faults, durations }: RunReport): readonly Incident[] {
-  const ofModels = models.flatMap((model) => violation(model, faults, durations.run * 1e9));
+function deriveIncidents({ models, findings, faults, durations }: RunReport): readonly Incident[] {
+  const ofModels = models.flatMap((model) => deriveFromModel(model, faults, durations.run * 1e9));
   const sentences = ofModels.map(({ sentence }) => sentence);
   const all = [
     ...ofModels.filter(({ sentence }, index) => sentences.indexOf(sentence) === index),
-    ...findings.map((finding) => failure(finding, faults)),
+    ...findings.map((finding) => deriveFromFinding(finding, faults)),
   ];
   const broken = all.filter(({ promised }) => promised);
   return broken.length > 0 ? broken : all;
@@ -25,7 +25,7 @@ function derived({ models, findings, faults, durations }: RunReport): readonly I
 
 type Circumstances = Omit<Incident, 'sentence' | 'models' | 'promised' | 'nodes' | 'keys' | 'keyCount' | 'evidence'>;
 
-function circumstances(window: Stretch, faults: readonly FaultReport[]): Circumstances {
+function circumstances(window: Interval, faults: readonly FaultReport[]): Circumstances {
   const active = faults.filter(({ begunAt, endedAt }) => begunAt < window.to && (endedAt ?? Infinity) > window.from);
   const ended = faults
     .filter(({ endedAt }) => endedAt !== null && endedAt <= window.from)
@@ -43,7 +43,7 @@ function circumstances(window: Stretch, faults: readonly FaultReport[]): Circums
   };
 }
 
-function violation(
+function deriveFromModel(
   { model, claimed, judged, counterexamples, refutation, impliedBy, keys }: ModelReport,
   faults: readonly FaultReport[],
   end: number,
@@ -60,7 +60,7 @@ function violation(
         evidence: keyEvidence(counterexample),
         keys: counterexamples.map(({ key }) => key),
         keyCount: Math.max(1, keys.violated),
-        nodes: nodesOf(operations, impossible),
+        nodes: offendingNodes(operations, impossible),
         ...circumstances(extent(operations, end), faults),
       },
     ];
@@ -77,24 +77,24 @@ function violation(
       evidence: { kind: 'cycle', operations, impossible, alsoImpossible: [], reasons, verified },
       keys: [],
       keyCount: 0,
-      nodes: nodesOf(operations, impossible),
+      nodes: offendingNodes(operations, impossible),
       ...circumstances(extent(operations, end), faults),
     },
   ];
 }
 
-const nodesOf = (operations: readonly Operation[], impossible: number): readonly string[] =>
+const offendingNodes = (operations: readonly Operation[], impossible: number): readonly string[] =>
   operations.flatMap(({ id, node }) => (id === impossible && node !== undefined ? [node] : []));
 
-/** What shows only after the run has no operations, but happened by its end. */
-function extent(operations: readonly Operation[], end: number): Stretch {
+/** Returns the interval that the operations span. A violation without operations is placed at the end of the run. */
+function extent(operations: readonly Operation[], end: number): Interval {
   const begins = operations.map(({ invokedAt }) => invokedAt);
   const ends = operations.flatMap(({ type, completedAt }) => (type === 'info' ? [] : [completedAt]));
   if (begins.length === 0) return { from: end, to: end };
   return { from: Math.min(...begins), to: Math.max(...begins, ...ends) };
 }
 
-function failure({ kind, node, at, text }: FindingReport, faults: readonly FaultReport[]): Incident {
+function deriveFromFinding({ kind, node, at, text }: FindingReport, faults: readonly FaultReport[]): Incident {
   const [first = ''] = text.split('\n', 1);
   const stuck = kind === 'liveness';
   return {

@@ -9,17 +9,25 @@ import { htmlReport } from './html/report.ts';
 import { jsonReport } from './json.ts';
 import { plotsReport } from './plots/report.ts';
 
-export { briefLine, briefText, markOf, sentenceOf } from './rows/brief.ts';
-export { changeTexts } from './rows/change-words.ts';
-export { gapsIn } from './rows/gaps.ts';
+export { briefLine, briefText, statusMark, formatSentence } from './rows/brief.ts';
+export { describeChanges } from './rows/describe-changes.ts';
+export { listGaps } from './rows/gaps.ts';
 export { withoutCommands } from './rows/github/commands.ts';
 export { rowReporters } from './rows/index.ts';
-export { identityOf, missedText, outcomeWords, rowCodeOf, summaryOf, titleOf, type Identity } from './rows/summary.ts';
+export {
+  identifyRun,
+  missedText,
+  outcomeLabels,
+  rowExitCode,
+  summarizeRun,
+  formatTitle,
+  type Identity,
+} from './rows/summary.ts';
 export { buildListing } from './site/listing.ts';
 export { indexPage } from './site/page.ts';
 export type { Running, RunningTest } from './site/running-test.ts';
 export { latestPerPlan } from './site/status.ts';
-export { day, duration, seedsText, versionText } from './wording.ts';
+export { formatDate, formatDuration, formatSeeds, formatVersion } from './wording.ts';
 
 /**
  * The registry of reports, which are written in the order of its keys. The plots come first, because the other reports

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { jsonReport, resultsText } from './json.ts';
 import { violated } from './testing/runs.ts';
 
-test('results.json is the report contract, its schema first', async () => {
+test('results.json contains the whole report, with the schema first', async () => {
   // Given
   const { run, history } = violated();
   const written = new Map<string, string | Uint8Array>();
@@ -20,7 +20,7 @@ test('results.json is the report contract, its schema first', async () => {
   expect(JSON.parse(text)).toEqual(JSON.parse(JSON.stringify(run)));
 });
 
-test('a big integer keeps all its digits, and an end that never came is null', () => {
+test('a big integer keeps all its digits, and a missing end time becomes null', () => {
   // Given
   const { run } = violated();
   const [model] = run.models;

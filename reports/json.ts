@@ -1,6 +1,6 @@
 /**
- * results.json: the report contract as it is, for machines. JSON has neither big integers nor infinity: a big integer
- * becomes `{"bigint":"9007199254740993"}`, and the missing end of an operation that was never answered becomes null.
+ * Writes the run report to results.json. JSON has neither big integers nor infinity, so a big integer becomes
+ * `{"bigint":"9007199254740993"}`, and the end time of an operation that never completed becomes null.
  */
 import type { Reporter } from '../src/report/reporter.ts';
 import type { RunReport } from '../src/report/run-report.ts';
@@ -13,6 +13,6 @@ export const jsonReport: Reporter = {
   },
 };
 
-/** `run.schema` is its first field and says how to read the rest. */
+/** Serializes a report. `schema` is the first field, so readers can check it before parsing the rest. */
 export const resultsText = (run: RunReport): string =>
   `${JSON.stringify(run, (_, part: unknown) => (typeof part === 'bigint' ? { bigint: String(part) } : part), 2)}\n`;

@@ -1,13 +1,14 @@
 /**
- * Selects the consistency models that a reader sees first. There are a dozen, and most verdicts follow from others.
- * Shown are the claimed models, the strongest that hold, and the weakest that are broken; the rest is one line.
+ * Selects the consistency models to show first. There are about a dozen, and most verdicts follow from others. The
+ * claimed models, the strongest models that hold and the weakest violated models are shown in full. The rest share one
+ * line.
  */
 import { pluralize } from '../src/core/format.ts';
 import type { ModelReport, RunReport } from '../src/report/run-report.ts';
 
 export interface NotableModels {
   readonly shown: readonly ModelReport[];
-  /** One clause for all others; empty where there are none. */
+  /** A one-line summary of the other models. Empty if there are none. */
   readonly rest: string;
 }
 

@@ -2,17 +2,17 @@ import { type Operation, type Value, printable } from 'knossos-ts';
 import { describe, expect, test } from 'vitest';
 import { formatCount, formatPercent } from '../src/core/format.ts';
 import {
-  call,
+  formatOperation,
   clip,
-  day,
-  deltaText,
-  duration,
-  moment,
-  shown,
-  shownKey,
+  formatDate,
+  describeDelta,
+  formatDuration,
+  formatTime,
+  formatValue,
+  formatKey,
   tally,
   faultName,
-  standingOf,
+  claimStatus,
 } from './wording.ts';
 import { valid } from './testing/runs.ts';
 
@@ -31,13 +31,13 @@ const operation = (parts: Partial<Operation>): Operation => ({
   ...parts,
 });
 
-describe('numbers', () => {
-  test('are grouped by thousands', () => {
+describe('number formatting', () => {
+  test('groups thousands', () => {
     expect([0, 999, 1000, 9787, 1_204_511].map(formatCount)).toEqual(['0', '999', '1,000', '9,787', '1,204,511']);
   });
 
-  test('of time have three digits at most and carry their unit', () => {
-    expect([12, 2_200, 431_100_000, 99_960_000, 8e9, 3_600e9].map(duration)).toEqual([
+  test('shows durations with three significant digits and a unit', () => {
+    expect([12, 2_200, 431_100_000, 99_960_000, 8e9, 3_600e9].map(formatDuration)).toEqual([
       '12 ns',
       '2.20 µs',
       '431 ms',
@@ -45,10 +45,10 @@ describe('numbers', () => {
       '8.00 s',
       '3,600 s',
     ]);
-    expect(duration(Infinity)).toBe('no end');
+    expect(formatDuration(Infinity)).toBe('no end');
   });
 
-  test('of a share say when there is nothing to divide', () => {
+  test('shows a dash for a percentage of nothing', () => {
     expect([formatPercent(1, 0), formatPercent(0, 3), formatPercent(1, 3), formatPercent(3, 3)]).toEqual([
       '–',
       '0 %',
@@ -57,28 +57,28 @@ describe('numbers', () => {
     ]);
   });
 
-  test('of an instant are exact enough to find it in the history', () => {
-    expect(moment(18_934_012_345)).toBe('18.9340 s');
+  test('shows times precisely enough to find them in the history', () => {
+    expect(formatTime(18_934_012_345)).toBe('18.9340 s');
   });
 });
 
-test('a day is said in UTC, and what is no date stays', () => {
-  expect(day('2026-11-20T13:45:02.123Z')).toBe('20 Nov 2026, 13:45 UTC');
-  expect(day('yesterday')).toBe('yesterday');
+test('formats a date in UTC, and leaves other text unchanged', () => {
+  expect(formatDate('2026-11-20T13:45:02.123Z')).toBe('20 Nov 2026, 13:45 UTC');
+  expect(formatDate('yesterday')).toBe('yesterday');
 });
 
-describe('what a system may return', () => {
-  test('cannot drive a terminal nor turn the direction of the text', () => {
+describe('a value from the system under test', () => {
+  test('cannot control the terminal or reverse the text direction', () => {
     expect(printable('\u001b[31m\u202egnp\u2028\u0007 é 木 🙂')).toBe('\\u001b[31m\\u202egnp\\u2028\\u0007 é 木 🙂');
   });
 
-  test('is cut, without half a character, and says by how much', () => {
+  test('is truncated between characters, with a count of the omitted characters', () => {
     expect(clip('x'.repeat(2100), 2000)).toBe(`${'x'.repeat(2000)}… (100 more characters)`);
     expect(clip('ab🙂cd', 3)).toBe('ab…');
   });
 
-  test('is shown in the notation of JSON, big integers as their digits', () => {
-    expect([null, 41, 'a"b', 2n ** 64n, [1, 2n], { a: true }].map((value) => shown(value))).toEqual([
+  test('is shown as JSON, with big integers as digits', () => {
+    expect([null, 41, 'a"b', 2n ** 64n, [1, 2n], { a: true }].map((value) => formatValue(value))).toEqual([
       'null',
       '41',
       String.raw`"a\"b"`,
@@ -88,8 +88,8 @@ describe('what a system may return', () => {
     ]);
   });
 
-  test('is a key without quotes only where it is a plain word', () => {
-    expect(['17', 'a b', 17].map((key) => shownKey(key))).toEqual(['17', '"a b"', '17']);
+  test('is unquoted as a key only if it is a plain word', () => {
+    expect(['17', 'a b', 17].map((key) => formatKey(key))).toEqual(['17', '"a b"', '17']);
   });
 });
 
@@ -100,7 +100,7 @@ test('a transaction shows what it compared, wrote and read, and why it was refus
     ['r', 'bob', null],
   ];
   const sight: Value = { value: 80, version: 2 };
-  const of = (output: Value) => call(operation({ f: 'txn', key: null, input: transfer, output }), 200);
+  const of = (output: Value) => formatOperation(operation({ f: 'txn', key: null, input: transfer, output }), 200);
 
   expect(of(null)).toMatchInlineSnapshot(`"txn if alice is 3, alice := 70, read bob"`);
   expect(of({ committed: true, parts: [...transfer.slice(0, 2), ['r', 'bob', sight]] })).toMatchInlineSnapshot(
@@ -113,12 +113,12 @@ test('a transaction shows what it compared, wrote and read, and why it was refus
     ['append', 'k1', 3],
     ['read', 'k2', [1, 2]],
   ];
-  expect(call(operation({ f: 'txn', key: null, input: lists, output: lists }), 200)).toBe(
+  expect(formatOperation(operation({ f: 'txn', key: null, input: lists, output: lists }), 200)).toBe(
     'txn append 3 to k1, read k2 = [1,2]',
   );
 });
 
-test('a call shows the operation with its result', () => {
+test('formats an operation with its result', () => {
   const calls = [
     operation({ output: 41 }),
     operation({ type: 'info' }),
@@ -132,7 +132,7 @@ test('a call shows the operation with its result', () => {
     operation({ f: 'insert', input: 4, output: { inserted: false } }),
     operation({ f: 'insert', input: 4, type: 'info' }),
   ];
-  expect(calls.map((one) => call(one))).toEqual([
+  expect(calls.map((one) => formatOperation(one))).toEqual([
     'read 41',
     'read',
     'write 42',
@@ -151,20 +151,20 @@ test('a tally counts names in the order of their first appearance', () => {
   expect(tally(['kill', 'partition', 'kill'])).toBe('2 kill, 1 partition');
 });
 
-test('Delta-atomicity is a sentence for every result', () => {
-  expect(deltaText({ kind: 'delta', nanoseconds: 44.2e6 })).toMatchInlineSnapshot(
+test('describes every kind of Delta-atomicity result', () => {
+  expect(describeDelta({ kind: 'delta', nanoseconds: 44.2e6 })).toMatchInlineSnapshot(
     `"The history is linearizable if reads may be 44.2 ms stale (Delta-atomicity)."`,
   );
-  expect(deltaText({ kind: 'delta', nanoseconds: 0 })).toMatchInlineSnapshot(
+  expect(describeDelta({ kind: 'delta', nanoseconds: 0 })).toMatchInlineSnapshot(
     `"Delta-atomicity is 0: the history is linearizable."`,
   );
-  expect(deltaText({ kind: 'none' })).toContain('Stale reads are not the only problem');
-  expect(deltaText({ kind: 'unknown', seconds: 10 })).toMatchInlineSnapshot(
+  expect(describeDelta({ kind: 'none' })).toContain('Stale reads are not the only problem');
+  expect(describeDelta({ kind: 'unknown', seconds: 10 })).toMatchInlineSnapshot(
     `"Delta-atomicity is unknown: the check timed out after 10.0 s."`,
   );
 });
 
-test('a fault is named by its nemesis, and one of the liveness phase by what it was', () => {
+test('a fault is named by its nemesis, or by its kind in the liveness phase', () => {
   expect(faultName({ nemesis: 'partition', kind: 'partition', targets: 'n1 | n2' })).toBe('partition n1 | n2');
   expect(faultName({ nemesis: 'liveness', kind: 'kill', targets: 'n1 n2 for good' })).toMatchInlineSnapshot(
     `"kill n1 n2, in the liveness phase"`,
@@ -177,6 +177,9 @@ test('a model is claimed by the system, or required by the user', () => {
   if (claimed === undefined) throw new Error('no models');
   const other = { ...claimed, claimed: false };
   const required = { plan: { ...run.plan, promise: claimed.model } };
-  expect([claimed, other].map((model) => standingOf(model, run))).toEqual(['claimed', 'not claimed']);
-  expect([claimed, other].map((model) => standingOf(model, required))).toEqual(['required by --claim', 'not required']);
+  expect([claimed, other].map((model) => claimStatus(model, run))).toEqual(['claimed', 'not claimed']);
+  expect([claimed, other].map((model) => claimStatus(model, required))).toEqual([
+    'required by --claim',
+    'not required',
+  ]);
 });

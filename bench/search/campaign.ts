@@ -4,7 +4,7 @@
  */
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Search, drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
-import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
 import { faultNemesisNames } from '../../src/harness/plan/plan.ts';
 import { run } from '../../src/harness/run.ts';
@@ -38,7 +38,7 @@ async function campaign({ system, set, search, assertions, first, cpuSeconds }: 
   const choice = { ...environment, reason: '' };
   const base = { system, set, nemesis: 'all', liveness: true, seed: first };
   const widest = expand({ ...base, nodeCount: maxNodes }, choice, catalogue);
-  const limits = { ...ordinaryLimits, workers: 0, onlyClaims: true } as const;
+  const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
   const { signal } = new AbortController();
   const begun = process.cpuUsage();
   const spent = (): number => {

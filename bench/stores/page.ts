@@ -2,9 +2,9 @@
 import { formatCount, formatPercent } from '../../src/core/format.ts';
 import { markdownTable } from '../../src/explore/markdown-table.ts';
 import { quote } from '../../src/harness/plan/command.ts';
-import { figuresOfAll } from '../../src/report/figures.ts';
+import { combineFigures } from '../../src/report/figures.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { duration } from '../../reports/wording.ts';
+import { formatDuration } from '../../reports/wording.ts';
 import { type StoreCase, published } from './cases.ts';
 
 export interface Seen extends StoreCase {
@@ -57,7 +57,7 @@ function section(store: string, seen: readonly Seen[]): readonly string[] {
 
 function cells({ flags, expected, note, rows, lost }: Seen): readonly string[] {
   const [worst] = rows.toSorted((one, other) => Number(other.exitCode === 1) - Number(one.exitCode === 1));
-  const { served, recovery } = figuresOfAll(rows.map(({ figures }) => figures));
+  const { served, recovery } = combineFigures(rows.map(({ figures }) => figures));
   const alike = rows.filter(({ exitCode }) => exitCode === worst?.exitCode).length;
   const verdict = `${worst?.brief ?? 'not run'}${alike < rows.length ? ` in ${alike} of ${rows.length}` : ''}`;
   return [
@@ -65,7 +65,7 @@ function cells({ flags, expected, note, rows, lost }: Seen): readonly string[] {
     expected === 'broken' ? `**${verdict}**` : verdict,
     worst?.holds.join(', ') || '–',
     served.all === 0 ? '–' : formatPercent(served.ok, served.all),
-    recovery === null ? '–' : duration(recovery),
+    recovery === null ? '–' : formatDuration(recovery),
     lost === null ? '–' : formatCount(lost),
     note,
   ];

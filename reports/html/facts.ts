@@ -1,7 +1,7 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { duration } from '../wording.ts';
+import { formatDuration } from '../wording.ts';
 import { type Markup, html } from './markup.ts';
 
 export function facts(run: RunReport): Markup {
@@ -14,7 +14,7 @@ export function facts(run: RunReport): Markup {
   return html`<dl class="facts">
     ${fact('Operations', formatCount(counts.operations), `${formatCount(counts.ok)} ok · ${formatCount(counts.fail)} fail · ${formatCount(counts.info)} info`)}
     ${fact('System', plan.system, `${version ?? bug} · ${plan.environment}, ${pluralize(plan.nodes.length, 'node')}`)}
-    ${fact('Duration', duration(durations.run * 1e9), `setup ${duration(durations.setup * 1e9)} · checked in ${duration(durations.check * 1e9)}`)}
+    ${fact('Duration', formatDuration(durations.run * 1e9), `setup ${formatDuration(durations.setup * 1e9)} · checked in ${formatDuration(durations.check * 1e9)}`)}
     ${fact('Seed', String(plan.seed), `harness ${versions.harness} · Node ${versions.node}`)}
     ${fact('Workload', plan.workload, settings.join(' · ') || pluralize(plan.concurrency, 'client'))}
     ${fact('Succeeded during faults', during === 0 ? '–' : formatCount(counts.okDuringFaults), during === 0 ? 'no fault was active' : `${formatPercent(counts.ok, counts.operations)} of all operations succeeded`)}

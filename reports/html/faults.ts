@@ -1,7 +1,7 @@
 /** The table of injected faults, with the confirmation of each and the availability while it was active. */
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { duration } from '../wording.ts';
+import { formatDuration } from '../wording.ts';
 import { faultClass, mark, meter } from './marks.ts';
 import { type Markup, html } from './markup.ts';
 
@@ -66,14 +66,16 @@ type Served = NonNullable<FaultReport['served']>;
  */
 function availability({ reads, writes, waited }: Served, { againAfter }: FaultCounts['writes']): Markup {
   const again =
-    againAfter === null ? 'No write succeeded after healing.' : `First write ${duration(againAfter)} after healing.`;
+    againAfter === null
+      ? 'No write succeeded after healing.'
+      : `First write ${formatDuration(againAfter)} after healing.`;
   const lines = [
     { ...reads, what: 'reads' },
     { ...writes, what: 'writes' },
   ].filter(({ all }) => all > 0);
   if (lines.length === 0) return html`<div class="sub">No operations completed.</div>`;
   return html`${lines.map(({ ok, all, what }) => html`<div class="served">${meter(ok, all)} ${formatCount(ok)} of ${formatCount(all)} ${what}</div>`)}
-    <div class="sub">Clients waited ${duration(waited)} in total. ${writes.all > 0 && again}</div>`;
+    <div class="sub">Clients waited ${formatDuration(waited)} in total. ${writes.all > 0 && again}</div>`;
 }
 
 /** Renders availability for older reports, which count the operations that started during a fault. */
@@ -86,7 +88,7 @@ function legacyAvailability({ during, writes }: FaultCounts): Markup {
 
 /** Describes how many writes succeeded during a fault, and when the first one succeeded after healing. */
 function describeWrites({ ok, all, againAfter }: FaultReport['writes']): string {
-  const again = againAfter === null ? 'none after healing' : `next write ${duration(againAfter)} after healing`;
+  const again = againAfter === null ? 'none after healing' : `next write ${formatDuration(againAfter)} after healing`;
   return `${formatCount(ok)} of ${pluralize(all, 'write')} succeeded, ${again}`;
 }
 
@@ -97,7 +99,7 @@ const interval = (from: number, to: number | null): Markup =>
     ? html`from ${inSeconds(from)} s
         <div class="sub">until the end</div>`
     : html`${inSeconds(from)} – ${inSeconds(to)} s
-        <div class="sub">${duration(to - from)}</div>`;
+        <div class="sub">${formatDuration(to - from)}</div>`;
 
 const confirmation = ({ held, text }: FaultReport['proof']): Markup =>
   html`<span class="proof ${held ? 'ok' : 'open'}"

@@ -1,9 +1,9 @@
 /** The models section: the verdict of each consistency model, followed by staleness and convergence. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { Distribution, ModelReport, RunReport } from '../../src/report/run-report.ts';
-import { incidentsOf } from '../incidents.ts';
+import { getIncidents } from '../incidents.ts';
 import { notableModels } from '../notable-models.ts';
-import { clip, deltaText, duration, modelTitle, standingOf } from '../wording.ts';
+import { clip, describeDelta, formatDuration, modelTitle, claimStatus } from '../wording.ts';
 import { type Tone, mark, meter } from './marks.ts';
 import { type Content, type Markup, html } from './markup.ts';
 
@@ -52,9 +52,9 @@ function entry(report: ModelReport, run: RunReport): Markup {
             claimed ? 'violated' : 'does not hold',
           ];
   // Skip the example if an incident or a weaker model already explains the violation.
-  const isExplained = impliedBy !== undefined || incidentsOf(run).some(({ models }) => models.includes(model));
+  const isExplained = impliedBy !== undefined || getIncidents(run).some(({ models }) => models.includes(model));
   const example = isExplained ? undefined : refutation?.sentence;
-  const standing = claimed ? `, ${standingOf(report, run)}` : '';
+  const standing = claimed ? `, ${claimStatus(report, run)}` : '';
   return html`<li>
     ${mark(tone)}<span
       ><b>${modelTitle(model)}: ${word}${standing}</b
@@ -92,7 +92,7 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
     all.push([
       `Staleness: ${formatCount(stale)} of ${pluralize(reads, 'read')} ${stale === 1 ? 'was' : 'were'} stale`,
       `Writes missed: p50 ${formatCount(writes.p50)}, p99 ${formatCount(writes.p99)}, max ${formatCount(writes.max)}. ` +
-        `Age: p50 ${duration(age.p50)}, p99 ${duration(age.p99)}, max ${duration(age.max)}. ${deltaText(delta)}${unclear}`,
+        `Age: p50 ${formatDuration(age.p50)}, p99 ${formatDuration(age.p99)}, max ${formatDuration(age.max)}. ${describeDelta(delta)}${unclear}`,
       stale === 0
         ? null
         : [
@@ -100,14 +100,14 @@ function numbers({ staleness, convergence }: RunReport): readonly Numbers[] {
             bars(writes, 1, missed),
             line(html`<b>Stale reads by age of the oldest missed write</b>`),
             bars(age, 2 ** 20, (from, upTo) =>
-              from === 0 ? `up to ${duration(upTo)}` : `${duration(from)} to ${duration(upTo)}`,
+              from === 0 ? `up to ${formatDuration(upTo)}` : `${formatDuration(from)} to ${formatDuration(upTo)}`,
             ),
           ],
     ]);
   }
   if (convergence !== undefined) {
     const { agreed, keys, nodes, after, lost } = convergence;
-    const when = after === null ? '' : ` Replicas converged within ${duration(after)} of healing.`;
+    const when = after === null ? '' : ` Replicas converged within ${formatDuration(after)} of healing.`;
     all.push([
       `Convergence: ${formatCount(agreed)} of ${pluralize(keys, 'key')} identical on all ${pluralize(nodes, 'node')}`,
       `${pluralize(lost, 'acknowledged write')} lost.${when}`,

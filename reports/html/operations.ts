@@ -1,7 +1,7 @@
 /** The operations section. The page script fills the list from the packed operations that the section embeds. */
 import { formatCount, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { incidentsOf } from '../incidents.ts';
+import { getIncidents } from '../incidents.ts';
 import { type Fitted, type Budget, fit } from '../operations/fit.ts';
 import type { WholeRun } from '../operations/run-operations.ts';
 import { maxClients } from './client/operations/clients.ts';
@@ -12,7 +12,7 @@ import { type Tone, mark } from './marks.ts';
 const pageBudget: Budget = { characters: 2_300_000, operations: 600_000 };
 
 export function operationsSection(run: RunReport, all: WholeRun, budget: Budget = pageBudget): Markup {
-  const windows = incidentsOf(run).map(({ window: { from, to } }) => ({ from: from / 1e9, to: to / 1e9 }));
+  const windows = getIncidents(run).map(({ window: { from, to } }) => ({ from: from / 1e9, to: to / 1e9 }));
   const total = all.operations.length;
   const fitted = fit(all, windows, budget);
   return html`<section id="operations" aria-labelledby="operations-title">
@@ -104,7 +104,7 @@ const customMark = (tone: Tone, shape: Markup): Markup =>
  * linearizability.
  */
 function marks(run: RunReport): Markup {
-  const impossible = violationTone(incidentsOf(run).some(({ promised }) => promised));
+  const impossible = violationTone(getIncidents(run).some(({ promised }) => promised));
   const stale = violationTone(run.models.some(({ model, claimed }) => model === 'linearizable' && claimed));
   const all: readonly (readonly [outcome: string, mark: Markup])[] = [
     ['ok', mark('ok')],

@@ -2,7 +2,7 @@
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { type RunOperations, runOperations } from '../operations/run-operations.ts';
-import { day, versionText } from '../wording.ts';
+import { formatDate, formatVersion } from '../wording.ts';
 import { readBundle } from './read-bundle.ts';
 import { coverageSection, errorsSection, hasErrors, hasGaps } from './checks.ts';
 import { renderDocument } from './document.ts';
@@ -22,7 +22,7 @@ export const pageScript: string = readBundle(new URL('./client-bundle.js', impor
 export function page(run: RunReport, history: readonly HistoryEvent[]): string {
   const { plan } = run;
   const all = runOperations(run, history);
-  const system = versionText({ system: plan.system, version: run.versions.store }) || plan.system;
+  const system = formatVersion({ system: plan.system, version: run.versions.store }) || plan.system;
   const nemeses = plan.nemeses.join(',') || 'no nemesis';
   return renderDocument({
     title: `${verdictLabel(run)} · ${plan.system} · ${nemeses} · seed ${plan.seed}`,
@@ -30,7 +30,7 @@ export function page(run: RunReport, history: readonly HistoryEvent[]): string {
     stylesheet,
     script: pageScript,
     skipLink: 'Skip to the verdict',
-    breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${day(run.startedAt)}`,
+    breadcrumb: `${system} · ${plan.workload} · ${nemeses} · ${formatDate(run.startedAt)}`,
     sections: navigation(run, all),
     main: html`${verdictSection(run)} ${incidentsSection(run, history)} ${plotsSection(run, all)} ${facts(run)}
     ${modelsSection(run)} ${coverageSection(run)} ${errorsSection(run)} ${faultsSection(run)}

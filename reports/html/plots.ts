@@ -4,7 +4,7 @@ import type { RunOperations } from '../operations/run-operations.ts';
 import { latencyCaption, quantilesCaption, rateCaption } from '../plots/captions.ts';
 import { type Outline, type PlottedRun, type TimeSpan, plottedRun } from '../plots/plotted-run.ts';
 import { quantilesIn, ratesIn } from '../plots/summary.ts';
-import { clip, moment } from '../wording.ts';
+import { clip, formatTime } from '../wording.ts';
 import { type Markup, dataElement, html } from './markup.ts';
 
 export function plotsSection(run: RunReport, all: RunOperations): Markup | false {
@@ -67,7 +67,8 @@ const options = (all: readonly (TimeSpan & { readonly name: string })[]): readon
   all
     .slice(0, maxOptions)
     .map(
-      ({ from, to, name }) => html`<option value="${from} ${to}">${moment(from * 1e9, 2)}: ${clip(name, 60)}</option>`,
+      ({ from, to, name }) =>
+        html`<option value="${from} ${to}">${formatTime(from * 1e9, 2)}: ${clip(name, 60)}</option>`,
     );
 
 function controls({ incidents, faults, end }: PlottedRun): Markup {

@@ -1,8 +1,8 @@
 /** The top of the page: the verdict, the claimed models, and the command that reproduces the run. */
 import type { ModelReport, RunReport } from '../../src/report/run-report.ts';
-import { incidentsOf } from '../incidents.ts';
-import { type Judged, type Verdict, reasonsOf, verdictOf } from '../verdict.ts';
-import { modelTitle, standingOf } from '../wording.ts';
+import { getIncidents } from '../incidents.ts';
+import { type Judged, type Verdict, getReasons, getVerdict } from '../verdict.ts';
+import { modelTitle, claimStatus } from '../wording.ts';
 import { runContext, incidentContext } from './incidents/context.ts';
 import { type Content, type Markup, html } from './markup.ts';
 import { type Tone, mark } from './marks.ts';
@@ -27,13 +27,13 @@ const tones: { readonly [verdict in Verdict]: Tone } = {
   missed: 'open',
 };
 
-export const verdictTone = (run: Judged): Tone => tones[verdictOf(run)];
+export const verdictTone = (run: Judged): Tone => tones[getVerdict(run)];
 
-export const verdictLabel = (run: Judged): string => verdictLabels[verdictOf(run)];
+export const verdictLabel = (run: Judged): string => verdictLabels[getVerdict(run)];
 
 export function verdictSection(run: RunReport): Markup {
-  const reasons = reasonsOf(run);
-  const incident = incidentsOf(run).find(({ promised }) => promised);
+  const reasons = getReasons(run);
+  const incident = getIncidents(run).find(({ promised }) => promised);
   return html` <section class="verdict" aria-labelledby="headline">
     <span class="pill ${verdictTone(run)}">${mark(verdictTone(run))}${verdictLabel(run)}</span>
     <h1 id="headline">${run.outcome.headline}</h1>
@@ -74,7 +74,7 @@ function claimList(run: RunReport): Content {
 }
 
 function claimItem(model: ModelReport, run: RunReport): Markup {
-  const [tone, word] = claimStatus(model, run);
+  const [tone, word] = modelStatus(model, run);
   return html`<li class="claim ${tone}">
     ${mark(tone)}<span
       ><b>${modelTitle(model.model)}</b> <span class="word">${word}</span> <small>${model.summary}</small></span
@@ -82,9 +82,9 @@ function claimItem(model: ModelReport, run: RunReport): Markup {
   </li>`;
 }
 
-function claimStatus(model: ModelReport, run: RunReport): readonly [Tone, string] {
+function modelStatus(model: ModelReport, run: RunReport): readonly [Tone, string] {
   const { judged, valid } = model;
-  const claim = `${standingOf(model, run)}, `;
+  const claim = `${claimStatus(model, run)}, `;
   if (valid === true) return ['ok', `${claim}holds`];
   if (valid === 'unknown') return ['open', `${claim}unknown`];
   return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `${claim}violated`];

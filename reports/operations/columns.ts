@@ -3,7 +3,7 @@
  * same columns, so code that reads them runs both in Node and in the browser.
  */
 import { type Operation, type Value, printable } from 'knossos-ts';
-import { call, clip, shown, shownKey } from '../wording.ts';
+import { formatOperation, clip, formatValue, formatKey } from '../wording.ts';
 
 /** Each column has one entry per operation, in invocation order. */
 export interface OperationColumns {
@@ -71,7 +71,7 @@ export function toColumns(
   const key = named(
     operations,
     (one) => one.key,
-    (value) => (value === null ? '' : shownKey(value)),
+    (value) => (value === null ? '' : formatKey(value)),
   );
   const node = named(operations, (one) => one.node ?? '', plainName);
   return {
@@ -95,7 +95,7 @@ export function toColumns(
     marked,
     text(position) {
       const operation = operations[position] as Operation;
-      return call(operation, operation.f === 'txn' ? maxTransactionLength : maxValueLength);
+      return formatOperation(operation, operation.f === 'txn' ? maxTransactionLength : maxValueLength);
     },
     error: (position) => clip(printable(errors.get((operations[position] as Operation).id) ?? ''), 200),
   };
@@ -149,7 +149,7 @@ class NamedColumnBuilder<T extends Value> {
 
   add(value: T): void {
     const isComposed = typeof value === 'object' && value !== null;
-    const identity = isComposed ? shown(value, Infinity) : value;
+    const identity = isComposed ? formatValue(value, Infinity) : value;
     const indexes = isComposed ? this.#composed : this.#plain;
     let position = indexes.get(identity);
     if (position === undefined) indexes.set(identity, (position = this.#names.push(this.#nameOf(value)) - 1));

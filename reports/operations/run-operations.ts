@@ -2,7 +2,7 @@
 import { type HistoryEvent, type Operation, operationsIn, printable, staleReads } from 'knossos-ts';
 import type { RoleChange } from '../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../src/report/run-report.ts';
-import { incidentsOf } from '../incidents.ts';
+import { getIncidents } from '../incidents.ts';
 import { clip, faultName } from '../wording.ts';
 import { type OperationColumns, toColumns, plainName, type Marks } from './columns.ts';
 
@@ -99,7 +99,7 @@ function leaderSpans(roles: readonly RoleChange[]): readonly LeaderSpan[] {
 /** Finds the impossible and stale operations. `operations` must be all operations of the run, in invocation order. */
 export const findMarks = (run: RunReport, operations: readonly Operation[]): Marks => ({
   impossible: new Set(
-    incidentsOf(run).flatMap(({ evidence }) =>
+    getIncidents(run).flatMap(({ evidence }) =>
       'impossible' in evidence ? [evidence.impossible, ...evidence.alsoImpossible.map(({ id }) => id)] : [],
     ),
   ),

@@ -1,5 +1,5 @@
 /** Colors, shapes and fonts of the plots. Color shows the operation type; shape shows the outcome. */
-import { type Colour, colours } from '../colours.ts';
+import { type Color, colors } from '../colors.ts';
 import type { OperationColumns, outcomes } from '../operations/columns.ts';
 
 export interface Appearance {
@@ -8,9 +8,9 @@ export interface Appearance {
 }
 
 /** Returns a theme color as a hex string. `alpha` ranges from 0 to 1. */
-export function colour({ theme }: Appearance, name: Colour, alpha = 1): string {
+export function colour({ theme }: Appearance, name: Color, alpha = 1): string {
   const opacity = Math.round(alpha * 255);
-  return `${colours[name][theme === 'light' ? 0 : 1]}${opacity.toString(16).padStart(2, '0')}`;
+  return `${colors[name][theme === 'light' ? 0 : 1]}${opacity.toString(16).padStart(2, '0')}`;
 }
 
 const knownFunctions = ['read', 'write', 'cas'] as const;
@@ -19,7 +19,7 @@ export interface PlottedFunction {
   readonly name: string;
   /** The index into the names of the `f` column. */
   readonly index: number;
-  readonly colour: Colour;
+  readonly colour: Color;
 }
 
 /**
@@ -39,7 +39,7 @@ export function plottedFunctions({ names }: OperationColumns['f']): readonly Plo
   return all.toSorted((one, other) => rank(one) - rank(other));
 }
 
-const faultColours: { readonly [kind: string]: Colour | undefined } = {
+const faultColours: { readonly [kind: string]: Color | undefined } = {
   partition: 'partition',
   packets: 'partition',
   kill: 'kill',
@@ -48,7 +48,7 @@ const faultColours: { readonly [kind: string]: Colour | undefined } = {
   clock: 'clock',
 };
 
-export const faultColour = (kind: string): Colour => faultColours[kind] ?? 'ink-2';
+export const faultColour = (kind: string): Color => faultColours[kind] ?? 'ink-2';
 
 type Outcome = (typeof outcomes)[number];
 

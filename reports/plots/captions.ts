@@ -3,7 +3,7 @@ import { formatPercent, pluralize } from '../../src/core/format.ts';
 import type { FaultReport } from '../../src/report/run-report.ts';
 import { type OperationColumns, outcomes } from '../operations/columns.ts';
 import type { FaultSpan } from '../operations/run-operations.ts';
-import { duration, moment } from '../wording.ts';
+import { formatDuration, formatTime } from '../wording.ts';
 import { plottedFunctions } from './appearance.ts';
 import type { PlottedRun } from './plotted-run.ts';
 import { quantile } from './summary.ts';
@@ -19,7 +19,7 @@ export function latencyCaption({ operations }: PlottedRun): string {
       successes(operations, (at) => operations.f.index[at] === index),
       0.5,
     );
-    return median === null ? [] : [[plural(name), duration(median * 1e9)] as const];
+    return median === null ? [] : [[plural(name), formatDuration(median * 1e9)] as const];
   });
   if (byFunction.length === 0) return 'No operation succeeded.';
   const medians = byFunction.slice(0, 4).map(([name, time]) => `${time} for ${name}`);
@@ -35,7 +35,7 @@ export function quantilesCaption({ operations, faults }: PlottedRun): string {
   const p99 = (wanted: boolean): string | null => {
     const part = successes(operations, (at) => isFaulty(operations.invoked[at] as number) === wanted);
     const time = quantile(part, 0.99);
-    return time === null ? null : duration(time * 1e9);
+    return time === null ? null : formatDuration(time * 1e9);
   };
   const [healthy, faulty] = [p99(false), p99(true)];
   if (healthy === null && faulty === null) return 'No operation succeeded.';
@@ -55,10 +55,10 @@ export function rateCaption({ operations, end }: PlottedRun, faults: readonly Fa
   if (gap === null) return 'No operation succeeded.';
   const writesText = worst === null ? '' : `${formatPercent(worst.ok, worst.all)} of writes succeeded ${worst.when}. `;
   const { from, to } = gap;
-  const length = duration((to - from) * 1e9);
+  const length = formatDuration((to - from) * 1e9);
   return to - from < minStall
     ? `${writesText}Clients never waited more than ${length} for the next success.`
-    : `${writesText}The longest stall lasted ${length}, starting at ${moment(from * 1e9, 2)}.`;
+    : `${writesText}The longest stall lasted ${length}, starting at ${formatTime(from * 1e9, 2)}.`;
 }
 
 /** A gap of at least this many seconds counts as a stall. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { colours } from '../colours.ts';
+import { colors } from '../colors.ts';
 import type { Plot } from './frame.ts';
 import { latencyPlot } from './latency-plot.ts';
 import { quantilesPlot } from './quantiles-plot.ts';
@@ -26,13 +26,13 @@ const operations = [
 describe('the latency plot', () => {
   test('has a point per operation: color shows the type, shape the outcome, and red an impossible operation', () => {
     const { data } = latencyPlot(plotted(operations, { impossible: [4] }), wholeRun);
-    const [red, blue, ochre] = [colours.bad[0], colours.read[0], colours.write[0]];
+    const [red, blue, ochre] = [colors.bad[0], colors.read[0], colors.write[0]];
     const seen = data.datasets.map(({ data: points, ...style }) => {
       const { borderColor, pointStyle } = style as { borderColor: string; backgroundColor: string; pointStyle: string };
       return [pointStyle, borderColor.slice(0, 7), points];
     });
     expect(seen).toEqual([
-      ['triangle', colours.card[0], [{ x: 5, y: 0.001, operation: 4 }]],
+      ['triangle', colors.card[0], [{ x: 5, y: 0.001, operation: 4 }]],
       ['triangle', blue, [{ x: 6, y: 5, operation: 5 }]],
       ['triangle', ochre, [{ x: 4, y: 5, operation: 3 }]],
       ['crossRot', blue, [{ x: 3, y: 0.2, operation: 2 }]],

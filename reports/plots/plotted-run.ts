@@ -3,9 +3,9 @@ import { printable } from 'knossos-ts';
 import { pluralize } from '../../src/core/format.ts';
 import type { Incident } from '../../src/report/incident.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { incidentsOf } from '../incidents.ts';
+import { getIncidents } from '../incidents.ts';
 import type { RunOperations } from '../operations/run-operations.ts';
-import { clip, shownKey } from '../wording.ts';
+import { clip, formatKey } from '../wording.ts';
 
 export interface TimeSpan {
   readonly from: number;
@@ -60,7 +60,7 @@ export function buildOutline(run: RunReport, { operations, faults }: RunOperatio
     end = Math.max(end, latency === Infinity ? invoked : invoked + latency);
   }
   for (const { from, to } of faults) end = Math.max(end, to ?? from);
-  const incidents = incidentsOf(run).map((incident) => ({
+  const incidents = getIncidents(run).map((incident) => ({
     from: incident.window.from / 1e9,
     to: incident.window.to / 1e9,
     name: incidentLabel(incident),
@@ -77,7 +77,7 @@ export function buildOutline(run: RunReport, { operations, faults }: RunOperatio
 
 function incidentLabel({ evidence, keys, keyCount, nodes }: Incident): string {
   const [key = null] = keys;
-  const where = keyCount === 1 ? `key ${shownKey(key, 20)}` : pluralize(keyCount, 'key');
+  const where = keyCount === 1 ? `key ${formatKey(key, 20)}` : pluralize(keyCount, 'key');
   const who = clip(printable(nodes.slice(0, 3).join(', ')), 30);
   if (evidence.kind === 'crash') return `${who} crashed`;
   if (evidence.kind === 'progress') return 'no progress';

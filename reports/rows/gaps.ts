@@ -1,29 +1,34 @@
-/** What the result of a command lacks. The log, the summary, the files and the page take it from here. */
+/**
+ * Lists and formats the missing results of a command, for the log, the job summary, the result files and the HTML
+ * pages.
+ */
 import { printable } from 'knossos-ts';
 import { formatCount } from '../../src/core/format.ts';
 import type { CommandRecord, Gap } from '../../src/report/run-summary.ts';
-import { headingOf } from './brief.ts';
+import { formatHeading } from './brief.ts';
 
-/** Older versions named only the places of the cells that were left. */
-export const gapsIn = ({ gaps, matrix }: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
+/**
+ * Returns the gaps of a record. Older records have no `gaps`, so these are derived from the unfinished matrix cells.
+ */
+export const listGaps = ({ gaps, matrix }: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
   gaps ??
-  (matrix?.left ?? []).map((place) => ({
-    title: matrix?.cells[place] ?? '',
+  (matrix?.left ?? []).map((index) => ({
+    title: matrix?.cells[index] ?? '',
     brief: 'not run',
     sentence: 'The matrix was interrupted.',
     repeat: null,
   }));
 
-/** Without files that were lost. */
-export const notRunIn = (record: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
-  gapsIn(record).filter(({ brief }) => brief === 'not run');
+/** Returns only the gaps for cells that were not run. */
+export const listNotRun = (record: Pick<CommandRecord, 'gaps' | 'matrix'>): readonly Gap[] =>
+  listGaps(record).filter(({ brief }) => brief === 'not run');
 
-/** Gaps with the same reason, which readers look at once. */
+/** Gaps that share a reason and are shown together. */
 export interface GapGroup extends Omit<Gap, 'title'> {
   readonly titles: readonly string[];
 }
 
-export function groupsOf(gaps: readonly Gap[]): readonly GapGroup[] {
+export function groupGaps(gaps: readonly Gap[]): readonly GapGroup[] {
   const groups = new Map<string, GapGroup>();
   for (const { title, ...why } of gaps) {
     const key = JSON.stringify(Object.values(why));
@@ -32,15 +37,15 @@ export function groupsOf(gaps: readonly Gap[]): readonly GapGroup[] {
   return [...groups.values()];
 }
 
-/** `raft × kill: not run`, `3 not run` */
+/** Formats a group as `raft × kill: not run` or `3 not run`. */
 export const gapHeading = ({ titles, brief }: GapGroup): string =>
   titles.length === 1
-    ? headingOf({ title: titles.join(), brief: gapLabel(brief) })
+    ? formatHeading({ title: titles.join(), brief: gapLabel(brief) })
     : `${formatCount(titles.length)} ${gapLabel(brief)}`;
 
 /** Returns the display text for a stored `Gap.brief`. */
 export const gapLabel = (brief: Gap['brief']): string => (brief === 'not kept' ? 'not saved' : brief);
 
-/** The reason, and the command that fills the gap. */
+/** Formats the reason for a gap, followed by the command that fills it. */
 export const gapText = ({ sentence, repeat }: Pick<Gap, 'sentence' | 'repeat'>): string =>
   [printable(sentence), ...(repeat === null ? [] : [`continue: ${printable(repeat)}`])].join('\n');

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
 import { violated } from '../testing/runs.ts';
-import { jsonReporter } from './json-reporter.ts';
-import { summaryOf } from './summary.ts';
+import { jsonReporter } from './index.ts';
+import { summarizeRun } from './summary.ts';
 
 test('docs/ci-services.md names every field of the record', () => {
   const page = readFileSync(join(import.meta.dirname, '../../docs/ci-services.md'), 'utf8');
@@ -20,7 +20,7 @@ test('docs/ci-services.md names every field of the record', () => {
     startedAt: '2026-11-20T13:45:02.123Z',
     seconds: 61.5,
     exitCode: 1,
-    rows: [summaryOf(violated().run)],
+    rows: [summarizeRun(violated().run)],
     skipped: [],
     gaps: [],
   };

@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest';
-import { briefText, sentenceOf } from './brief.ts';
-import { planOf, setOf } from './plan-words.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { summaryOf } from './summary.ts';
 import { crashed, stuck } from '../testing/incident-runs.ts';
 import { inconclusive, missed, older, valid, violated } from '../testing/runs.ts';
+import { briefText, formatSentence } from './brief.ts';
+import { extractPlan, extractSettings, summarizeRun } from './summary.ts';
 
-const brief = (make: typeof valid): readonly string[] => briefText(summaryOf(make().run), 'reports').split('\n');
+const brief = (make: typeof valid): readonly string[] => briefText(summarizeRun(make().run), 'reports').split('\n');
 
-test('a run that passed is one line', () => {
+test('a passing run takes one line', () => {
   expect(brief(valid)).toMatchInlineSnapshot(`
     [
       "✓ raft × partition,kill,pause   linearizability holds, 9,787 operations",
@@ -16,17 +15,17 @@ test('a run that passed is one line', () => {
   `);
 });
 
-test('a sentence about several failures says what they are, and how many seeds were run', () => {
-  const textOf = (failures: number, seeds: Partial<RunSummary['seeds']>): string =>
-    sentenceOf({ sentence: 'It broke.', failures, seeds: { first: 1, count: 1, failed: 1, ...seeds } });
+test('a sentence notes the number of failures and of seeds run', () => {
+  const format = (failures: number, seeds: Partial<RunSummary['seeds']>): string =>
+    formatSentence({ sentence: 'It broke.', failures, seeds: { first: 1, count: 1, failed: 1, ...seeds } });
 
   expect([
-    textOf(3, { count: 20, failed: 3 }),
-    textOf(3, { count: 7, wanted: 20 }),
-    textOf(1, { wanted: 20 }),
-    textOf(3, {}),
-    textOf(1, {}),
-    textOf(1, { count: 7, left: 13 }),
+    format(3, { count: 20, failed: 3 }),
+    format(3, { count: 7, wanted: 20 }),
+    format(1, { wanted: 20 }),
+    format(3, {}),
+    format(1, {}),
+    format(1, { count: 7, left: 13 }),
   ]).toEqual([
     'It broke. (first of 3 failed seeds; 20 seeds run)',
     'It broke. (first of 3 failures; 7 of 20 seeds run)',
@@ -37,7 +36,7 @@ test('a sentence about several failures says what they are, and how many seeds w
   ]);
 });
 
-test('a failure has five: what broke, the sentence, what happened meanwhile, the command and the report', () => {
+test('a failure takes five lines: verdict, sentence, circumstances, command and report', () => {
   expect(brief(violated)).toMatchInlineSnapshot(`
     [
       "✗ raft × partition,kill,pause   linearizability violated",
@@ -67,7 +66,7 @@ test('a failure has five: what broke, the sentence, what happened meanwhile, the
   `);
 });
 
-test('what is missing from a run is its sentence', () => {
+test('an inconclusive run shows what is missing', () => {
   expect(brief(inconclusive)).toMatchInlineSnapshot(`
     [
       "? raft × partition,kill,pause   inconclusive",
@@ -86,22 +85,22 @@ test('what is missing from a run is its sentence', () => {
   `);
 });
 
-test('a report of an older version is summed up, too', () => {
-  expect(summaryOf(older().run).failures).toBeGreaterThan(0);
+test('summarizes a report from an older version', () => {
+  expect(summarizeRun(older().run).failures).toBeGreaterThan(0);
 });
 
-test('a text of the store stays one line of text', () => {
+test('output from a store stays on one printable line', () => {
   const { run } = inconclusive();
   const reasons = ['::error::x\u001b[31m\nsecond line'];
-  expect(briefText(summaryOf({ ...run, outcome: { ...run.outcome, reasons } }), 's').split('\n')[1]).toBe(
+  expect(briefText(summarizeRun({ ...run, outcome: { ...run.outcome, reasons } }), 's').split('\n')[1]).toBe(
     String.raw`  ::error::x\u001b[31m`,
   );
 });
 
-test('the plan is the command without what differs from night to night', () => {
+test('the plan is the repeat command without its program, seed and results folder', () => {
   const command = String.raw`npx harness test --system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim --seed 7 --store 'my store'`;
-  expect(setOf(command)).toBe("keys=10, note=a 'b' c");
-  expect(planOf(command)).toBe(String.raw`--system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim`);
-  expect(planOf('./bin/harness test --system raft --env sim --seed 7')).toBe('--system raft --env sim');
-  expect(setOf('./bin/harness test --system quorum --set system.read=1 --seed 7')).toBe('read=1');
+  expect(extractSettings(command)).toBe("keys=10, note=a 'b' c");
+  expect(extractPlan(command)).toBe(String.raw`--system ./my.mjs --set keys=10 --set 'note=a '\''b'\'' c' --env sim`);
+  expect(extractPlan('./bin/harness test --system raft --env sim --seed 7')).toBe('--system raft --env sim');
+  expect(extractSettings('./bin/harness test --system quorum --set system.read=1 --seed 7')).toBe('read=1');
 });

@@ -1,43 +1,42 @@
-/** Sums up a run in one row. */
-import type { Evidence, Incident } from '../../src/report/incident.ts';
+/** Summarizes a run as one row. */
+import { computeFigures } from '../../src/report/figures.ts';
+import type { Evidence, Incident, RoleChange } from '../../src/report/incident.ts';
+import { modelNoun } from '../../src/report/labels.ts';
 import type { RunOutcome, RunReport } from '../../src/report/run-report.ts';
 import type { RunSummary } from '../../src/report/run-summary.ts';
-import { figuresOf } from '../../src/report/figures.ts';
-import { modelNoun } from '../../src/report/labels.ts';
-import { incidentsOf } from '../incidents.ts';
-import { meanwhile } from './meanwhile.ts';
-import { planOf, setOf } from './plan-words.ts';
-import { reasonsOf, verdictOf } from '../verdict.ts';
+import { getIncidents, getIncidentFaults } from '../incidents.ts';
+import { getReasons, getVerdict } from '../verdict.ts';
+import { formatDuration, faultName, formatTime } from '../wording.ts';
 
 /**
- * A row with a planted bug shows whether harness finds it. If it does not, the row is undecided, although the system kept its
- * promise.
+ * Returns the exit code of a row. A row with a planted bug tests whether the harness finds the bug, so a pass counts as
+ * undecided.
  */
-export const rowCodeOf = ({ exitCode }: Pick<RunOutcome, 'exitCode'>, bug: string | null): RunOutcome['exitCode'] =>
+export const rowExitCode = ({ exitCode }: Pick<RunOutcome, 'exitCode'>, bug: string | null): RunOutcome['exitCode'] =>
   exitCode === 0 && bug !== null ? 2 : exitCode;
 
 export const missedText = (bug: string): string => `The planted bug ${bug} was not found.`;
 
-/** `folder`: the name of the run in the store, or null if it was not kept. */
-export function summaryOf(run: RunReport, folder: string | null = run.name): RunSummary {
+/** Summarizes a run. `folder` is its path in the results folder, or null if the run was not saved. */
+export function summarizeRun(run: RunReport, folder: string | null = run.name): RunSummary {
   const { plan, outcome, durations, startedAt } = run;
-  const incidents = outcome.exitCode === 1 ? incidentsOf(run).filter(({ promised }) => promised) : [];
+  const incidents = outcome.exitCode === 1 ? getIncidents(run).filter(({ promised }) => promised) : [];
   const [first] = incidents;
   return {
-    ...identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, run.command),
+    ...identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, run.command),
     ...(run.versions.store === undefined ? {} : { version: run.versions.store }),
     seeds: { first: plan.seed, count: 1, failed: outcome.exitCode === 1 ? 1 : 0 },
     startedAt,
     seconds: durations.setup + durations.run + durations.check,
     kind: outcome.kind,
-    exitCode: rowCodeOf(outcome, plan.bug),
-    brief: first === undefined ? briefOf(run) : troubleOf(first),
-    sentence: first?.sentence ?? sentenceWithout(run),
+    exitCode: rowExitCode(outcome, plan.bug),
+    brief: first === undefined ? labelOutcome(run) : labelIncident(first),
+    sentence: first?.sentence ?? describeOutcome(run),
     failures: first === undefined ? 0 : incidents.reduce((sum, { keyCount }) => sum + Math.max(1, keyCount), 0),
-    during: first === undefined ? null : meanwhile(first, run),
+    during: first === undefined ? null : describeCircumstances(first, run),
     folder,
     holds: run.consistency?.holds ?? run.models.flatMap(({ model, valid }) => (valid === true ? [model] : [])),
-    figures: figuresOf(run),
+    figures: computeFigures(run),
   };
 }
 
@@ -46,8 +45,8 @@ export type Identity = Pick<
   'title' | 'system' | 'bug' | 'set' | 'workload' | 'nemesis' | 'environment' | 'plan' | 'repeat'
 >;
 
-/** What was tested. `command` repeats it. */
-export function identityOf(
+/** Returns the fields of a row that identify what was tested. `command` is the command that repeats the run. */
+export function identifyRun(
   {
     system,
     bug,
@@ -57,25 +56,28 @@ export function identityOf(
   }: Pick<RunSummary, 'system' | 'bug' | 'workload' | 'environment' | 'nemesis'>,
   command: string,
 ): Identity {
-  const tested = { system, bug, set: setOf(command), workload, nemesis: nemesis === '' ? 'none' : nemesis };
-  return { ...tested, title: titleOf(tested), environment, plan: planOf(command), repeat: command };
+  const tested = { system, bug, set: extractSettings(command), workload, nemesis: nemesis === '' ? 'none' : nemesis };
+  return { ...tested, title: formatTitle(tested), environment, plan: extractPlan(command), repeat: command };
 }
 
 type Titled = Pick<RunSummary, 'system' | 'bug' | 'set' | 'workload' | 'nemesis'>;
 
-/** `raft × partition`; the bug, the options and the workload only if they are not the usual ones. */
-export function titleOf({ system, bug, set, workload, nemesis }: Titled): string {
+/**
+ * Formats a title such as `raft × partition`. The bug, options and workload appear only if they differ from the
+ * defaults.
+ */
+export function formatTitle({ system, bug, set, workload, nemesis }: Titled): string {
   const variant = [...(bug === null ? [] : [`bug ${bug}`]), ...(set === '' ? [] : [set])].join(', ');
-  const who = variant === '' ? system : `${system} (${variant})`;
-  return `${who} × ${nemesis === 'none' ? 'no faults' : nemesis}${workload === 'register' ? '' : `, ${workload}`}`;
+  const subject = variant === '' ? system : `${system} (${variant})`;
+  return `${subject} × ${nemesis === 'none' ? 'no faults' : nemesis}${workload === 'register' ? '' : `, ${workload}`}`;
 }
 
-/** What broke: `linearizability violated`. */
-function troubleOf({ models: [model], evidence, nodes }: Incident): string {
-  return model === undefined ? troubles[evidence.kind](nodes[0] ?? 'a node') : `${modelNoun(model)} violated`;
+/** Labels an incident in a few words, such as `linearizability violated`. */
+function labelIncident({ models: [model], evidence, nodes }: Incident): string {
+  return model === undefined ? evidenceLabels[evidence.kind](nodes[0] ?? 'a node') : `${modelNoun(model)} violated`;
 }
 
-const troubles: { readonly [kind in Evidence['kind']]: (node: string) => string } = {
+const evidenceLabels: { readonly [kind in Evidence['kind']]: (node: string) => string } = {
   key: () => 'consistency violated',
   cycle: () => 'consistency violated',
   replicas: () => 'replicas diverged',
@@ -83,8 +85,8 @@ const troubles: { readonly [kind in Evidence['kind']]: (node: string) => string 
   progress: () => 'no progress',
 };
 
-/** What is said of a run without an incident. */
-export const outcomeWords: { readonly [kind in RunOutcome['kind']]: string } = {
+/** The labels for runs without an incident. */
+export const outcomeLabels: { readonly [kind in RunOutcome['kind']]: string } = {
   valid: 'passed',
   violated: 'claim violated',
   finding: 'failed',
@@ -92,17 +94,66 @@ export const outcomeWords: { readonly [kind in RunOutcome['kind']]: string } = {
   inconclusive: 'inconclusive',
 };
 
-/** What is said of a run without an incident; null if nothing is missing. */
-function sentenceWithout(run: RunReport): string | null {
+/** Returns the sentence for a run without an incident, or null if there is nothing to report. */
+function describeOutcome(run: RunReport): string | null {
   const { outcome, plan } = run;
   if (outcome.exitCode === 0) return plan.bug === null ? null : missedText(plan.bug);
-  return reasonsOf(run)[0] ?? outcome.headline;
+  return getReasons(run)[0] ?? outcome.headline;
 }
 
-function briefOf(run: RunReport): string {
-  if (verdictOf(run) === 'missed') return 'bug not found';
+function labelOutcome(run: RunReport): string {
+  if (getVerdict(run) === 'missed') return 'bug not found';
   const held = run.models.find(({ claimed, judged, valid }) => claimed && judged && valid === true);
   return run.outcome.kind === 'valid' && held !== undefined
     ? `${modelNoun(held.model)} holds`
-    : outcomeWords[run.outcome.kind];
+    : outcomeLabels[run.outcome.kind];
 }
+
+/**
+ * Describes the faults and leaders at the time of an incident, such as `partition n3 | n1 n2; n1 is the leader (since
+ * 6.50 s), n3 still acts as leader`. Returns null if there were none.
+ */
+function describeCircumstances(incident: Incident, run: Pick<RunReport, 'faults' | 'roles'>): string | null {
+  const { to } = incident.window;
+  const faults = getIncidentFaults(incident, run)
+    .slice(0, 2)
+    .map((fault) => {
+      const { endedAt } = fault;
+      const isActive = endedAt === null || endedAt > to;
+      return isActive ? faultName(fault) : `${faultName(fault)}, ended ${formatDuration(to - endedAt)} earlier`;
+    });
+  const leaders = describeLeaders(to, run.roles ?? []);
+  const parts = [...faults, ...(leaders === '' ? [] : [leaders])];
+  return parts.length === 0 ? null : parts.join('; ');
+}
+
+/** Describes every node that considers itself the leader, newest first. */
+function describeLeaders(at: number, roles: readonly RoleChange[]): string {
+  const last = new Map<string, RoleChange>();
+  for (const change of roles) if (change.at <= at) last.set(change.node, change);
+  const [newest, ...others] = [...last.values()]
+    .filter(({ leads }) => leads)
+    .toSorted((one, other) => (other.term ?? 0) - (one.term ?? 0) || other.at - one.at);
+  if (newest === undefined) return '';
+  const since = newest.at === 0 ? '' : ` (since ${formatTime(newest.at, 2)})`;
+  return [`${newest.node} is the leader${since}`, ...others.map(({ node }) => `${node} still acts as leader`)].join(
+    ', ',
+  );
+}
+
+/** Matches `--set` and its value, which is either a plain word or a single-quoted string that may contain `'\''`. */
+const settings = /(?<= )--set ('(?:[^']|'\\'')*'|\S+)/g;
+
+/**
+ * Returns the `--set` options of a repeat command, such as `reads=local, keys=10`. The command includes only options
+ * that differ from the defaults.
+ */
+export const extractSettings = (command: string): string =>
+  [...command.matchAll(settings)].map(([, word = '']) => unquote(word).replace(/^system\./, '')).join(', ');
+
+/** Strips the program, seed and results folder from a repeat command. The result is the same for all runs of a plan. */
+export const extractPlan = (command: string): string =>
+  command.replace(/^.*? test (?=--)/s, '').replace(/ --seed \d+(?: --store (?:'(?:[^']|'\\'')*'|\S+))?$/, '');
+
+const unquote = (word: string): string =>
+  word.startsWith("'") ? word.slice(1, -1).replaceAll(String.raw`'\''`, "'") : word;

@@ -1,9 +1,9 @@
 /** A badge that shows how a verdict changed since the previous run. */
 import type { Change } from '../../src/report/changes.ts';
 import { type Content, html } from '../html/markup.ts';
-import { verdictChange } from '../rows/change-words.ts';
+import { describeVerdictChange } from '../rows/describe-changes.ts';
 
 export function changeBadge({ verdict }: Pick<Change, 'verdict'>): Content {
-  const text = verdictChange(verdict);
+  const text = describeVerdictChange(verdict);
   return text !== '' && html`<span class="change ${verdict.kind}">${text}</span>`;
 }

@@ -1,9 +1,9 @@
 /** The data of the index page: the recorded commands, newest first, and how each result changed. */
-import { type Change, changesOf } from '../../src/report/changes.ts';
+import { type Change, findChanges } from '../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { verdictTone, verdictLabel } from '../html/verdict-section.ts';
 import type { Tone } from '../html/marks.ts';
-import { notRunIn } from '../rows/gaps.ts';
+import { listNotRun } from '../rows/gaps.ts';
 
 export interface ListedRow {
   readonly row: RunSummary;
@@ -38,7 +38,7 @@ export function buildListing(
   hasPage: (folder: string) => boolean,
   maxRows: number = Infinity,
 ): Listing {
-  const changes = changesOf(records);
+  const changes = findChanges(records);
   const commands: ListedCommand[] = [];
   let listed = 0;
   for (const record of records.toReversed()) {
@@ -48,7 +48,7 @@ export function buildListing(
       const change = changes.get(row);
       return change === undefined ? [] : [listedRow(row, change, hasPage)];
     });
-    if (rows.length + record.skipped.length + notRunIn(record).length > 0) commands.push({ record, rows });
+    if (rows.length + record.skipped.length + listNotRun(record).length > 0) commands.push({ record, rows });
   }
   return { commands, isTruncated: listed < records.reduce((sum, { rows }) => sum + rows.length, 0) };
 }

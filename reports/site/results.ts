@@ -6,9 +6,9 @@ import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts'
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { mark, faultClass } from '../html/marks.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
-import { sentenceOf } from '../rows/brief.ts';
-import { groupsOf, notRunIn } from '../rows/gaps.ts';
-import { day, duration, seedsText, versionText } from '../wording.ts';
+import { formatSentence } from '../rows/brief.ts';
+import { groupGaps, listNotRun } from '../rows/gaps.ts';
+import { formatDate, formatDuration, formatSeeds, formatVersion } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import { filterBar, filterAttributes } from './filter.ts';
 import type { ListedCommand, ListedRow, Listing } from './listing.ts';
@@ -32,8 +32,8 @@ export function results(listing: Listing): Markup {
   </section>`;
 }
 
-const datePart = (iso: string): string => day(iso).replace(/, .*$/, '');
-const timePart = (iso: string): string => day(iso).replace(/^.*, /, '');
+const datePart = (iso: string): string => formatDate(iso).replace(/, .*$/, '');
+const timePart = (iso: string): string => formatDate(iso).replace(/^.*, /, '');
 
 const isMatrix = (record: CommandRecord | undefined): boolean => record?.command === 'matrix';
 
@@ -52,7 +52,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
   const failed = rows.filter(({ row }) => row.exitCode !== 0);
   const passed = rows.length - failed.length;
   // Cells are left over if the matrix was interrupted or is still running.
-  const left = notRunIn(record);
+  const left = listNotRun(record);
   const title = `Matrix started at ${timePart(record.startedAt)}`;
   return html`<article class="matrix card" data-group aria-label="${title}">
     <header>
@@ -74,7 +74,7 @@ function matrix({ record, rows }: ListedCommand): Markup {
       html`<details class="skipped">
         <summary>${pluralize(left.length, 'cell')} ${record.isOpen === true ? 'still to run' : 'did not run'}</summary>
         <ul>
-          ${groupsOf(left).map(
+          ${groupGaps(left).map(
             ({ titles, sentence, repeat }) =>
               html`<li>
                 <b>${titles.join('; ')}</b> ${record.isOpen === true ? stillRunningText : sentence}
@@ -109,7 +109,7 @@ const linkedTitle = ({ row, page }: ListedRow): Markup =>
 
 const explanation = ({ row }: ListedRow): Content =>
   row.sentence !== null &&
-  html`<p>${sentenceOf(row)}</p>
+  html`<p>${formatSentence(row)}</p>
     ${row.exitCode !== 0 && html`<p class="sub"><code>${row.repeat}</code></p>`}`;
 
 const runsTable = (commands: readonly ListedCommand[]): Markup =>
@@ -147,14 +147,14 @@ function runRow(one: ListedRow): Markup {
     <td>
       ${linkedTitle(one)} ${changeBadge(change)}
       <small
-        >${[versionText(row), row.environment].filter(Boolean).join(' · ')} · ${seedsText(row.seeds)} ·
+        >${[formatVersion(row), row.environment].filter(Boolean).join(' · ')} · ${formatSeeds(row.seeds)} ·
         ${row.brief}</small
       >
       ${explanation(one)} ${otherRuns(one)}
     </td>
     <td data-label="Operations">${formatCount(operations)}</td>
     <td data-label="Availability">${formatPercent(served.ok, served.all)}</td>
-    <td data-label="Recovery">${recovery === null ? '–' : duration(recovery)}</td>
+    <td data-label="Recovery">${recovery === null ? '–' : formatDuration(recovery)}</td>
     <td data-label="Time">${timePart(row.startedAt).replace(' UTC', '')}</td>
   </tr>`;
 }
@@ -162,7 +162,7 @@ function runRow(one: ListedRow): Markup {
 /** Formats a duration: `45 s`, `18 min` or `2 h 5 min`. */
 function formatElapsed(seconds: number): string {
   const minutes = Math.round(seconds / 60);
-  if (seconds < 100) return duration(seconds * 1e9);
+  if (seconds < 100) return formatDuration(seconds * 1e9);
   return minutes < 100 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
@@ -217,7 +217,7 @@ function gridResult(one: ListedRow): Markup {
   const { served, recovery } = row.figures;
   const figures = [
     ...(served.all === 0 ? [] : [`availability ${formatPercent(served.ok, served.all)}`]),
-    ...(recovery === null ? [] : [`recovery ${duration(recovery)}`]),
+    ...(recovery === null ? [] : [`recovery ${formatDuration(recovery)}`]),
   ];
   return html`<div class="result ${tone}" ${filterAttributes(one)}>
     <p>

@@ -1,11 +1,11 @@
 /** The summary at the top of the index page: the current status of every plan. */
 import { pluralize } from '../../src/core/format.ts';
-import { changeTexts } from '../rows/change-words.ts';
-import { sentenceOf } from '../rows/brief.ts';
-import { notRunIn } from '../rows/gaps.ts';
+import { describeChanges } from '../rows/describe-changes.ts';
+import { formatSentence } from '../rows/brief.ts';
+import { listNotRun } from '../rows/gaps.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
 import { type Tone, mark } from '../html/marks.ts';
-import { day } from '../wording.ts';
+import { formatDate } from '../wording.ts';
 import { changeBadge } from './change-badge.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
@@ -77,7 +77,7 @@ function summary({ commands: [newest] }: Listing, latest: readonly ListedRow[]):
   const planted = latest.filter(({ row }) => row.bug !== null);
   const found = planted.filter(({ row }) => row.exitCode === 1);
   const bugs = planted.length === 0 ? '' : ` ${found.length} of ${pluralize(planted.length, 'planted bug')} found.`;
-  const last = newest === undefined ? '' : ` The latest command started on ${day(newest.record.startedAt)}.`;
+  const last = newest === undefined ? '' : ` The latest command started on ${formatDate(newest.record.startedAt)}.`;
   return `${pluralize(latest.length, 'plan')} in the last ${freshDays} days.${bugs}${last}`;
 }
 
@@ -115,7 +115,7 @@ function buildHeadline(
     return { tone: 'open', headline: `Nothing fails, but ${pluralize(open.length, 'plan')} ${problem}.` };
   }
   const [last] = commands;
-  const left = last === undefined ? 0 : notRunIn(last.record).length;
+  const left = last === undefined ? 0 : listNotRun(last.record).length;
   if (left > 0) {
     const cells = `${pluralize(left, 'cell')} of the last matrix`;
     const headline =
@@ -158,13 +158,13 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
         <b>${page === null ? row.title : html`<a href="${page}">${row.title}</a>`}</b>
         <span class="word">${row.brief}</span> ${changeBadge(one.change)}
       </p>
-      ${row.sentence !== null && html`<p>${sentenceOf(row)}</p>`}
+      ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`}
       ${row.during !== null && html`<p class="sub">Faults: ${row.during}</p>`}
       ${
         before !== undefined &&
         html`<p class="sub">
           ${before.page === null ? 'Last failure' : html`<a href="${before.page}">Last failure</a>`} on
-          ${day(before.row.startedAt)}: ${before.row.brief}. ${sentenceOf(before.row)}
+          ${formatDate(before.row.startedAt)}: ${before.row.brief}. ${formatSentence(before.row)}
         </p>`
       }
       ${drifts(one)} ${row.exitCode === 0 && hasSameTitle && html`<p class="sub"><code>${row.plan}</code></p>`}
@@ -174,4 +174,4 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
 }
 
 const drifts = ({ change }: ListedRow): Content =>
-  change.drifts.length > 0 && html`<p>${changeTexts({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;
+  change.drifts.length > 0 && html`<p>${describeChanges({ ...change, verdict: { kind: 'same' } }).join('; ')}</p>`;

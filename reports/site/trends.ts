@@ -2,8 +2,8 @@
 import { pluralize } from '../../src/core/format.ts';
 import { type FigureName, comparedFigures } from '../../src/report/drift.ts';
 import { type Content, type Markup, html } from '../html/markup.ts';
-import { figureTexts } from '../rows/change-words.ts';
-import { day } from '../wording.ts';
+import { figureFormatters } from '../rows/describe-changes.ts';
+import { formatDate } from '../wording.ts';
 import type { ListedRow, Listing } from './listing.ts';
 
 /** The number of runs shown per plan. Older runs appear only in the results section. */
@@ -91,7 +91,7 @@ function figure(name: FigureName, line: readonly ListedRow[], last: ListedRow): 
   const values = line.map(({ row }) => comparedFigures[name].of(row.figures));
   const value = values.at(-1) ?? null;
   const drift = last.change.drifts.find((one) => one.figure === name);
-  const format = figureTexts[name];
+  const format = figureFormatters[name];
   return html`<td data-label="${labels[name]}">
     ${sparkline(values, drift !== undefined)}
     <span class="nowrap">${value === null ? '–' : format(value)}</span>
@@ -126,7 +126,7 @@ function verdicts(line: readonly ListedRow[]): Markup {
         height="${height - 1}"
         rx="1"
       >
-        <title>${day(row.startedAt)}: ${verdict}</title>
+        <title>${formatDate(row.startedAt)}: ${verdict}</title>
       </rect>`;
     })}
   </svg>`;

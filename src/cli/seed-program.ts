@@ -9,7 +9,7 @@ import type { Step } from '../explore/determinism.ts';
 import { type SeedResult, seedResult } from '../harness/seed-result.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../harness/plan/expand.ts';
-import { ordinaryLimits } from '../harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
 import { switchAssertions } from '../protocol/assertion.ts';
@@ -41,7 +41,7 @@ export type WorkerReply =
 const { reason, assertions = true } = workerData as WorkerTask;
 switchAssertions(assertions);
 const { signal } = new AbortController();
-const limits = { ...ordinaryLimits, workers: 0, onlyClaims: true } as const;
+const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 
 const catalogues = new Map<string, Promise<Catalogue>>();
 

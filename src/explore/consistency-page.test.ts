@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { seconds } from '../core/time.ts';
-import type { Shares } from '../harness/judge/availability.ts';
+import type { ServedCounts } from '../harness/judge/availability.ts';
 import { formatCapSection, formatRecovery, formatAvailability } from './consistency-page.ts';
 import type { Measurement } from './measure.ts';
 
-const shares = (read: number, write: number): Shares => ({
+const shares = (read: number, write: number): ServedCounts => ({
   read: { tried: 200, served: read },
   write: { tried: 200, served: write },
 });

@@ -1,6 +1,6 @@
 /** Generates docs/generated/consistency.md, which compares the claims of each option set with measurements. */
 import { inSeconds } from '../core/time.ts';
-import type { Availability, Shares } from '../harness/judge/availability.ts';
+import type { Availability, ServedCounts } from '../harness/judge/availability.ts';
 import { claimsTable } from './claims-table.ts';
 import { markdownTable } from './markdown-table.ts';
 import { type Measurement, conditions } from './measure.ts';
@@ -124,7 +124,7 @@ const formatList = (names: readonly string[]): string => (names.length === 0 ? '
 /** Rounds down, so that 100% means every operation. */
 const percent = (served: number, tried: number): string => `${Math.floor((100 * served) / tried)}%`;
 
-export function formatAvailability(shares: Shares): string {
+export function formatAvailability(shares: ServedCounts): string {
   const parts = Object.entries(shares)
     .toSorted(([one], [other]) => (one < other ? -1 : 1))
     .map(([f, { served, tried }]) => ({ f, share: percent(served, tried) }));
@@ -233,7 +233,7 @@ const isConsistent = ({ set, models }: Measurement): boolean =>
   set.claims.some(({ model }) => strong.has(model) && [...strong].some((one) => models.held.includes(one)));
 
 /** Returns the availability on the sides without a majority, for both kinds of partition. */
-const minorityAvailability = ({ situations: { minorityAway, noMajority } }: Measurement): readonly Shares[] => [
+const minorityAvailability = ({ situations: { minorityAway, noMajority } }: Measurement): readonly ServedCounts[] => [
   minorityAway.minority,
   noMajority.minority,
 ];
@@ -242,12 +242,12 @@ const minorityAvailability = ({ situations: { minorityAway, noMajority } }: Meas
 const isAvailable = (one: Measurement): boolean =>
   minorityAvailability(one).every((shares) => isTried(shares) && !anyBelow(shares, minAvailable));
 
-const isTried = (shares: Shares): boolean => Object.values(shares).some(({ tried }) => tried > 0);
+const isTried = (shares: ServedCounts): boolean => Object.values(shares).some(({ tried }) => tried > 0);
 
-const anyBelow = (shares: Shares, min: number): boolean =>
+const anyBelow = (shares: ServedCounts, min: number): boolean =>
   Object.values(shares).some(({ served, tried }) => served < min * tried);
 
-const servesSome = (all: readonly Shares[]): boolean =>
+const servesSome = (all: readonly ServedCounts[]): boolean =>
   all.some((shares) => Object.values(shares).some(({ served }) => served > 0));
 
 function formatMinorityAvailability(one: Measurement): string {

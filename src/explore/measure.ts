@@ -5,9 +5,14 @@
  */
 import { nodeNames } from '../core/ids.ts';
 import { type Duration, nanoseconds } from '../core/time.ts';
-import { type Availability, type Share, type Shares, availabilityOf } from '../harness/judge/availability.ts';
-import { extremes } from '../harness/judge/consistency.ts';
-import { ordinaryLimits } from '../harness/judge/model-reports.ts';
+import {
+  type Availability,
+  type ServedCount,
+  type ServedCounts,
+  measureAvailability,
+} from '../harness/judge/availability.ts';
+import { findBoundaryModels } from '../harness/judge/consistency.ts';
+import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { type OptionSet, systemOptionSets, workloadFallbacks } from '../harness/plan/options.ts';
@@ -93,7 +98,7 @@ async function measureSet(plan: MeasurePlan, system: string, set: OptionSet): Pr
       runs.set(name, [...(runs.get(name) ?? []), await runOne(plan, system, set, workload, name)]);
   const nodes = nodeNames(conditions.nodeCount);
   const availabilityIn = (name: SituationName): Availability =>
-    combineAvailability((runs.get(name) ?? []).map(({ history }) => availabilityOf(history, nodes)));
+    combineAvailability((runs.get(name) ?? []).map(({ history }) => measureAvailability(history, nodes)));
   const all = [...runs.values()].flat();
   const name = `${system}, ${set.title}`;
   const measured = {
@@ -146,7 +151,7 @@ function runOne(
   };
   const nemeses = nemesis === null ? catalogue.nemeses : { [nemesis.name]: nemesis };
   const test = expand(request, { ...environment, reason }, { ...catalogue, nemeses });
-  const limits = { ...ordinaryLimits, workers: 0 };
+  const limits = { ...defaultCheckLimits, workers: 0 };
   return run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal });
 }
 
@@ -178,7 +183,7 @@ function combineVerdicts(runs: readonly FinishedRun[], { claims }: OptionSet): V
   for (const { report } of judged)
     for (const { model, valid } of report.models) verdicts.set(model, worse(verdicts.get(model), valid));
   const reports = [...verdicts].map(([model, valid]) => ({ model, valid }));
-  const { holds, breaks } = extremes(reports);
+  const { holds, breaks } = findBoundaryModels(reports);
   // Eventual consistency is handled separately, because it neither implies nor is implied by another model.
   const eventual = (wanted: Valid): readonly string[] => (verdicts.get('eventual') === wanted ? ['eventual'] : []);
   return {
@@ -210,8 +215,8 @@ function combineAvailability(all: readonly Availability[]): Availability {
   };
 }
 
-function sumByOperation(all: readonly Shares[]): Shares {
-  const total = new Map<string, Share>();
+function sumByOperation(all: readonly ServedCounts[]): ServedCounts {
+  const total = new Map<string, ServedCount>();
   for (const shares of all)
     for (const [f, { tried, served }] of Object.entries(shares)) {
       const before = total.get(f) ?? { tried: 0, served: 0 };

@@ -13,7 +13,7 @@ import { drive } from './drive/driver.ts';
 import type { Progress } from './drive/phases.ts';
 import { collectGarbage, limitHeapGrowth } from './gc.ts';
 import type { CheckLimits } from './judge/model-reports.ts';
-import { type Recording, analyse } from './judge/run-analysis.ts';
+import { type Recording, analyze } from './judge/run-analysis.ts';
 import { repeatCommand } from './plan/command.ts';
 import { type Test, hasShortFaults, runName, systemOptionsOf } from './plan/plan.ts';
 import { Journal, fileSink } from './results/journal.ts';
@@ -134,7 +134,7 @@ export async function finish(
   save('schedule.json', () => formatSchedule(marksOf(events)));
   const { nodes } = recording.test.plan;
   const logs = createLogReader(folder?.path ?? null, nodes, recording.startedAt, (text) => warnings.push(text));
-  const report = await analyse(recording, limits, logs);
+  const report = await analyze(recording, limits, logs);
   const saved = saveError === null ? folder : null;
   return {
     report: { ...report, files: saved === null ? [] : [...files, ...listLogFiles(saved.path, nodes)] },

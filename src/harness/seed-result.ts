@@ -1,5 +1,5 @@
 /** The part of a run's report that a campaign keeps. It is plain data because it is sent between threads. */
-import { figuresOf } from '../report/figures.ts';
+import { computeFigures } from '../report/figures.ts';
 import type { RunOutcome, RunReport } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
 import type { FinishedRun } from './run.ts';
@@ -60,7 +60,7 @@ export function seedResult(
     // Findings are listed first. The remaining reasons are coverage notes, which did not cause the failure.
     reasons: outcome.exitCode === 1 ? outcome.reasons.slice(0, findings.length) : outcome.reasons,
     counts: { ok, fail, info },
-    figures: figuresOf(report),
+    figures: computeFigures(report),
     leaderChanges: leaderChanges ?? 0,
     nemeses,
     proven,

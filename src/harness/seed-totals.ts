@@ -2,7 +2,7 @@
  * Totals over a range of seeds. They are plain data of bounded size, and the totals of consecutive ranges can be
  * merged, so several machines can share a campaign.
  */
-import { figuresOfAll } from '../report/figures.ts';
+import { combineFigures } from '../report/figures.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { Figures } from '../report/run-summary.ts';
 import { type SeedResult, isConclusive, isFailing } from './seed-result.ts';
@@ -60,7 +60,7 @@ export const emptyTotals: SeedTotals = {
   kinds: { valid: 0, violated: 0, unknown: 0, inconclusive: 0, finding: 0 },
   conclusive: 0,
   counts: { ok: 0, fail: 0, info: 0 },
-  figures: figuresOfAll([]),
+  figures: combineFigures([]),
   leaderChanges: 0,
   events: 0,
   compared: 0,
@@ -116,7 +116,7 @@ export function mergeTotals(earlier: SeedTotals, later: SeedTotals): SeedTotals 
     kinds: addCounts(earlier.kinds, later.kinds),
     conclusive: sum('conclusive'),
     counts: addCounts(earlier.counts, later.counts),
-    figures: roundDuration(figuresOfAll([earlier.figures, later.figures])),
+    figures: roundDuration(combineFigures([earlier.figures, later.figures])),
     leaderChanges: sum('leaderChanges'),
     events: sum('events'),
     compared: sum('compared'),

@@ -4,9 +4,9 @@
  */
 import { printable } from 'knossos-ts';
 import { formatCount, formatPercent, pluralize } from '../core/format.ts';
-import { briefLine, markOf, sentenceOf } from '../../reports/rows/brief.ts';
-import { gapsIn, groupsOf, notRunIn } from '../../reports/rows/gaps.ts';
-import { duration, testedLines } from '../../reports/wording.ts';
+import { briefLine, statusMark, formatSentence } from '../../reports/rows/brief.ts';
+import { listGaps, groupGaps, listNotRun } from '../../reports/rows/gaps.ts';
+import { formatDuration, testedLines } from '../../reports/wording.ts';
 import type { CommandRecord, Gap, RunSummary } from '../report/run-summary.ts';
 
 const widths = { title: 42, held: 19, served: 13, recovery: 9, operations: 11 } as const;
@@ -15,7 +15,7 @@ const width = 100;
 /** Files that could not be saved are omitted, because they are logged when the error occurs. */
 export function formatMatrix(record: Pick<CommandRecord, 'rows' | 'skipped' | 'gaps' | 'matrix'>): string {
   const { rows, skipped } = record;
-  const left = notRunIn(record);
+  const left = listNotRun(record);
   const failures = rows.filter(({ exitCode }) => exitCode !== 0);
   return [
     ...(rows.length === 0 ? [] : ['', header, ...rows.flatMap(formatRow)]),
@@ -23,7 +23,7 @@ export function formatMatrix(record: Pick<CommandRecord, 'rows' | 'skipped' | 'g
     ...failures.flatMap((row) => ['', ...formatFailure(row)]),
     ...formatReasons('Skipped', skipped),
     ...formatNotRun(left),
-    ...gapsIn(record).flatMap(({ brief, sentence }) => (brief === 'not allowed' ? ['', ...wrap(sentence, '')] : [])),
+    ...listGaps(record).flatMap(({ brief, sentence }) => (brief === 'not allowed' ? ['', ...wrap(sentence, '')] : [])),
     ...(rows.length + left.length === 0 ? ['', 'Every cell was skipped, so nothing was tested.'] : []),
     '',
     formatTotals(rows, skipped.length, left.length),
@@ -51,10 +51,10 @@ function formatRow(row: RunSummary): readonly string[] {
       start,
       formatHeld(holds),
       formatPercent(served.ok, served.all),
-      recovery === null ? '–' : duration(recovery),
+      recovery === null ? '–' : formatDuration(recovery),
       formatCount(operations),
     );
-  const name = `${markOf(row)} ${printable(title)}`;
+  const name = `${statusMark(row)} ${printable(title)}`;
   return name.length <= widths.title + 2 ? [figuresAfter(name)] : [name, figuresAfter('')];
 }
 
@@ -67,7 +67,7 @@ function formatHeld(holds: readonly string[]): string {
 
 const formatFailure = (row: RunSummary): readonly string[] => [
   briefLine(row),
-  ...(row.sentence === null ? [] : wrap(sentenceOf(row), '  ')),
+  ...(row.sentence === null ? [] : wrap(formatSentence(row), '  ')),
   `  ${printable(row.repeat)}`,
 ];
 
@@ -81,7 +81,7 @@ function formatReasons(heading: string, all: CommandRecord['skipped']): readonly
 }
 
 function formatNotRun(left: readonly Gap[]): readonly string[] {
-  const texts = groupsOf(left).flatMap(({ titles, sentence, repeat }) => [
+  const texts = groupGaps(left).flatMap(({ titles, sentence, repeat }) => [
     ...wrap(`${titles.join('; ')}:`, '  '),
     ...wrap(sentence, '    '),
     ...(repeat === null ? [] : [`    ${printable(repeat)}`]),

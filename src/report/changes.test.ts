@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest';
-import { changesOf } from './changes.ts';
+import { findChanges } from './changes.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 import { night, recordOf } from './testing/rows.ts';
 
-/** The changes of the verdicts, by time. */
+/** Returns the verdict changes in time order. */
 const verdicts = (records: readonly CommandRecord[]): readonly unknown[] =>
-  [...changesOf(records).values()].map(({ verdict }) => verdict);
+  [...findChanges(records).values()].map(({ verdict }) => verdict);
 
 const nights = (...rows: readonly Partial<RunSummary>[]): readonly CommandRecord[] =>
   rows.map((row, index) => recordOf(index + 1, [row]));
 
 const [ok, broken, undecided] = [{ exitCode: 0 }, { exitCode: 1 }, { exitCode: 2 }] as const;
 
-test('a failure is new, then still there, and at last the plan has recovered', () => {
+test('a failure is first new, then ongoing, and finally recovered', () => {
   expect(verdicts(nights(ok, ok, broken, broken, broken, ok, ok, broken))).toEqual([
     { kind: 'first' },
     { kind: 'same' },
@@ -36,7 +36,7 @@ test('an undecided run neither ends a failure nor hides it', () => {
   expect(verdicts(nights(undecided, ok)).at(-1)).toEqual({ kind: 'recovered', from: 'undecided' });
 });
 
-test('one good seed does not show that a hundred would pass', () => {
+test('one passing seed does not clear a failure in a hundred seeds', () => {
   const hundred = { seeds: { first: 1, count: 100, failed: 1 } };
   expect(verdicts(nights({ ...broken, ...hundred }, ok, { ...broken, ...hundred }, { ...ok, ...hundred }))).toEqual([
     { kind: 'new' },
@@ -46,7 +46,7 @@ test('one good seed does not show that a hundred would pass', () => {
   ]);
 });
 
-test('plans are compared with themselves only', () => {
+test('a plan is compared only with itself', () => {
   const [other] = [{ plan: '--system raft --bug stale-read', bug: 'stale-read' }];
   expect(verdicts(nights(ok, { ...broken, ...other }, ok))).toEqual([
     { kind: 'first' },
@@ -55,7 +55,7 @@ test('plans are compared with themselves only', () => {
   ]);
 });
 
-test('a cell of a matrix fails with a planted bug, and recovers without it', () => {
+test('a matrix cell fails with a planted bug and recovers without it', () => {
   const matrix = (day: number, ...rows: readonly Partial<RunSummary>[]): CommandRecord => recordOf(day, rows, 'matrix');
   const [plain, planted] = [{ plan: '--system raft --env sim' }, { plan: '--system raft --bug stale-read --env sim' }];
   expect(verdicts([matrix(1, plain), matrix(2, { ...planted, ...broken }), matrix(3, plain)])).toEqual([
@@ -72,7 +72,7 @@ test('a cell of a matrix fails with a planted bug, and recovers without it', () 
   ]);
 });
 
-test('a run that repeats a cell by hand is compared with that cell', () => {
+test('a manual rerun of a cell is compared with that cell', () => {
   const planted = { ...broken, plan: '--system raft --bug stale-read --env sim' };
   const plain = { plan: '--system raft --env sim' };
   const records = [
@@ -87,7 +87,7 @@ test('a run that repeats a cell by hand is compared with that cell', () => {
     { kind: 'recovered', from: 'failed' },
     { kind: 'same' },
   ]);
-  expect(new Set([...changesOf(records).values()].map(({ line }) => line)).size).toBe(1);
+  expect(new Set([...findChanges(records).values()].map(({ line }) => line)).size).toBe(1);
 });
 
 test('a run that repeats a failed seed of an exploration is compared with the exploration', () => {
@@ -102,7 +102,7 @@ test('a run that repeats a failed seed of an exploration is compared with the ex
   expect(verdicts(records)).toEqual([{ kind: 'new' }, { kind: 'partial' }, { kind: 'recovered', from: 'failed' }]);
 });
 
-test('a row that a resumed command repeats is no second failure', () => {
+test('a row repeated by a resumed command does not count as a second failure', () => {
   const [first, again] = [recordOf(1, [broken]), recordOf(2, [{ ...broken, startedAt: night(1) }, broken])];
   expect(verdicts([first, again])).toEqual([
     { kind: 'new' },

@@ -1,36 +1,39 @@
-/** What is different from the earlier runs of the same plan: verdicts, and figures that left their usual range. */
-import { type Drift, driftsOf } from './drift.ts';
+/** Compares each run with earlier runs of the same plan, and reports changed verdicts and unusual metrics. */
+import { type Drift, findDrifts } from './drift.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 
 export interface Change {
-  /** The same text for all rows that are compared with each other. */
+  /** Identifies the series of rows that are compared with each other. */
   readonly line: string;
   readonly verdict: VerdictChange;
-  /** Empty while there are too few earlier runs to tell. */
+  /** Empty until there are enough earlier runs to compare with. */
   readonly drifts: readonly Drift[];
 }
 
 export type VerdictChange =
-  /** Passed, and nothing is known of the time before. */
+  /** Passed, and there are no earlier runs. */
   | { readonly kind: 'first' }
-  /** Passed, as it did before. */
+  /** Passed, as did the previous run. */
   | { readonly kind: 'same' }
-  /** Passed with fewer seeds than those that did not before, so it does not show that they would pass now. */
+  /** Passed, but with fewer seeds than the earlier failing runs, so the failure may persist. */
   | { readonly kind: 'partial' }
-  /** Failed or was undecided, and was not so before, or never ran before. */
+  /** Failed or was undecided, and either this is the first run or the previous runs did not. */
   | { readonly kind: 'new' }
-  /** As bad as before. `times`: with this run. `since`: when the first of them began, in ISO 8601. */
+  /**
+   * Failed or was undecided again. `times` includes this run. `since` is the start of the first such run, in ISO 8601
+   * format.
+   */
   | { readonly kind: 'still'; readonly times: number; readonly since: string }
-  /** Passed, but the run before did not. */
+  /** Passed after an earlier run failed or was undecided. */
   | { readonly kind: 'recovered'; readonly from: 'failed' | 'undecided' };
 
-/** So many earlier runs of a plan say what is usual. */
-const memory = 20;
+/** The number of earlier runs that form the baseline. */
+const baselineRuns = 20;
 
-interface Line {
-  /** What went wrong without interruption until the last run: an entry for each exit code, none if that run passed. */
+interface Series {
+  /** The ongoing streaks of bad results, one per exit code. Empty once the plan has recovered. */
   readonly streaks: readonly Streak[];
-  /** The last runs, oldest first. */
+  /** The most recent runs, oldest first. */
   readonly recent: readonly RunSummary[];
 }
 
@@ -38,69 +41,66 @@ interface Streak {
   readonly exitCode: RunSummary['exitCode'];
   readonly times: number;
   readonly since: string;
-  /** The most that one of them tried. */
+  /** The largest number of seeds that any run in the streak tried. */
   readonly seeds: number;
 }
 
-/**
- * Compares every row with the rows of earlier records. `records`: by time; the newest are those of interest, and the others
- * what they are compared with.
- */
-export function changesOf(records: readonly CommandRecord[]): ReadonlyMap<RunSummary, Change> {
-  const lines = new Map<string, Line>();
+/** Compares every row with the rows of earlier records. `records` must be sorted by time, oldest first. */
+export function findChanges(records: readonly CommandRecord[]): ReadonlyMap<RunSummary, Change> {
+  const lines = new Map<string, Series>();
   const known = new Map<string, Change>();
   const changes = new Map<RunSummary, Change>();
-  const linesOf = linesIn(records);
+  const seriesFor = assignSeries(records);
   for (const record of records) {
-    for (const [row, name] of linesOf(record)) {
-      // A command that was resumed, or joined from several, repeats the rows of the others.
+    for (const [row, name] of seriesFor(record)) {
+      // A resumed or merged command repeats rows from earlier records. Count them only once.
       const id = JSON.stringify([row.plan, row.seeds.first, row.startedAt]);
       const line = lines.get(name);
-      const change = known.get(id) ?? changeOf(row, name, line);
+      const change = known.get(id) ?? compareRow(row, name, line);
       changes.set(row, change);
-      if (!known.has(id)) lines.set(name, extended(line, row));
+      if (!known.has(id)) lines.set(name, appendRun(line, row));
       known.set(id, change);
     }
   }
   return changes;
 }
 
-type Lines = readonly (readonly [row: RunSummary, line: string])[];
+type SeriesAssignments = readonly (readonly [row: RunSummary, line: string])[];
 
 /**
- * What each row is compared with. A run by hand with the plan of a cell, or with the command that repeats a failure,
- * belongs to the cell or the exploration.
+ * Returns a function that assigns each row of a record to a series. A manual run joins the series of a matrix cell or
+ * an exploration if it has the same plan or the same repeat command.
  */
-function linesIn(records: readonly CommandRecord[]): (record: CommandRecord) => Lines {
+function assignSeries(records: readonly CommandRecord[]): (record: CommandRecord) => SeriesAssignments {
   const known = new Map<string, string>();
   for (const record of records.filter(({ command }) => command !== 'test'))
-    for (const [{ plan, repeat }, line] of ownLines(record)) known.set(plan, line).set(repeat, line);
+    for (const [{ plan, repeat }, line] of ownSeries(record)) known.set(plan, line).set(repeat, line);
   return (record) =>
     record.command === 'test'
       ? record.rows.map((row) => [row, known.get(row.plan) ?? known.get(row.repeat) ?? row.plan])
-      : ownLines(record);
+      : ownSeries(record);
 }
 
 /**
- * The cells of a matrix are compared by their place, so that one fails when a bug is planted and recovers without it;
- * unless the matrix has a cell for each.
+ * Assigns the rows of a matrix or an exploration to series. Matrix cells ignore `--bug`, so that a cell fails when a
+ * bug is planted and recovers when it is removed. The exception is a matrix whose cells differ only in `--bug`.
  */
-function ownLines({ command, rows }: CommandRecord): Lines {
+function ownSeries({ command, rows }: CommandRecord): SeriesAssignments {
   if (command !== 'matrix') return rows.map((row) => [row, row.plan]);
-  const places = rows.map((row) => row.plan.replace(/ --bug \S+/, ''));
+  const cellIds = rows.map((row) => row.plan.replace(/ --bug \S+/, ''));
   return rows.map((row, index) => {
-    const place = places[index] ?? row.plan;
-    return [row, places.indexOf(place) === places.lastIndexOf(place) ? place : row.plan];
+    const cellId = cellIds[index] ?? row.plan;
+    return [row, cellIds.indexOf(cellId) === cellIds.lastIndexOf(cellId) ? cellId : row.plan];
   });
 }
 
-const changeOf = (row: RunSummary, name: string, line: Line | undefined): Change => ({
+const compareRow = (row: RunSummary, name: string, line: Series | undefined): Change => ({
   line: name,
-  verdict: verdictChange(row, line),
-  drifts: driftsOf(row, line?.recent ?? []),
+  verdict: compareVerdict(row, line),
+  drifts: findDrifts(row, line?.recent ?? []),
 });
 
-function verdictChange(row: RunSummary, line: Line | undefined): VerdictChange {
+function compareVerdict(row: RunSummary, line: Series | undefined): VerdictChange {
   if (row.exitCode !== 0) {
     const streak = line?.streaks.find(({ exitCode }) => exitCode === row.exitCode);
     return streak === undefined ? { kind: 'new' } : { kind: 'still', times: streak.times + 1, since: streak.since };
@@ -111,12 +111,14 @@ function verdictChange(row: RunSummary, line: Line | undefined): VerdictChange {
   return { kind: 'recovered', from: line.streaks.some(({ exitCode }) => exitCode === 1) ? 'failed' : 'undecided' };
 }
 
-/** Whether a run that passed tried as many seeds as those that did not. One good seed says little about a hundred. */
+/**
+ * Whether a passing run tried at least as many seeds as the failing runs. One passing seed says little about a hundred.
+ */
 const outweighs = (row: RunSummary, streaks: readonly Streak[]): boolean =>
   streaks.every(({ seeds }) => seeds <= row.seeds.count);
 
-function extended({ streaks, recent }: Line = { streaks: [], recent: [] }, row: RunSummary): Line {
-  return { streaks: streaksAfter(row, streaks), recent: [...recent, row].slice(-memory) };
+function appendRun({ streaks, recent }: Series = { streaks: [], recent: [] }, row: RunSummary): Series {
+  return { streaks: streaksAfter(row, streaks), recent: [...recent, row].slice(-baselineRuns) };
 }
 
 function streaksAfter(row: RunSummary, streaks: readonly Streak[]): readonly Streak[] {

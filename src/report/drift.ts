@@ -1,6 +1,6 @@
 /**
- * Figures that left their usual range. The range follows from the last runs of the same plan: their median, and how far
- * they typically lie from it (the median absolute deviation), which one bad night does not change.
+ * Detects metrics that left their usual range. The range is derived from recent runs of the same plan, using the median
+ * and the median absolute deviation, both of which are robust against a single outlier.
  */
 import type { Figures, RunSummary } from './run-summary.ts';
 
@@ -15,13 +15,13 @@ export interface Drift {
 }
 
 interface Figure {
-  /** Null if the run has none. */
+  /** Extracts the metric, or returns null if the run does not have it. */
   readonly of: (figures: Figures) => number | null;
   readonly isBetter: 'higher' | 'lower';
-  /** On this scale, runs scatter evenly to both sides, and differences that nobody would notice are small. */
+  /** Maps the metric to a scale on which noise is symmetric and insignificant differences are small. */
   readonly scaled: (value: number) => number;
-  /** The least difference on this scale that is worth a word, however steady the runs are. */
-  readonly least: number;
+  /** The smallest difference on that scale that is reported, however steady the runs are. */
+  readonly minDifference: number;
 }
 
 export const comparedFigures: { readonly [name in FigureName]: Figure } = {
@@ -30,50 +30,54 @@ export const comparedFigures: { readonly [name in FigureName]: Figure } = {
     of: ({ ok, worked }) => (worked > 0 ? ok / worked : null),
     isBetter: 'higher',
     scaled: (rate) => Math.log(rate + 1),
-    least: Math.log(1.08),
+    minDifference: Math.log(1.08),
   },
-  /** The share of operations that succeeded while a fault was active. */
+  /** The fraction of operations that succeeded while a fault was active. */
   availability: {
     of: ({ served: { ok, all } }) => (all > 0 ? ok / all : null),
     isBetter: 'higher',
-    scaled: (share) => -Math.log(1.05 - share),
-    least: Math.log(1.5),
+    scaled: (fraction) => -Math.log(1.05 - fraction),
+    minDifference: Math.log(1.5),
   },
   /** Nanoseconds until writes succeeded again after a fault. */
   recovery: {
     of: ({ recovery }) => recovery,
     isBetter: 'lower',
     scaled: (nanoseconds) => Math.log(nanoseconds / 1e9 + 1),
-    least: Math.log(1.7),
+    minDifference: Math.log(1.7),
   },
 };
 
 const figureNames = ['throughput', 'availability', 'recovery'] as const;
 
-/** Fewer earlier runs do not show what is usual. */
-const fewest = 8;
+/** The minimum number of earlier runs needed for a baseline. */
+const minBaselineRuns = 8;
 
 /**
- * How many typical deviations are unusual. A deviation that was estimated from few runs may be far too small. With these
- * numbers, simulated runs that differ only in their seeds are reported less than once in a thousand.
+ * Returns how many deviations from the median count as unusual. The threshold is higher for few runs, because the
+ * deviation may then be badly underestimated. With these constants, simulated runs that differ only in their seeds
+ * cause fewer than one false alarm per thousand.
  */
-const unusual = (runs: number): number => 5 + 40 / runs;
+const threshold = (runs: number): number => 5 + 40 / runs;
 
-/** `earlier`: rows of the same plan. Those with another number of seeds do not count, because a maximum grows with it. */
-export function driftsOf(row: RunSummary, earlier: readonly RunSummary[]): readonly Drift[] {
+/**
+ * Compares a row with `earlier` rows of the same plan. Rows with a different number of seeds are ignored, because a
+ * maximum grows with the number of seeds.
+ */
+export function findDrifts(row: RunSummary, earlier: readonly RunSummary[]): readonly Drift[] {
   const alike = earlier.filter(({ seeds }) => seeds.count === row.seeds.count);
-  if (alike.length < fewest) return [];
+  if (alike.length < minBaselineRuns) return [];
   return figureNames.flatMap((name) => {
-    const { of, isBetter, scaled, least } = comparedFigures[name];
+    const { of, isBetter, scaled, minDifference: least } = comparedFigures[name];
     const value = of(row.figures);
     const before = alike.flatMap((one) => of(one.figures) ?? []);
-    if (value === null || before.length < fewest) return [];
+    if (value === null || before.length < minBaselineRuns) return [];
     const usual = median(before);
-    const places = before.map(scaled);
-    const middle = median(places);
-    const deviation = 1.4826 * median(places.map((place) => Math.abs(place - middle)));
+    const points = before.map(scaled);
+    const middle = median(points);
+    const deviation = 1.4826 * median(points.map((point) => Math.abs(point - middle)));
     const distance = scaled(value) - middle;
-    if (Math.abs(distance) <= Math.max(least, unusual(before.length) * deviation)) return [];
+    if (Math.abs(distance) <= Math.max(least, threshold(before.length) * deviation)) return [];
     return [{ figure: name, value, usual, isWorse: distance > 0 === (isBetter === 'lower') }];
   });
 }

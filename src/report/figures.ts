@@ -1,8 +1,12 @@
-/** The figures of a run, and of many runs together. */
+/** Computes the key metrics of a run, and aggregates them over many runs. */
 import type { RunReport } from './run-report.ts';
 import type { Figures } from './run-summary.ts';
 
-export function figuresOf({ counts, durations, faults }: Pick<RunReport, 'counts' | 'durations' | 'faults'>): Figures {
+export function computeFigures({
+  counts,
+  durations,
+  faults,
+}: Pick<RunReport, 'counts' | 'durations' | 'faults'>): Figures {
   const during = faults.flatMap(({ served, during: { ok, fail, info } }) =>
     served === undefined ? [{ ok, all: ok + fail + info }] : [served.reads, served.writes],
   );
@@ -16,7 +20,7 @@ export function figuresOf({ counts, durations, faults }: Pick<RunReport, 'counts
   };
 }
 
-export function figuresOfAll(all: readonly Figures[]): Figures {
+export function combineFigures(all: readonly Figures[]): Figures {
   const recoveries = all.flatMap(({ recovery }) => recovery ?? []);
   return {
     operations: sum(all.map(({ operations }) => operations)),

@@ -1,34 +1,40 @@
 /**
- * Incidents: each failure of a run once, however many keys and operations show it, with what was going on at that time.
- * The page, the console and the output for CI explain a run by them.
+ * An incident is one failure of a run together with its circumstances, no matter how many keys and operations show it.
+ * The HTML report, the console and the CI output all explain a run through its incidents.
  */
 import type { Counterexample, Operation, Value } from 'knossos-ts';
 
 export interface Incident {
-  /** One sentence: who saw what, where, and what was wrong with the cluster at that time. */
+  /** One sentence that states which process saw what, on which node, and during which faults. */
   readonly sentence: string;
-  /** What is known about the system that would explain it. It is a hint, and the run has not proved it. */
+  /** A known property of the system that would explain the failure. This is only a hint; the run does not prove it. */
   readonly likelyCause?: string;
-  /** The violated consistency models, the claimed ones first; empty for crashes and missing progress. */
+  /** The violated consistency models, claimed models first. Empty for crashes and lack of progress. */
   readonly models: readonly string[];
-  /** Whether the system promised that this does not happen. */
+  /** Whether the incident violates a claim of the system. Always true for crashes and lack of progress. */
   readonly promised: boolean;
-  /** From the last correct state to the first wrong one, or from the fault in which a `deposed` leader was replaced. */
-  readonly window: Stretch;
-  /** Parts of the window in which nothing happened that belongs to the story. Drawings leave them out. */
-  readonly quiet: readonly Stretch[];
-  /** The affected keys, at most 20, the one that broke first at the beginning. */
+  /**
+   * From the last correct state to the first incorrect state. With a `deposed` leader, the window includes the fault
+   * during which it was replaced.
+   */
+  readonly window: Interval;
+  /** The idle intervals of the window, which drawings skip. */
+  readonly quiet: readonly Interval[];
+  /** Up to 20 affected keys, starting with the first key that failed. */
   readonly keys: readonly Value[];
   readonly keyCount: number;
-  /** The nodes that answered wrongly, differ, crashed or made no progress. */
+  /** The nodes that returned wrong results, diverged, crashed or made no progress. */
   readonly nodes: readonly string[];
-  /** Present if a node of the evidence served the key as a leader after it was replaced. `nodes` is then that node. */
+  /**
+   * Set if a node in the evidence kept serving the key as leader after it was replaced. `nodes` then contains only that
+   * node.
+   */
   readonly deposed?: Deposed;
-  /** The faults that were active in the window or had just ended, by their ids in `RunReport.faults`. */
+  /** The faults that were active in the window or had just ended. The ids refer to `RunReport.faults`. */
   readonly faults: readonly { readonly id: number; readonly state: 'active' | 'ended' }[];
   /**
-   * The lines of the node logs in the window, and at least in the last tenth of a second before its end. By time, at most
-   * 200: the nearest to the end are kept.
+   * The last 200 node log lines in the window, sorted by time. For this purpose the window is extended to at least 100
+   * ms.
    */
   readonly log: readonly LogLine[];
   readonly logLeftOut: number;
@@ -38,12 +44,12 @@ export interface Incident {
 export interface Deposed {
   readonly node: string;
   readonly successor: string;
-  /** When the successor began to lead, in nanoseconds since the run began. */
+  /** When the successor became leader, in nanoseconds since the start of the run. */
   readonly since: number;
 }
 
-/** Nanoseconds since the run began. */
-export interface Stretch {
+/** A time interval, in nanoseconds since the start of the run. */
+export interface Interval {
   readonly from: number;
   readonly to: number;
 }
@@ -51,9 +57,9 @@ export interface Stretch {
 export type Evidence =
   /** Operations on one key that have no legal order. */
   | (OperationEvidence & { readonly kind: 'key'; readonly counterexample: Counterexample })
-  /** Operations or transactions that contradict a model of the whole history, usually in a cycle. */
+  /** Operations or transactions that violate a whole-history model, usually by forming a cycle. */
   | (OperationEvidence & { readonly kind: 'cycle' })
-  /** What the nodes held in the end. */
+  /** The final values of a key on which the replicas diverged. */
   | {
       readonly kind: 'replicas';
       readonly key: Value;
@@ -61,52 +67,52 @@ export type Evidence =
       /** The acknowledged write that disappeared, if there is one. */
       readonly lost: Operation | null;
     }
-  /** A node, or the client of a store, failed by itself. `line`: the place in the system's source, if it is known. */
+  /** A node or a store's client crashed. `line` is the location in the system's source code, if known. */
   | { readonly kind: 'crash'; readonly text: string; readonly line: string | null }
-  /** Operations should have succeeded, and none did. */
+  /** No operation succeeded, although some should have. */
   | { readonly kind: 'progress'; readonly text: string };
 
 export interface OperationEvidence {
-  /** By invocation. */
+  /** Sorted by invocation. */
   readonly operations: readonly Operation[];
-  /** The earliest impossible operation: until it completed, the history could be explained. */
+  /** The id of the earliest offending operation. The history is valid until this operation completes. */
   readonly impossible: number;
-  /** Later operations on the same keys that cannot be explained either, at most 50. */
+  /** Up to 50 later operations on the same keys that are also impossible. */
   readonly alsoImpossible: readonly Operation[];
   readonly reasons: readonly Reason[];
-  /** Whether a second, independent method agrees. */
+  /** Whether an independent second check confirmed the violation. */
   readonly verified: boolean;
 }
 
-/** Why one operation comes before another. */
+/** An ordering constraint between two operations, with its justification. */
 export interface Reason {
   readonly before: number | 'initial';
   readonly after: number | 'initial';
   readonly why: string;
-  /** `real-time`, `reads-from`, `session` and so on. */
+  /** The rule that forces the order, such as `real-time`, `reads-from` or `session`. */
   readonly rule: string;
 }
 
 /** A line of a node's log. */
 export interface LogLine {
-  /** Nanoseconds since the run began. */
+  /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly node: string;
   readonly text: string;
 }
 
-/** From this moment on the node had this role, by its own account. */
+/** A change of role, as reported by the node itself. */
 export interface RoleChange {
   readonly at: number;
   readonly node: string;
-  /** As the system calls it: `leader`, `head`. Empty: the node is down. */
+  /** The system's name for the role, such as `leader` or `head`. Empty if the node is down. */
   readonly role: string;
   readonly term: number | null;
   /** Whether the node considers itself the primary. */
   readonly leads: boolean;
 }
 
-/** What the counterexample of a single key shows. */
+/** Converts the counterexample of a single key into evidence. */
 export const keyEvidence = (counterexample: Counterexample): Evidence => ({
   kind: 'key',
   counterexample,

@@ -1,7 +1,9 @@
 import type { HistoryEvent } from 'knossos-ts';
 import type { RunReport } from './run-report.ts';
 
-/** Turns a run into something to read. If it throws, its name is printed, and the run is not affected. */
+/**
+ * Writes a report about a run. If it throws, the harness prints the reporter's name; the run's result is not affected.
+ */
 export interface Reporter {
   readonly name: string;
   readonly summary: string;
@@ -9,15 +11,15 @@ export interface Reporter {
 }
 
 export interface ReportFiles {
-  /** The folder of the run, as the user can type it; null if the run is not stored. */
+  /** The run's folder, as a path to show to the user. Null if the run is not saved. */
   readonly folder: string | null;
   /**
-   * Writes a file into the folder of the run; the path is relative to it. Reports that are written later list it among
-   * the files of the run if there is a summary of it.
+   * Writes a file at `path`, relative to the run's folder. If `summary` is given, later reports list the file among the
+   * run's files.
    */
   write(path: string, content: string | Uint8Array, summary?: string): Promise<void>;
   /** Prints lines to the console. */
   print(text: string): void;
-  /** Whether `print` writes to a terminal with colours. The caller honours NO_COLOR. */
+  /** Whether `print` writes to a terminal that supports color. Already takes NO_COLOR into account. */
   readonly colour: boolean;
 }

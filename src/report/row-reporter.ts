@@ -1,39 +1,42 @@
 import type { Change } from './changes.ts';
 import type { CommandRecord, RunSummary } from './run-summary.ts';
 
-/** Shows the rows of a command while it runs. */
+/** Reports the results of a command as they arrive, one row per run. */
 export interface RowReporter {
   readonly name: string;
-  /** A part of the long text of the run, as soon as it is there. */
+  /** Receives a part of the run's full output as soon as it is available. */
   text?(text: string): void;
-  /** A run has finished. `details`: its long text, as `harness test` prints it; empty if there is none. */
+  /** Called when a run has finished. `details` is its full output as `harness test` prints it, and may be empty. */
   row(row: RunSummary, details: string): void;
-  /** The command has ended. `changes`: what is different from earlier runs of the same plans, for each row. */
+  /** Called when the command has ended. `changes` holds each row's comparison with earlier runs of the same plan. */
   end(record: CommandRecord, changes: ReadonlyMap<RunSummary, Change>): Promise<void>;
 }
 
-/** What `--reporter` can name: the log, of which there is one, or files that are written at the end. */
+/**
+ * A choice for `--reporter`. A command has exactly one log reporter, and any number of file reporters that write at the
+ * end.
+ */
 export type RowReporterKind =
   | {
       readonly kind: 'log';
       readonly summary: string;
-      readonly make: (place: LogPlace) => RowReporter;
+      readonly make: (target: LogTarget) => RowReporter;
     }
   | {
       readonly kind: 'file';
       readonly summary: string;
-      /** The name of the file in the store, unless the user names one. */
+      /** The default file name in the results folder. */
       readonly file: string;
-      /** `store`: the folder of the store as the user can type it. */
+      /** Returns the file's content. `store` is the results folder, as a path to show to the user. */
       readonly content: (record: CommandRecord, store: string) => string;
     };
 
-export interface LogPlace {
+export interface LogTarget {
   /** Prints lines. */
   readonly print: (text: string) => void;
-  /** Prints a line that the CI service may act on. */
+  /** Prints a line that the CI service may interpret as a command. */
   readonly command: (line: string) => void;
   readonly variables: { readonly [name: string]: string | undefined };
-  /** The folder of the store as the user can type it. */
+  /** The results folder, as a path to show to the user. */
   readonly store: string;
 }

@@ -1,54 +1,57 @@
 /**
- * The data contract between a run and its reports: the content of results.json. Reporters get this and the history, and
- * nothing else. `schema` grows when the meaning of a field changes.
+ * The data contract between a run and its reporters, and the content of results.json. Reporters receive only this and
+ * the history. `schema` is incremented when the meaning of a field changes.
  */
 import type { Counterexample, Edge, Operation, TransactionEdge } from 'knossos-ts';
 import type { Incident, RoleChange } from './incident.ts';
 
 export interface RunReport {
   readonly schema: 1;
-  /** `raft-register-partition/20261120T134502.123Z`: the folder in the store. */
+  /** The run's path in the results folder, such as `raft-register-partition/20261120T134502.123Z`. */
   readonly name: string;
-  /** ISO 8601. */
+  /** The start time in ISO 8601 format. */
   readonly startedAt: string;
   readonly versions: {
     readonly harness: string;
     readonly node: string;
-    /** Of the store under test; null if it reported none. Missing for systems written for harness, and in older reports. */
+    /**
+     * The version of the store under test, or null if it reported none. Missing for systems written for the harness,
+     * and in older reports.
+     */
     readonly store?: string | null;
   };
   readonly plan: RunPlanSummary;
   /** The command that repeats this run. */
   readonly command: string;
   readonly outcome: RunOutcome;
-  /** What went wrong: broken promises first, then by time. Missing in older reports. */
+  /** The failures of the run: violated claims first, then by time. Missing in older reports. */
   readonly incidents?: readonly Incident[];
-  /** The roles of the nodes over the run, by time. Missing in older reports. */
+  /** The role changes of all nodes, sorted by time. Missing in older reports. */
   readonly roles?: readonly RoleChange[];
   /** All checked models, claimed or not, strongest first. */
   readonly models: readonly ModelReport[];
   /** Missing if only the claims were checked. */
   readonly consistency?: ConsistencyReport;
-  /** Missing if only the claims were checked, or reads do not name the write that they saw. */
+  /** Missing if only the claims were checked, or if reads cannot be traced to the writes they observed. */
   readonly staleness?: StalenessReport;
-  /** Missing if the nodes were not asked for their final values. */
+  /** Missing if the final values of the nodes were not read. */
   readonly convergence?: ConvergenceReport;
-  /** The sums of the counters of the nodes, by the system's names. Missing if they count nothing. */
+  /** The system's own counters, summed over all nodes. Missing if the system has none. */
   readonly counters?: { readonly [name: string]: number };
-  /** What the counters mean, in whole sentences of the system. */
+  /** Sentences from the system that interpret its counters. */
   readonly figures?: readonly string[];
   readonly counts: Counts;
   readonly functions: readonly FunctionReport[];
-  /** Why operations failed or have an unknown outcome, the most frequent reasons first. Missing in older reports. */
+  /** The errors of failed and indeterminate operations, most frequent first. Missing in older reports. */
   readonly operationErrors?: readonly OperationErrorReport[];
   readonly coverage: readonly CoverageItem[];
   readonly faults: readonly FaultReport[];
   readonly findings: readonly FindingReport[];
-  /** Seconds. */
+  /** The duration of each stage in seconds. */
   readonly durations: { readonly setup: number; readonly run: number; readonly check: number };
   readonly leaderChanges: number | null;
   readonly trace: { readonly events: number; readonly hash: string } | null;
-  /** Files beside the report, relative to its folder. */
+  /** Other files of the run, with paths relative to its folder. */
   readonly files: readonly { readonly path: string; readonly summary: string }[];
 }
 
@@ -65,40 +68,43 @@ export interface RunPlanSummary {
   readonly concurrency: number;
   /** Operations per second. */
   readonly rate: number;
-  /** Seconds. */
+  /** The length of the main phase in seconds. */
   readonly timeLimit: number;
-  /** Seconds. */
+  /** The `--nemesis-interval` in seconds. */
   readonly nemesisInterval: number;
   readonly seed: number;
-  /** The model that the user requires instead of what the system claims. */
+  /** The model given with `--claim`, which replaces the system's own claims. */
   readonly promise?: string;
 }
 
-/** `inconclusive` has the exit code of `unknown`: nothing was violated, but the run proved too little. */
+/** The overall result of a run. `inconclusive` means that nothing was violated, but the run did not test enough. */
 export interface RunOutcome {
   readonly kind: 'valid' | 'violated' | 'unknown' | 'inconclusive' | 'finding';
-  /** 0 valid, 1 violated or finding, 2 unknown or inconclusive. */
+  /** 0 for valid, 1 for violated or finding, 2 for unknown or inconclusive. */
   readonly exitCode: 0 | 1 | 2;
-  /** One sentence without jargon except the names of models: `Raft passed: the history is linearizable.` */
+  /** The verdict in one plain sentence: `Raft passed: the history is linearizable.` */
   readonly headline: string;
-  /** Whole sentences, the most important first. */
+  /** Complete sentences that explain the verdict, most important first. */
   readonly reasons: readonly string[];
 }
 
 export interface ModelReport {
   readonly model: string;
   readonly claimed: boolean;
-  /** False if the model is only reported, for example because a fault went beyond what the claim assumes. */
+  /**
+   * Whether the verdict affects the outcome. False if the model is not claimed, or if the run exceeded the claim's
+   * assumptions.
+   */
   readonly judged: boolean;
   readonly valid: true | false | 'unknown';
-  /** For people: `51 of 51 keys proven`. */
+  /** A short human-readable summary of the verdict. */
   readonly summary: string;
   readonly keys: { readonly proven: number; readonly violated: number; readonly undecided: number };
-  /** By the time at which the keys broke; at most ten. */
+  /** Up to ten counterexamples, sorted by the time of the violation. */
   readonly counterexamples: readonly Counterexample[];
   /** The counterexample of a model that is not checked key by key. */
   readonly refutation?: Refutation;
-  /** The model from which the verdict follows, if it was not decided separately. */
+  /** The model whose verdict implies this verdict. Missing if this model was checked directly. */
   readonly impliedBy?: string;
 }
 
@@ -107,19 +113,19 @@ export interface Refutation {
   readonly sentence: string;
   /** Sorted by invocation. */
   readonly operations: readonly Operation[];
-  /** Each edge ends where the next begins, and the last ends where the first begins. Empty if the sentence is enough. */
+  /** The edges of the cycle, in order. Empty if the violation is not explained by a cycle. */
   readonly cycle: readonly (Edge | TransactionEdge)[];
-  /** Whether it was confirmed by code that shares nothing with the check. */
+  /** Whether an independent second check confirmed the violation. */
   readonly verified: boolean;
-  /** The operation whose result cannot be explained, while everything before it can. Missing if unknown. */
+  /** The id of the offending operation: the history is valid until it completes. Missing if unknown. */
   readonly impossible?: number;
 }
 
-/** Consistency models are a partial order, so there may be several strongest ones that hold. */
+/** Consistency models are only partially ordered, so there may be several strongest or weakest models. */
 export interface ConsistencyReport {
   /** The strongest models that hold. */
   readonly holds: readonly string[];
-  /** The weakest models that are broken. */
+  /** The weakest models that are violated. */
   readonly breaks: readonly string[];
 }
 
@@ -127,28 +133,30 @@ export interface ConsistencyReport {
 export interface StalenessReport {
   readonly reads: number;
   readonly stale: number;
-  /** Reads for which it is unknown which write they saw. */
+  /** The number of reads that cannot be traced to a write. */
   readonly undecided: number;
-  /** The number of newer writes that were complete when the read began. */
+  /** For each read, the number of newer writes that had completed when the read was invoked. */
   readonly writes: Distribution;
-  /** How long before the read the first of them was complete, in nanoseconds. */
+  /** For each read, how long before its invocation the first of those writes completed, in nanoseconds. */
   readonly age: Distribution;
   readonly delta: DeltaReport;
 }
 
-/** By how much, in nanoseconds, all reads would have had to begin earlier for the run to be linearizable. */
+/** Delta-atomicity: how much earlier all reads would have to start for the history to be linearizable. */
 export type DeltaReport =
   | { readonly kind: 'delta'; readonly nanoseconds: number }
-  /** No time is enough: staleness is not the only problem. */
+  /** No shift is large enough, so staleness is not the only problem. */
   | { readonly kind: 'none' }
-  /** Not decided within this many seconds. */
+  /** The check timed out after this many seconds. */
   | { readonly kind: 'unknown'; readonly seconds: number };
 
 export interface Distribution {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
-  /** `count`: how many are above the previous bound and at most `upTo`. The bounds are 0, 1, 2, 4 and so on. */
+  /**
+   * `count` is the number of values above the previous bound and at most `upTo`. The bounds are 0, 1, 2, 4 and so on.
+   */
   readonly histogram: readonly { readonly upTo: number; readonly count: number }[];
 }
 
@@ -156,11 +164,14 @@ export interface ConvergenceReport {
   readonly valid: true | false | 'unknown';
   readonly keys: number;
   readonly nodes: number;
-  /** Keys on which all nodes agree. */
+  /** The number of keys on which all nodes agree. */
   readonly agreed: number;
-  /** Nanoseconds from the healing of all faults until the last node had its final values; null if they never agreed. */
+  /**
+   * Nanoseconds from the healing of all faults until the last node had its final values. Null if the nodes never
+   * converged.
+   */
   readonly after: number | null;
-  /** Acknowledged writes that disappeared without being overwritten. */
+  /** The number of acknowledged writes that disappeared without being overwritten. */
   readonly lost: number;
 }
 
@@ -179,15 +190,16 @@ export interface FunctionReport extends Omit<Counts, 'okDuringFaults'> {
 
 export interface OperationErrorReport {
   readonly type: 'fail' | 'info';
-  /** The message. If it differed by node, `<address>`, `<port>` and `<node>` replace what differed. */
+  /** The error message. Parts that vary by node are replaced with `<address>`, `<port>` and `<node>`. */
   readonly text: string;
   readonly count: number;
 }
 
 export interface CoverageItem {
+  /** A stable identifier. `coverageLabel` returns its display name. */
   readonly name: string;
   readonly met: boolean;
-  /** `cas swapped 312 times`, or what was missing and how to fix it. */
+  /** What was observed (`cas swapped 312 times`), or what was missing and how to fix it. */
   readonly text: string;
 }
 
@@ -199,24 +211,24 @@ export interface FaultReport {
   readonly targets: string;
   /** The affected nodes. */
   readonly nodes: readonly string[];
-  /** For a partition: the groups of nodes that could still reach each other, directly or through others. */
+  /** Set for partitions: the groups of nodes that could still reach each other, directly or indirectly. */
   readonly sides?: readonly (readonly string[])[];
-  /** Nanoseconds since the run began; `endedAt` is null if the fault did not end before the run. */
+  /** Nanoseconds since the start of the run. `endedAt` is null if the fault was still active when the run ended. */
   readonly begunAt: number;
   readonly endedAt: number | null;
-  /** What a probe saw while the fault was active, or why the fault was not proven. */
+  /** Whether a probe confirmed the fault, and what the probe observed. */
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
-  /** The operations that were invoked while it was active, by outcome. */
+  /** The operations invoked while the fault was active, by outcome. */
   readonly during: { readonly ok: number; readonly fail: number; readonly info: number };
   /**
-   * The operations that completed between the proof of the fault and the order to heal it, and the time that all clients
-   * together waited for answers meanwhile, in nanoseconds. Missing in older reports.
+   * The operations in progress between the confirmation of the fault and the request to heal it. `waited` is the total
+   * time that clients waited for responses in that period, in nanoseconds. Missing in older reports.
    */
   readonly served?: { readonly reads: Served; readonly writes: Served; readonly waited: number };
-  /** Writes, which need more nodes than reads in many systems. */
+  /** Writes are counted separately, because in many systems they need more nodes than reads. */
   readonly writes: {
-    /** Writes that succeeded between the proof of the fault and the order to heal it. */
+    /** The number of writes that succeeded between the confirmation of the fault and the request to heal it. */
     readonly ok: number;
     readonly all: number;
     /** Nanoseconds from healing until the first write succeeded; null if none did. */
@@ -224,7 +236,9 @@ export interface FaultReport {
   };
 }
 
-/** `all` also counts the operations that began in time and never completed, or completed later. */
+/**
+ * `ok` counts the operations that succeeded during the fault. `all` also includes those that completed later or never.
+ */
 export interface Served {
   readonly ok: number;
   readonly all: number;
@@ -233,7 +247,7 @@ export interface Served {
 export interface FindingReport {
   readonly kind: string;
   readonly node: string;
-  /** Nanoseconds since the run began. */
+  /** Nanoseconds since the start of the run. */
   readonly at: number;
   readonly text: string;
 }

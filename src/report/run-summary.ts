@@ -1,14 +1,17 @@
 /**
- * A run in one row: in the table of a matrix, in the output for CI and in the list of the store. Many seeds of one plan are
- * a row, too. A command keeps its rows as a record in the store.
+ * A one-row summary of a run, used in matrix tables, CI output and the index of the results folder. A row may also
+ * cover many seeds of one plan. Each command saves its rows as a record in the results folder.
  */
 import type { RunOutcome } from './run-report.ts';
 
 export interface RunSummary {
-  /** `raft × partition`, `quorum (read=1) × partition,kill, counter` */
+  /** For example `raft × partition` or `quorum (read=1) × partition,kill, counter`. */
   readonly title: string;
   readonly system: string;
-  /** Of the store under test; null if it reported none. Missing for systems written for harness, and in older records. */
+  /**
+   * The version of the store under test, or null if it reported none. Missing for systems written for the harness, and
+   * in older records.
+   */
   readonly version?: string | null;
   readonly bug: string | null;
   /** The options that differ from the defaults: `reads=local`. */
@@ -16,105 +19,118 @@ export interface RunSummary {
   readonly workload: string;
   readonly nemesis: string;
   readonly environment: string;
-  /** The same text for all runs that differ only in their seeds. */
+  /** Identifies the plan. Runs that differ only in their seeds have the same value. */
   readonly plan: string;
   readonly seeds: {
     readonly first: number;
     readonly count: number;
     readonly failed: number;
-    /** How many are still to be run. Missing: none, or it would change nothing. */
+    /** The number of seeds still to run. Missing if there are none, or if they cannot change the result. */
     readonly left?: number;
-    /** How many were asked for, if a failure ended the runs before that. */
+    /** The number of seeds requested. Set only if a failure stopped the batch early. */
     readonly wanted?: number;
   };
-  /** ISO 8601. */
+  /** The start time in ISO 8601 format. */
   readonly startedAt: string;
-  /** How long it took by its own clock, which is a virtual one in the simulation. */
+  /** The duration on the run's own clock, which is virtual in a simulation. */
   readonly seconds: number;
   readonly kind: RunOutcome['kind'];
   readonly exitCode: RunOutcome['exitCode'];
-  /** `linearizability violated`, `linearizability holds` */
+  /** The verdict in a few words, such as `linearizability violated`. */
   readonly brief: string;
-  /** What went wrong, or is missing: the sentence of the first incident, or the first reason; null if nothing. */
+  /**
+   * The sentence of the first incident, or else the first reason for the outcome. Null if there is nothing to report.
+   */
   readonly sentence: string | null;
-  /** How many failures there are of which the sentence describes the first. */
+  /** The number of failures. `sentence` describes the first. */
   readonly failures: number;
-  /** `partition n3 | n1 n2; n1 is the leader (since 6.50 s), n3 still acts as leader`; null without an incident. */
+  /**
+   * The faults and leaders at the time of the first incident, such as `partition n3 | n1 n2; n1 is the leader`. Null if
+   * there is no incident.
+   */
   readonly during: string | null;
-  /** The command that repeats the run, or the seed that failed, or that runs the seeds that are left. */
+  /** The command that repeats the run or the failed seed, or that runs the remaining seeds. */
   readonly repeat: string;
-  /** The folder of the run in the store; null if it was not kept. */
+  /** The run's path in the results folder, or null if the run was not saved. */
   readonly folder: string | null;
-  /** The folders of more runs of this row. Missing if there are none. */
+  /** The paths of further saved runs of this row. Missing if there are none. */
   readonly others?: readonly string[];
   /** The strongest models that held. */
   readonly holds: readonly string[];
   readonly figures: Figures;
 }
 
-/** What people compare from night to night. */
+/** The metrics that are compared across repeated runs of a plan. */
 export interface Figures {
   readonly operations: number;
   readonly ok: number;
-  /** Seconds in which clients worked, on the clock of the run. */
+  /** How long the clients were active, in seconds on the run's clock. */
   readonly worked: number;
-  /** Operations that completed while a fault was active, and those of them that succeeded. */
+  /** The number of operations during faults, and how many of them succeeded. */
   readonly served: { readonly ok: number; readonly all: number };
-  /** The longest time in nanoseconds from the healing of a fault until a write succeeded; null if there is none. */
+  /**
+   * The longest time from the healing of a fault to the next successful write, in nanoseconds. Null if no write
+   * followed a fault.
+   */
   readonly recovery: number | null;
 }
 
-/** One of several machines that share the work of a command. */
+/** One of several parts of a command that run on different machines. */
 export interface Shard {
   /** From 1 to `count`. */
   readonly index: number;
   readonly count: number;
 }
 
-/** Which cells a matrix has, and how far it is. Cells are named by their places, from 0. */
+/** The cells of a matrix and their progress. Cells are identified by their zero-based index. */
 export interface MatrixProgress {
-  /** The flags that chose the cells, by name. */
+  /** The flags that selected the cells, by name. */
   readonly asked: { readonly [flag: string]: unknown };
-  /** The titles of all cells, also of those that belong to other shards. */
+  /** The titles of all cells, including the cells of other shards. */
   readonly cells: readonly string[];
-  /** The cell of each row, and of each entry in `skipped`. */
+  /** The cell index of each row (`rows`) and of each skipped entry (`skipped`) in the record. */
   readonly rows: readonly number[];
   readonly skipped: readonly number[];
-  /** Cells that are still to be run. */
+  /** The cells that have not run yet. */
   readonly left: readonly number[];
 }
 
-/** Something that was asked for and is not there. It leaves the command without a verdict. */
+/** A requested result that is missing. A command with gaps cannot pass. */
 export interface Gap {
   /** The title of a cell, or the name of a file. */
   readonly title: string;
-  /** `not allowed`: cells were skipped although `--fail-on-skip` was given. */
+  /**
+   * `not kept` means that a file could not be saved. `not allowed` means that cells were skipped despite
+   * `--fail-on-skip`.
+   */
   readonly brief: 'not run' | 'not kept' | 'not allowed';
-  /** Why. */
+  /** The reason for the gap. */
   readonly sentence: string;
-  /** The command that fills the gap; null if there is none. */
+  /** The command that fills the gap, or null if there is none. */
   readonly repeat: string | null;
 }
 
-/** What a command did. */
+/** The saved results of one command. */
 export interface CommandRecord {
   readonly schema: 1;
-  /** Names the file of the record, and sorts by time. */
+  /** The base name of the record's file. Ids sort chronologically. */
   readonly id: string;
   readonly command: 'test' | 'explore' | 'matrix';
-  /** ISO 8601. */
+  /** The start time in ISO 8601 format. */
   readonly startedAt: string;
-  /** Seconds of real time. */
+  /** The wall-clock duration. */
   readonly seconds: number;
   readonly exitCode: number;
   readonly rows: readonly RunSummary[];
-  /** What was asked for and could not be run here. */
+  /** The requested runs that are not possible on this machine. */
   readonly skipped: readonly { readonly title: string; readonly reason: string }[];
-  /** What its result lacks. Missing: nothing, or a record of an older version. */
+  /** The missing results. Absent if there are none, and in older records. */
   readonly gaps?: readonly Gap[];
-  /** Written before the end of the command, which still runs or was killed. */
+  /**
+   * True if the record was written before the command ended. The command is then either still running or was killed.
+   */
   readonly isOpen?: boolean;
-  /** Which part of the command this is. Missing: all of it. */
+  /** The shard that this record covers. Missing if it covers the whole command. */
   readonly shard?: Shard;
   readonly matrix?: MatrixProgress;
 }

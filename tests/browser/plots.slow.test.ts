@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { colours } from '../../reports/colours.ts';
+import { colors } from '../../reports/colors.ts';
 import { gutter } from '../../reports/plots/axes.ts';
 import { margins } from '../../reports/plots/frame.ts';
 import { violated } from '../../reports/testing/runs.ts';
@@ -174,7 +174,7 @@ describe.skipIf(executable === null)('the plots of a run', () => {
   test('are printed in the light theme', async () => {
     const page = await open();
     /** Whether the first plot contains the read color of a theme. */
-    const has = (theme: 0 | 1): Promise<unknown> => page.evaluate(`(${hasColour})('${colours.read[theme]}')`);
+    const has = (theme: 0 | 1): Promise<unknown> => page.evaluate(`(${hasColour})('${colors.read[theme]}')`);
     await page.emulateMedia({ colorScheme: 'dark' });
     await expect.poll(() => has(1)).toBe(true);
     await page.evaluate("dispatchEvent(new Event('beforeprint'))");

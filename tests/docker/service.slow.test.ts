@@ -14,7 +14,7 @@ import { findProgram, withLibraries } from '../../src/environments/docker/images
 import type { Cluster, Environment } from '../../src/environments/environment.ts';
 import type { Link } from '../../src/environments/faults.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
-import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { redisIn } from '../fixtures/redis.ts';
@@ -185,7 +185,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
       resultsFolder: null,
       version: '0',
       program: 'harness',
-      limits: ordinaryLimits,
+      limits: defaultCheckLimits,
     };
     const { report } = await run({ ...settings, signal: new AbortController().signal });
     expect({ ...report.outcome, reasons: report.outcome.reasons }).toMatchObject({ exitCode: 0 });

@@ -5,7 +5,7 @@ import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Step, type SeedThread, runTwice } from '../../src/explore/determinism.ts';
 import { type SeedResult, seedResult } from '../../src/harness/seed-result.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
-import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
 import type { Dialect, Protocol } from '../../src/protocol/protocol.ts';
@@ -73,7 +73,7 @@ function twinOf(protocol: Protocol<Dialect>): SeedThread {
     const choice = { ...environment, reason: '' };
     const request = { system: 'whispering', nodeCount: 2, timeLimit: 1, seed, set: ['read=1', 'write=0', 'cas=0'] };
     const test = expand(request, choice, catalogue);
-    const limits = { ...ordinaryLimits, workers: 0 };
+    const limits = { ...defaultCheckLimits, workers: 0 };
     return seedResult(
       await run({ test, environment, resultsFolder: null, version: '', program: '', limits, signal }),
       [],

@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { expand } from '../../src/harness/plan/expand.ts';
-import { ordinaryLimits } from '../../src/harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 
 test('a run that was ended as a storm is a finding, and its operations are reported', async () => {
   const environment = simulation({ stormLimit: 5000 });
   const choice = { name: 'sim', reason: '', faults: environment.faults } as const;
   const planned = expand({ system: 'raft', nemesis: 'none', rate: 1000, seed: 1 }, choice, catalogue);
-  const limits = { ...ordinaryLimits, workers: 0 };
+  const limits = { ...defaultCheckLimits, workers: 0 };
   const { signal } = new AbortController();
   const { report } = await run({
     test: planned,

@@ -4,10 +4,10 @@
  */
 import { type HistoryEvent, type Operation, printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
-import type { Incident, Stretch } from '../../../src/report/incident.ts';
+import type { Incident, Interval } from '../../../src/report/incident.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { faultsOf } from '../../incidents.ts';
-import { moment, clip, duration } from '../../wording.ts';
+import { getIncidentFaults } from '../../incidents.ts';
+import { formatTime, clip, formatDuration } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import { faultBands, laneName, nodeLanes, addFinalValues, findWrites } from './node-lanes.ts';
 import { type DrawnEvidence, buildArrows, drawnOperations, operationLanes } from './operation-lanes.ts';
@@ -37,7 +37,7 @@ export function buildScene(incident: Incident, run: RunReport, history: readonly
   );
   return {
     scene: {
-      title: `Timeline of processes and nodes from ${moment(drawn.from, 2)} to ${moment(drawn.to, 2)}`,
+      title: `Timeline of processes and nodes from ${formatTime(drawn.from, 2)} to ${formatTime(drawn.to, 2)}`,
       lanes,
       faults: bands,
       arrows: buildArrows(drawnEvidence),
@@ -72,7 +72,7 @@ function drawnInterval(
   operations: readonly Operation[],
   run: RunReport,
   history: readonly HistoryEvent[],
-): Stretch {
+): Interval {
   const { window, evidence } = incident;
   const held = evidence.kind === 'replicas' ? evidence.held.map(({ at }) => at) : [];
   const ends = operations.flatMap(({ type, completedAt }) => (type === 'info' ? [] : [completedAt]));
@@ -80,7 +80,7 @@ function drawnInterval(
   const from = Math.min(window.from, served, ...operations.map(({ invokedAt }) => invokedAt));
   const to = Math.max(window.to, ...ends, ...held);
   const earliest = from - Math.max(1e9, (to - from) * maxLeadFactor);
-  const faultStarts = faultsOf(incident, run).map(({ begunAt, endedAt }) =>
+  const faultStarts = getIncidentFaults(incident, run).map(({ begunAt, endedAt }) =>
     begunAt > earliest ? begunAt : (endedAt ?? from),
   );
   const start = Math.min(from, ...faultStarts);
@@ -91,7 +91,7 @@ function drawnInterval(
 const isSuccess = ({ type, process }: HistoryEvent): boolean => type === 'ok' && process !== 'nemesis';
 
 /** Returns a time shortly before the last successful operation, so that the drawing includes it. */
-function beforeLastSuccess(history: readonly HistoryEvent[], { from, to }: Stretch): number {
+function beforeLastSuccess(history: readonly HistoryEvent[], { from, to }: Interval): number {
   let index = firstEventAt(history, to + 1) - 1;
   while (index >= 0 && !isSuccess(history[index] as HistoryEvent)) index--;
   const start = Math.min(from, history[index]?.time ?? from);
@@ -123,7 +123,7 @@ const crashItem = (at: number): Item => ({
   colour: '',
   label: 'crashed',
   verdict: '',
-  lines: ['Crashed', `at ${moment(at)}`],
+  lines: ['Crashed', `at ${formatTime(at)}`],
 });
 
 const maxLanes = 4;
@@ -139,7 +139,7 @@ interface Streak {
 const lastTime = (times: readonly number[]): number => times.at(-1) ?? 0;
 
 /** Returns a lane per operation type, starting with the type that has gone longest without a success. */
-function progressLanes(history: readonly HistoryEvent[], drawn: Stretch): readonly Lane[] {
+function progressLanes(history: readonly HistoryEvent[], drawn: Interval): readonly Lane[] {
   const successes = new Map<string, number[]>();
   for (let index = firstEventAt(history, drawn.from); index < history.length; index++) {
     const { time, process, type, f } = history[index] as HistoryEvent;
@@ -155,7 +155,7 @@ function progressLanes(history: readonly HistoryEvent[], drawn: Stretch): readon
     .map(([f, times], index) => progressLane(f, times, drawn, index === 0));
 }
 
-function progressLane(f: string, times: readonly number[], drawn: Stretch, first: boolean): Lane {
+function progressLane(f: string, times: readonly number[], drawn: Interval, first: boolean): Lane {
   const streaks: Streak[] = [];
   for (const time of times) {
     const last = streaks.at(-1);
@@ -166,7 +166,7 @@ function progressLane(f: string, times: readonly number[], drawn: Stretch, first
   const name = clip(printable(f), 16);
   const served = streaks.map(({ from, to, count }): Item => {
     const text = pluralize(count, 'success', 'successes');
-    const lines = [`${name}: ${text}`, `${moment(from)} to ${moment(to)}`];
+    const lines = [`${name}: ${text}`, `${formatTime(from)} to ${formatTime(to)}`];
     const look = { look: 'operation', colour: functionClass(f), operation: null, open: false, verdict: '' } as const;
     return { ...look, from: from / 1e9, to: to / 1e9, label: text, lines };
   });
@@ -178,9 +178,9 @@ function progressLane(f: string, times: readonly number[], drawn: Stretch, first
     operation: null,
     open: false,
     colour: '',
-    label: `none in ${duration(drawn.to - since)}`,
+    label: `none in ${formatDuration(drawn.to - since)}`,
     verdict: '',
-    lines: [`${name}: no success for ${duration(drawn.to - since)}`, `since ${moment(since)}`],
+    lines: [`${name}: no success for ${formatDuration(drawn.to - since)}`, `since ${formatTime(since)}`],
   };
   const matters = first || drawn.to - since > (drawn.to - drawn.from) * gapFraction;
   return {

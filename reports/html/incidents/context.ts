@@ -3,8 +3,8 @@ import { printable } from 'knossos-ts';
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, LogLine, RoleChange } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
-import { faultsOf } from '../../incidents.ts';
-import { call, clip, duration, moment, tally, faultName } from '../../wording.ts';
+import { getIncidentFaults } from '../../incidents.ts';
+import { formatOperation, clip, formatDuration, formatTime, tally, faultName } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 
@@ -14,13 +14,13 @@ export function incidentContext(incident: Incident, run: RunReport): Markup {
   const { window, nodes } = incident;
   const change = describeLastChange(incident, run.roles ?? []);
   const other = describePrevious(incident);
-  const faults = faultsOf(incident, run);
+  const faults = getIncidentFaults(incident, run);
   const others = faults.length - limits.faults;
   return contextList(
     html`<dt>${nodesTitle(incident)}</dt>
       <dd>
         ${formatNodes(nodes.length > 0 ? nodes : run.plan.nodes)}<small
-          >${incident.deposed === undefined ? 'at' : 'detected at'} ${moment(window.to)}</small
+          >${incident.deposed === undefined ? 'at' : 'detected at'} ${formatTime(window.to)}</small
         >
       </dd>
       ${other !== null && html`<dd class="more"><small>${other}</small></dd>`}
@@ -46,8 +46,10 @@ function describePrevious({ evidence, deposed }: Incident): string | null {
   const before = evidence.operations.findLast((one) => one.type === 'ok' && one.completedAt <= (wrong?.invokedAt ?? 0));
   if (before?.node === undefined || before.node === wrong?.node) return null;
   if (deposed !== undefined)
-    return before.node === deposed.node ? `had served ${call(before, 24)} at ${moment(before.completedAt)}` : null;
-  return `after ${call(before, 24)} on ${clip(printable(before.node), 40)}`;
+    return before.node === deposed.node
+      ? `had served ${formatOperation(before, 24)} at ${formatTime(before.completedAt)}`
+      : null;
+  return `after ${formatOperation(before, 24)} on ${clip(printable(before.node), 40)}`;
 }
 
 /** Renders the nodes and faults of a run without an incident. */
@@ -93,11 +95,11 @@ const faultLabel = (fault: FaultReport): Markup =>
   html`<span class="swatch ${faultClass(fault.kind)}" aria-hidden="true"></span> ${clip(faultName(fault), 180)}`;
 
 function formatFaultTime({ begunAt, endedAt }: FaultReport, at: number): string {
-  if (endedAt === null) return `since ${moment(begunAt, 2)}, not healed`;
-  const from = `${moment(begunAt, 2)} to ${moment(endedAt, 2)}`;
+  if (endedAt === null) return `since ${formatTime(begunAt, 2)}, not healed`;
+  const from = `${formatTime(begunAt, 2)} to ${formatTime(endedAt, 2)}`;
   return endedAt <= at
-    ? `${from}, ended ${duration(at - endedAt)} earlier`
-    : `${from}, started ${duration(at - begunAt)} earlier`;
+    ? `${from}, ended ${formatDuration(at - endedAt)} earlier`
+    : `${from}, started ${formatDuration(at - begunAt)} earlier`;
 }
 
 /**
@@ -109,7 +111,7 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   const { window, nodes, log, deposed, likelyCause } = incident;
   if (deposed !== undefined) {
     const [node, successor] = [deposed.node, deposed.successor].map((name) => clip(printable(name), 40));
-    return `${node} still served as leader after ${successor} had taken over at ${moment(deposed.since)}`;
+    return `${node} still served as leader after ${successor} had taken over at ${formatTime(deposed.since)}`;
   }
   const loss = log.findLast(({ node, text }) => nodes.includes(node) && reportsLostRecords(text));
   if (loss !== undefined) return formatLogLine(loss);
@@ -121,14 +123,14 @@ export function describeLastChange(incident: Incident, roles: readonly RoleChang
   const change =
     inWindow.findLast(({ leads }) => leads) ?? inWindow.findLast(({ node }) => nodes.includes(node)) ?? inWindow.at(-1);
   if (change !== undefined)
-    return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${moment(change.at)}`;
+    return `${clip(printable(change.node), 40)}: ${formatRole(change)}, since ${formatTime(change.at)}`;
   if (likelyCause !== undefined) return null;
   const line = log.findLast(({ node, at }) => at <= window.to && nodes.includes(node)) ?? log.at(-1);
   return line === undefined ? null : formatLogLine(line);
 }
 
 const formatLogLine = ({ node, at, text }: LogLine): string =>
-  `${clip(printable(node), 40)} at ${moment(at)}: ${clip(text, 100)}`;
+  `${clip(printable(node), 40)} at ${formatTime(at)}: ${clip(text, 100)}`;
 
 /** Whether a log line reports that a node restarted with fewer records than it had written. */
 export function reportsLostRecords(text: string): boolean {

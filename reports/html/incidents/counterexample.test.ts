@@ -2,7 +2,7 @@ import type { Counterexample } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { staleReadCounterexample } from '../../testing/counterexamples.ts';
 import { writtenHistory } from '../../testing/written-history.ts';
-import { shown } from '../../wording.ts';
+import { formatValue } from '../../wording.ts';
 import { orderCards, splitSentence } from './counterexample.ts';
 
 test('each step shows the process, its operation and the new state, and the last one explains the rejection', () => {
@@ -26,7 +26,7 @@ const longOrder = (reads: number, output: (index: number) => number): Counterexa
       to: index + 0.5,
     })),
   );
-  const order = operations.map(({ id, output: value }) => ({ operation: id, state: shown(value) }));
+  const order = operations.map(({ id, output: value }) => ({ operation: id, state: formatValue(value) }));
   return { ...staleReadCounterexample(), operations, order, rejected: { operation: -1, why: 'no' } };
 };
 

@@ -4,7 +4,7 @@
  */
 import { type Counterexample, type Operation, printable, type Value } from 'knossos-ts';
 import { formatCount, pluralize } from '../../../src/core/format.ts';
-import { clip, call, shownKey, shown } from '../../wording.ts';
+import { clip, formatOperation, formatKey, formatValue } from '../../wording.ts';
 import { functionClass, mark } from '../marks.ts';
 import { type Markup, html } from '../markup.ts';
 
@@ -103,8 +103,8 @@ export function orderCards(counterexample: Counterexample): readonly OrderCard[]
     const from = placed + 1;
     placed += operations.length;
     const several = operations.length > 1;
-    const what = call(first, 24);
-    const key = shownKey(counterexample.key, 24);
+    const what = formatOperation(first, 24);
+    const key = formatKey(counterexample.key, 24);
     cards.push({
       operations: operations.map(({ id }) => id),
       who: several ? `${from} to ${placed}` : `${from} · process ${first.process}`,
@@ -126,7 +126,10 @@ function groupSteps({ order }: Counterexample, byId: ReadonlyMap<number, Operati
     const last = steps.at(-1);
     const alike = last?.operations[0];
     const repeats =
-      operation.f === 'read' && alike?.f === 'read' && last?.state === state && call(alike) === call(operation);
+      operation.f === 'read' &&
+      alike?.f === 'read' &&
+      last?.state === state &&
+      formatOperation(alike) === formatOperation(operation);
     if (last !== undefined && repeats) steps[steps.length - 1] = { state, operations: [...last.operations, operation] };
     else steps.push({ state, operations: [operation] });
   }
@@ -142,7 +145,7 @@ function lastCard(
   return {
     operations: [rejected.operation],
     who: operation === undefined ? '✗' : `✗ process ${operation.process}`,
-    what: operation === undefined ? 'next operation' : call(operation, 24),
+    what: operation === undefined ? 'next operation' : formatOperation(operation, 24),
     state: state === undefined ? 'no legal first step' : `state ${clip(printable(state), 40)}`,
     colour: 'rejected',
     description: `Rejected: ${clip(rejected.why, 400).replace(/[.]?$/, '.')}`,
@@ -174,7 +177,7 @@ const maxValueLength = 80;
 const mentionableValues = ({ f, input, output }: Operation): readonly string[] =>
   (f === 'cas' && Array.isArray(input) ? [...(input as readonly Value[]), observedValue(output)] : [input, output])
     .filter((value) => value !== null && typeof value !== 'object')
-    .map((value) => shown(value, maxValueLength));
+    .map((value) => formatValue(value, maxValueLength));
 
 /** Returns the current value that a failed cas observed. */
 const observedValue = (output: Value): Value =>

@@ -2,8 +2,8 @@
 import { pluralize } from '../../../src/core/format.ts';
 import type { Incident, LogLine } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
-import { faultsOf } from '../../incidents.ts';
-import { call, clip, moment, faultName } from '../../wording.ts';
+import { getIncidentFaults } from '../../incidents.ts';
+import { formatOperation, clip, formatTime, faultName } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { faultClass } from '../marks.ts';
 import { reportsLostRecords } from './context.ts';
@@ -21,13 +21,13 @@ export function nodeLog(incident: Incident, run: RunReport, maxLines: number): C
   const log = incident.log.slice(-maxLines);
   const logLeftOut = incident.logLeftOut + incident.log.length - log.length;
   if (log.length === 0) return null;
-  const faults = faultsOf(incident, run).flatMap(faultRows);
+  const faults = getIncidentFaults(incident, run).flatMap(faultRows);
   const rows = [...log.map(lineRow), ...faults.filter(({ at }) => at <= window.to), failureRow(incident)].toSorted(
     (one, other) => one.at - other.at,
   );
   return html`<div class="node-log">
     <h3>Node logs</h3>
-    <div class="scroll" tabindex="0" role="region" aria-label="Node logs up to ${moment(window.to)}">
+    <div class="scroll" tabindex="0" role="region" aria-label="Node logs up to ${formatTime(window.to)}">
       <table>
         <thead class="sr">
           <tr>
@@ -96,5 +96,5 @@ function describeFailure({ evidence, nodes }: Incident): string {
   const operation = evidence.operations.find(({ id }) => id === evidence.impossible);
   return operation === undefined
     ? 'impossible'
-    : `process ${operation.process}: ${call(operation, 120)}, which is impossible`;
+    : `process ${operation.process}: ${formatOperation(operation, 120)}, which is impossible`;
 }

@@ -2,10 +2,10 @@
  * Builds the node lanes of a drawing: the roles, downtime and faults of each node, and the final values of replicas.
  */
 import { printable, type HistoryEvent, type Operation, type Value, keyedOperations, operationsIn } from 'knossos-ts';
-import type { Incident, RoleChange, Stretch, Evidence } from '../../../src/report/incident.ts';
+import type { Incident, RoleChange, Interval, Evidence } from '../../../src/report/incident.ts';
 import type { FaultReport, RunReport } from '../../../src/report/run-report.ts';
-import { faultsOf } from '../../incidents.ts';
-import { clip, moment, faultName, shown, shownKey } from '../../wording.ts';
+import { getIncidentFaults } from '../../incidents.ts';
+import { clip, formatTime, faultName, formatValue, formatKey } from '../../wording.ts';
 import { faultClass } from '../marks.ts';
 import { formatRole } from './context.ts';
 import type { FaultBand, Item, Lane } from './scene.ts';
@@ -18,17 +18,17 @@ export const laneName = (node: string): string => clip(printable(node), 16);
  * Returns all nodes of a small cluster. In a large one, it prefers the nodes of the incident, then leaders, then faulty
  * nodes.
  */
-function drawnNodes(incident: Incident, run: RunReport, drawn: Stretch): readonly string[] {
+function drawnNodes(incident: Incident, run: RunReport, drawn: Interval): readonly string[] {
   const all = run.plan.nodes;
   if (all.length <= nodeLimits.lanes) return all;
   const leaders = rolesIn(run.roles ?? [], drawn).flatMap(({ leads, node }) => (leads ? [node] : []));
-  const faulty = faultsOf(incident, run).flatMap((fault) => fault.nodes);
+  const faulty = getIncidentFaults(incident, run).flatMap((fault) => fault.nodes);
   const chosen = [...new Set([...incident.nodes, ...leaders, ...faulty])].slice(0, nodeLimits.lanes);
   return all.filter((node) => chosen.includes(node));
 }
 
 /** Returns a lane for each drawn node, in cluster order. */
-export const nodeLanes = (incident: Incident, run: RunReport, drawn: Stretch): readonly Lane[] =>
+export const nodeLanes = (incident: Incident, run: RunReport, drawn: Interval): readonly Lane[] =>
   drawnNodes(incident, run, drawn).map((node) => ({
     kind: 'node',
     name: laneName(node),
@@ -43,13 +43,13 @@ const isShown = ({ evidence }: Incident, node: string): boolean =>
   !('operations' in evidence) || evidence.operations.some((operation) => (operation.node ?? node) === node);
 
 /** Returns the roles that were held at any time during an interval. */
-const rolesIn = (roles: readonly RoleChange[], { from, to }: Stretch): readonly RoleChange[] =>
+const rolesIn = (roles: readonly RoleChange[], { from, to }: Interval): readonly RoleChange[] =>
   roles.filter(({ node, at }, index) => {
     const next = roles.slice(index + 1).find((later) => later.node === node);
     return at < to && (next?.at ?? Infinity) > from;
   });
 
-function roleItems(node: string, roles: readonly RoleChange[], drawn: Stretch): readonly Item[] {
+function roleItems(node: string, roles: readonly RoleChange[], drawn: Interval): readonly Item[] {
   const own = rolesIn(
     roles.filter((change) => change.node === node),
     drawn,
@@ -66,7 +66,7 @@ function roleItems(node: string, roles: readonly RoleChange[], drawn: Stretch): 
       colour: '',
       label: formatRole(change),
       verdict: '',
-      lines: [`${laneName(node)}: ${formatRole(change)}`, `since ${moment(at)}`],
+      lines: [`${laneName(node)}: ${formatRole(change)}`, `since ${formatTime(at)}`],
     };
   });
 }
@@ -75,9 +75,9 @@ function roleItems(node: string, roles: readonly RoleChange[], drawn: Stretch): 
 export function faultBands(
   incident: Incident,
   run: RunReport,
-  drawn: Stretch,
+  drawn: Interval,
 ): { readonly bands: readonly FaultBand[]; readonly leftOut: number } {
-  const own = faultsOf(incident, run);
+  const own = getIncidentFaults(incident, run);
   return {
     bands: own.slice(0, nodeLimits.faults).map((fault) => faultBand(fault, drawn)),
     leftOut: Math.max(0, own.length - nodeLimits.faults),
@@ -90,12 +90,12 @@ function affectedNodes({ nodes, sides = [] }: FaultReport): readonly string[] {
   return largest === undefined || others.length === 0 ? nodes : others.flat();
 }
 
-function faultBand(fault: FaultReport, drawn: Stretch): FaultBand {
+function faultBand(fault: FaultReport, drawn: Interval): FaultBand {
   const { kind, begunAt, endedAt } = fault;
   const starts = begunAt >= drawn.from;
   const ends = endedAt !== null && endedAt <= drawn.to;
-  const since = starts ? '' : ` · since ${moment(begunAt, 2)}`;
-  const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${moment(endedAt, 2)}`;
+  const since = starts ? '' : ` · since ${formatTime(begunAt, 2)}`;
+  const until = ends ? '' : endedAt === null ? ' · not healed' : ` · until ${formatTime(endedAt, 2)}`;
   return {
     from: Math.max(begunAt, drawn.from) / 1e9,
     to: (ends ? endedAt : drawn.to) / 1e9,
@@ -109,7 +109,7 @@ function faultBand(fault: FaultReport, drawn: Stretch): FaultBand {
 
 export type Replicas = Extract<Evidence, { kind: 'replicas' }>;
 
-const valueId = (value: Value): string => shown(value, 10_000);
+const valueId = (value: Value): string => formatValue(value, 10_000);
 
 /** Returns the last write of each value that a node held, plus the lost write. */
 export function findWrites({ key, held, lost }: Replicas, history: readonly HistoryEvent[]): readonly Operation[] {
@@ -146,9 +146,9 @@ export function addFinalValues(
         operation: null,
         open: false,
         colour: 't-read',
-        label: `holds ${shown(value, 18)}`,
+        label: `holds ${formatValue(value, 18)}`,
         verdict: '',
-        lines: [`${lane.name} holds ${shown(value, 200)} for key ${shownKey(key)}`, `at ${moment(at)}`],
+        lines: [`${lane.name} holds ${formatValue(value, 200)} for key ${formatKey(key)}`, `at ${formatTime(at)}`],
       };
     });
     return { ...lane, items: [...lane.items, ...items] };

@@ -1,7 +1,7 @@
 /** Builds the operation lanes of a drawing: a lane per process and an arrow per ordering constraint. */
 import { type Operation, printable } from 'knossos-ts';
 import type { OperationEvidence, Reason } from '../../../src/report/incident.ts';
-import { call, clip, duration, moment, shownKey } from '../../wording.ts';
+import { formatOperation, clip, formatDuration, formatTime, formatKey } from '../../wording.ts';
 import { functionClass } from '../marks.ts';
 import type { Arrow, Item, Lane } from './scene.ts';
 
@@ -89,9 +89,9 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
   const { id, process, node, type, f, key, invokedAt, completedAt } = operation;
   const open = type === 'info';
   const times = open
-    ? `${moment(invokedAt)}, no response`
-    : `${moment(invokedAt)} to ${moment(completedAt)}, ${duration(completedAt - invokedAt)}`;
-  const on = key === null ? '' : ` on key ${shownKey(key)}`;
+    ? `${formatTime(invokedAt)}, no response`
+    : `${formatTime(invokedAt)} to ${formatTime(completedAt)}, ${formatDuration(completedAt - invokedAt)}`;
+  const on = key === null ? '' : ` on key ${formatKey(key)}`;
   return {
     from: invokedAt / 1e9,
     to: (open ? until : completedAt) / 1e9,
@@ -101,7 +101,7 @@ function operationItem(operation: Operation, look: Item['look'], until: number, 
     colour: type === 'fail' ? 't-fail' : functionClass(f),
     verdict: look === 'impossible' ? verdict : '',
     lines: [
-      `process ${process}${node === undefined ? '' : ` at ${clip(printable(node), 40)}`}: ${call(operation, 240)}${on}`,
+      `process ${process}${node === undefined ? '' : ` at ${clip(printable(node), 40)}`}: ${formatOperation(operation, 240)}${on}`,
       `${times}, ${outcomes[type]}`,
     ],
   };
@@ -115,7 +115,9 @@ export function operationLabeler(operations: readonly Operation[]): (operation: 
   const hasKeys = new Set(operations.map(keyId)).size > 1;
   return (operation) => {
     if (operation.f === 'txn') return `txn #${operation.id}`;
-    return hasKeys ? `${call(operation, 18)} (${shownKey(operation.key, 12)})` : call(operation, 18);
+    return hasKeys
+      ? `${formatOperation(operation, 18)} (${formatKey(operation.key, 12)})`
+      : formatOperation(operation, 18);
   };
 }
 
@@ -131,7 +133,7 @@ export function buildArrows(evidence: DrawnEvidence): readonly Arrow[] {
 
 function formatGap({ before, after, rule }: Reason, byId: ReadonlyMap<number | 'initial', Operation>): string {
   const gap = (byId.get(after)?.invokedAt ?? 0) - (byId.get(before)?.completedAt ?? Infinity);
-  return rule === 'real-time' && gap > 0 ? `${duration(gap)} earlier` : '';
+  return rule === 'real-time' && gap > 0 ? `${formatDuration(gap)} earlier` : '';
 }
 
 export interface NumberedReason extends Reason {

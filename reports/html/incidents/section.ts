@@ -6,8 +6,8 @@ import { capitalize, pluralize } from '../../../src/core/format.ts';
 import { type Incident, keyEvidence } from '../../../src/report/incident.ts';
 import { modelNoun } from '../../../src/report/labels.ts';
 import type { RunReport } from '../../../src/report/run-report.ts';
-import { incidentsOf } from '../../incidents.ts';
-import { clip, moment, shown, shownKey } from '../../wording.ts';
+import { getIncidents } from '../../incidents.ts';
+import { clip, formatTime, formatValue, formatKey } from '../../wording.ts';
 import { type Content, type Markup, html } from '../markup.ts';
 import { renderCase } from './case.ts';
 import { incidentContext } from './context.ts';
@@ -15,14 +15,14 @@ import { nodeLog } from './log.ts';
 
 const sectionLimits = { incidents: 12, cases: 10, log: 200, logOfOthers: 40 } as const;
 
-export const hasIncidents = (run: RunReport): boolean => incidentsOf(run).length > 0;
+export const hasIncidents = (run: RunReport): boolean => getIncidents(run).length > 0;
 
 /** Returns the section title. A history that satisfies the claimed model may still violate a stronger one. */
 export const incidentsTitle = (run: RunReport): string =>
-  incidentsOf(run).some(({ promised }) => promised) ? 'Violations' : 'Allowed anomalies';
+  getIncidents(run).some(({ promised }) => promised) ? 'Violations' : 'Allowed anomalies';
 
 export function incidentsSection(run: RunReport, history: readonly HistoryEvent[]): Content {
-  const all = incidentsOf(run);
+  const all = getIncidents(run);
   const [first, ...others] = all.slice(0, sectionLimits.incidents);
   if (first === undefined) return null;
   const left = all.length - sectionLimits.incidents;
@@ -54,10 +54,10 @@ export function incidentsSection(run: RunReport, history: readonly HistoryEvent[
 function formatTitle({ window, nodes, keys, keyCount, models, evidence }: Incident): string {
   const [key] = keys;
   const where = nodes.length > 3 ? `${nodes.length} nodes` : nodes.map((node) => clip(node, 40)).join(', ');
-  const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${shownKey(key, 40)}`;
+  const what = keyCount > 1 ? pluralize(keyCount, 'key') : key === undefined ? '' : `key ${formatKey(key, 40)}`;
   const kinds = { crash: 'Crash', progress: 'No progress', replicas: 'Divergence', key: 'Violation', cycle: 'Cycle' };
   const kind = models[0] === undefined ? kinds[evidence.kind] : `${capitalize(modelNoun(models[0]))} violation`;
-  return `${kind}${where && ` on ${where}`} at ${moment(window.to, 2)}${what && ` (${what})`}`;
+  return `${kind}${where && ` on ${where}`} at ${formatTime(window.to, 2)}${what && ` (${what})`}`;
 }
 
 function body(incident: Incident, run: RunReport, history: readonly HistoryEvent[], lines: number): Markup {
@@ -69,7 +69,7 @@ function body(incident: Incident, run: RunReport, history: readonly HistoryEvent
     ${cases.map((one, index) => renderCase(one, run, history, index > 0))} ${nodeLog(incident, run, lines)}`;
 }
 
-const valueId = (value: Value): string => shown(value, 10_000);
+const valueId = (value: Value): string => formatValue(value, 10_000);
 
 /** Returns a copy of the incident for each other key that has a counterexample. */
 function otherKeys(incident: Incident, { models }: RunReport): readonly Incident[] {
@@ -94,7 +94,7 @@ function keySelector(cases: readonly Incident[], keyCount: number): Markup {
         ({ evidence }, index) =>
           evidence.kind === 'key' &&
           html`<option value="${index}">
-            key ${shownKey(evidence.counterexample.key, 24)} · ${pluralize(evidence.operations.length, 'operation')}
+            key ${formatKey(evidence.counterexample.key, 24)} · ${pluralize(evidence.operations.length, 'operation')}
           </option>`,
       )}
       ${more > 0 && html`<option disabled>and ${pluralize(more, 'more key')}</option>`}

@@ -1,10 +1,10 @@
 /** The light and dark colors of the page. tests/browser checks their contrast. */
-import { colours } from '../../colours.ts';
+import { colors } from '../../colors.ts';
 import { mono, sans } from './fonts.ts';
 
 const css = String.raw;
 
-const properties = Object.entries(colours)
+const properties = Object.entries(colors)
   .map(([name, [light, dark]]) => `--${name}: light-dark(${light}, ${dark});`)
   .join('\n    ');
 

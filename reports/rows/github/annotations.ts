@@ -1,41 +1,41 @@
-/** The annotations of a command: what the page of a workflow run shows above everything else. */
+/** Builds the annotations that GitHub shows at the top of a workflow run. */
 import { pluralize } from '../../../src/core/format.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
 import { testedLines } from '../../wording.ts';
-import { headingOf, sentenceOf, stepOf } from '../brief.ts';
-import { gapHeading, gapText, gapsIn, groupsOf } from '../gaps.ts';
+import { formatHeading, formatSentence, formatNextStep } from '../brief.ts';
+import { gapHeading, gapText, listGaps, groupGaps } from '../gaps.ts';
 import { workflowCommand } from './commands.ts';
 
-/** GitHub drops what a step has beyond these, of each type. */
-const most = 10;
+/** GitHub shows at most this many annotations of each type per step. */
+const maxAnnotations = 10;
 
 interface Annotation {
   readonly heading: string;
   readonly text: string;
 }
 
-/** Workflow commands for the runs that did not pass, in the order of the rows, and for what is missing. */
-export function annotationsOf(record: Pick<CommandRecord, 'rows' | 'gaps' | 'matrix'>): readonly string[] {
-  const having = (code: RunSummary['exitCode']): readonly Annotation[] =>
+/** Returns the workflow commands that annotate gaps and runs that did not pass. Runs keep their order. */
+export function buildAnnotations(record: Pick<CommandRecord, 'rows' | 'gaps' | 'matrix'>): readonly string[] {
+  const withExitCode = (code: RunSummary['exitCode']): readonly Annotation[] =>
     record.rows
       .filter(({ exitCode }) => exitCode === code)
       .map((row) => ({
-        heading: headingOf(row),
-        text: [sentenceOf(row), ...testedLines([row]), stepOf(row)].join('\n'),
+        heading: formatHeading(row),
+        text: [formatSentence(row), ...testedLines([row]), formatNextStep(row)].join('\n'),
       }));
-  const gaps = groupsOf(gapsIn(record)).map((group) => ({
+  const gaps = groupGaps(listGaps(record)).map((group) => ({
     heading: gapHeading(group),
     text: [...(group.titles.length === 1 ? [] : group.titles), gapText(group)].join('\n'),
   }));
   return [
-    ...annotated('error', 'failure', having(1)),
-    // What is missing comes first, because the others may be cut off.
-    ...annotated('warning', 'run without a verdict', [...gaps, ...having(2)]),
+    ...formatAnnotations('error', 'failure', withExitCode(1)),
+    // Gaps come first, so that they are not cut off.
+    ...formatAnnotations('warning', 'run without a verdict', [...gaps, ...withExitCode(2)]),
   ];
 }
 
-function annotated(type: 'error' | 'warning', noun: string, all: readonly Annotation[]): readonly string[] {
-  const shown = all.length > most ? all.slice(0, most - 1) : all;
+function formatAnnotations(type: 'error' | 'warning', noun: string, all: readonly Annotation[]): readonly string[] {
+  const shown = all.length > maxAnnotations ? all.slice(0, maxAnnotations - 1) : all;
   const rest = all.slice(shown.length);
   const lines = shown.map(({ heading, text }) => workflowCommand(type, text, heading));
   if (rest.length === 0) return lines;

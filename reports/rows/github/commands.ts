@@ -1,22 +1,26 @@
 /**
- * Workflow commands of GitHub: lines of a log that its runner acts on. It reads two notations, `::error title=a::text` at the
- * beginning of a line and the older `##[error]text` anywhere in it (`ActionCommand.cs` of actions/runner).
+ * GitHub workflow commands, which are log lines that the runner interprets. The runner accepts two syntaxes: `::error
+ * title=a::text` at the start of a line, and the older `##[error]text` anywhere in a line (see `ActionCommand.cs` in
+ * actions/runner).
  */
 
-/** Escapes both notations as in JSON, so that text of a store stays text, and JSON keeps its meaning. */
+/**
+ * Neutralizes both syntaxes, so that output from a store cannot issue commands. Uses JSON escapes, so JSON output keeps
+ * its meaning.
+ */
 export const withoutCommands = (text: string): string =>
   text.replace(/^(\s*):(?=:)/gm, String.raw`$1\u003a`).replaceAll('##[', String.raw`#\u0023[`);
 
-const data = (text: string): string =>
+const escapeData = (text: string): string =>
   text
     .replaceAll('%', '%25')
     .replaceAll('\r', '%0D')
     .replaceAll('\n', '%0A')
     .replaceAll('##[', String.raw`#\u0023[`);
 
-const property = (text: string): string => data(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+const escapeProperty = (text: string): string => escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** `::error title=raft::It broke.` */
+/** Formats a workflow command, such as `::error title=raft::The run failed.` */
 export function workflowCommand(name: string, text: string, title?: string): string {
-  return `::${name}${title === undefined ? '' : ` title=${property(title)}`}::${data(text)}`;
+  return `::${name}${title === undefined ? '' : ` title=${escapeProperty(title)}`}::${escapeData(text)}`;
 }

@@ -1,76 +1,81 @@
-/** What the page of a workflow run shows of a command: a table of what was tested, and what did not pass. */
+/**
+ * Builds the GitHub job summary of a command: a table of all runs, followed by details of the runs that did not pass.
+ */
+import { printable } from 'knossos-ts';
 import { capitalize, formatCount, pluralize } from '../../../src/core/format.ts';
 import type { Change, VerdictChange } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
 import { clip, testedLines } from '../../wording.ts';
-import { changeTexts, verdictChange } from '../change-words.ts';
-import { briefLine, headingOf, markOf, sentenceOf } from '../brief.ts';
-import { type GapGroup, gapHeading, gapLabel, gapsIn, groupsOf } from '../gaps.ts';
-import { codeBlock, plain } from './markdown.ts';
-import { tableOf } from './table.ts';
+import { briefLine, formatHeading, statusMark, formatSentence } from '../brief.ts';
+import { describeChanges, describeVerdictChange } from '../describe-changes.ts';
+import { type GapGroup, gapHeading, gapLabel, listGaps, groupGaps } from '../gaps.ts';
 
 export type Changes = ReadonlyMap<RunSummary, Change>;
 
-export interface SummaryPlace {
-  /** Where the runs can be downloaded; null if unknown. */
+export interface SummaryOptions {
+  /** The artifact from which the runs can be downloaded, or null if unknown. */
   readonly artifact: { readonly name: string; readonly url: string | null } | null;
-  /** The bytes that are left in the summary of this step. */
-  readonly room: number;
+  /** The number of bytes still available in this step's summary. */
+  readonly maxBytes: number;
 }
 
-/** In Markdown. Where it does not fit, the table goes first, and failures lose their details before one is left out. */
-export function jobSummary(record: CommandRecord, changes: Changes, place: SummaryPlace): string {
-  const ended = (code: number): readonly Trouble[] =>
-    record.rows.filter(({ exitCode }) => exitCode === code).map((row) => troubleOf(row, record, changes, place));
-  const troubles = [...ended(1), ...groupsOf(gapsIn(record)).map(missing), ...ended(2)];
-  const head = [`### ${headline(record)}`, ...testedLines(record.rows).map(plain)]
+/**
+ * Returns the job summary in Markdown. If it is too large, the table is dropped first, then the details of failures,
+ * and finally whole failures.
+ */
+export function jobSummary(record: CommandRecord, changes: Changes, options: SummaryOptions): string {
+  const ended = (code: number): readonly Problem[] =>
+    record.rows.filter(({ exitCode }) => exitCode === code).map((row) => rowProblem(row, record, changes, options));
+  const problems = [...ended(1), ...groupGaps(listGaps(record)).map(gapProblem), ...ended(2)];
+  const head = [`### ${headline(record)}`, ...testedLines(record.rows).map(escapeMarkdown)]
     .map((line) => `${line}\n`)
     .join('\n');
-  const long = troubles.map(({ details }) => details);
-  const table = record.rows.length > 1 ? tableOf(record) : '';
+  const long = problems.map(({ details }) => details);
+  const table = record.rows.length > 1 ? formatTable(record) : '';
   const whole = [head, table, ...changedLines(record.rows, changes), ...long, ...skippedLines(record)].join('\n');
-  if (sizeOf(whole) <= place.room) return whole;
-  return shortened(head, troubles, place.room);
+  if (byteLength(whole) <= options.maxBytes) return whole;
+  return shortSummary(head, problems, options.maxBytes);
 }
 
-/** Nothing can be done about them, so they come last. The reasons are in the log, unless there is nothing else to say. */
+/** Lists the skipped runs. Their reasons are in the log, so they are repeated here only if nothing ran at all. */
 const skippedLines = ({ rows, skipped }: CommandRecord): readonly string[] =>
   rows.length === 0
-    ? skipped.map(({ title, reason }) => `- ${plain(title)} was skipped: ${plain(reason)}\n`)
+    ? skipped.map(({ title, reason }) => `- ${escapeMarkdown(title)} was skipped: ${escapeMarkdown(reason)}\n`)
     : skipped.length === 0
       ? []
-      : [`Skipped, because they cannot run here: ${skipped.map(({ title }) => plain(title)).join('; ')}\n`];
+      : [`Skipped, because they cannot run here: ${skipped.map(({ title }) => escapeMarkdown(title)).join('; ')}\n`];
 
-/** What a reader has to act on. */
-interface Trouble {
+/** A failure, undecided run or gap, in a short and a long form. */
+interface Problem {
   readonly line: string;
   readonly details: string;
 }
 
-function troubleOf(row: RunSummary, { rows }: CommandRecord, changes: Changes, place: SummaryPlace): Trouble {
-  const heading = rows.length === 1 ? '' : `#### ${markOf(row)} ${plain(headingOf(row))}\n\n`;
-  return { line: briefLine(row), details: `${heading}${detailsOf(row, changes.get(row)?.verdict, place)}` };
+function rowProblem(row: RunSummary, { rows }: CommandRecord, changes: Changes, options: SummaryOptions): Problem {
+  const heading = rows.length === 1 ? '' : `#### ${statusMark(row)} ${escapeMarkdown(formatHeading(row))}\n\n`;
+  return { line: briefLine(row), details: `${heading}${formatDetails(row, changes.get(row)?.verdict, options)}` };
 }
 
-function missing(group: GapGroup): Trouble {
+function gapProblem(group: GapGroup): Problem {
   const { titles, sentence, repeat } = group;
   const line = `? ${titles.join('; ')}: ${gapLabel(group.brief)}`;
   const details = [
-    `#### ? ${plain(gapHeading(group))}\n`,
-    ...(titles.length === 1 ? [] : [`${titles.map((title) => `- ${plain(title)}`).join('\n')}\n`]),
-    `${plain(sentence)}\n`,
+    `#### ? ${escapeMarkdown(gapHeading(group))}\n`,
+    ...(titles.length === 1 ? [] : [`${titles.map((title) => `- ${escapeMarkdown(title)}`).join('\n')}\n`]),
+    `${escapeMarkdown(sentence)}\n`,
     ...(repeat === null ? [] : [`${codeBlock(repeat)}\n`]),
   ];
   return { line, details: details.join('\n') };
 }
 
-const sizeOf = (text: string): number => Buffer.byteLength(text);
+const byteLength = (text: string): number => Buffer.byteLength(text);
 
 function headline(record: CommandRecord): string {
   const { command, rows, skipped } = record;
-  const gaps = gapsIn(record);
+  const gaps = listGaps(record);
   const [only] = rows;
-  if (only !== undefined && rows.length === 1 && gaps.length === 0) return `${markOf(only)} ${plain(headingOf(only))}`;
+  if (only !== undefined && rows.length === 1 && gaps.length === 0)
+    return `${statusMark(only)} ${escapeMarkdown(formatHeading(only))}`;
   const having = (code: number): number => rows.filter(({ exitCode }) => exitCode === code).length;
   const counts = [
     { mark: '✗', number: having(1), word: 'failed' },
@@ -88,55 +93,106 @@ function headline(record: CommandRecord): string {
   return `${mark} harness ${command}: ${text === '' ? 'nothing was run' : text}`;
 }
 
-function detailsOf(row: RunSummary, change: VerdictChange | undefined, { artifact }: SummaryPlace): string {
+function formatDetails(row: RunSummary, change: VerdictChange | undefined, { artifact }: SummaryOptions): string {
   const { folder, during, repeat } = row;
   const name = artifact === null ? '' : artifactLink(artifact);
   return [
-    `${newsOf(change)}${plain(sentenceOf(row))}\n`,
-    ...(during === null ? [] : [`During: ${plain(clip(during, 400))}\n`]),
+    `${changePrefix(change)}${escapeMarkdown(formatSentence(row))}\n`,
+    ...(during === null ? [] : [`During: ${escapeMarkdown(clip(during, 400))}\n`]),
     `${codeBlock(repeat)}\n`,
-    ...(folder === null ? [] : [`Report: ${plain(`${folder}/index.html`)}${name}\n`]),
+    ...(folder === null ? [] : [`Report: ${escapeMarkdown(`${folder}/index.html`)}${name}\n`]),
   ].join('\n');
 }
 
-/** `**New:** `, `**3 times in a row since 20 Nov:** ` */
-function newsOf(change: VerdictChange | undefined): string {
-  const text = change === undefined ? '' : verdictChange(change);
+/** Returns a prefix such as `**New:** ` or `**3 times in a row since 20 Nov:** `. */
+function changePrefix(change: VerdictChange | undefined): string {
+  const text = change === undefined ? '' : describeVerdictChange(change);
   return text === '' ? '' : `**${capitalize(text)}:** `;
 }
 
-/** What is different in runs that passed. */
+/** Lists the notable changes in runs that passed. */
 const changedLines = (rows: readonly RunSummary[], changes: Changes): readonly string[] =>
   rows.flatMap((row) => {
     const change = changes.get(row);
-    const texts = row.exitCode !== 0 || change === undefined ? [] : changeTexts(change);
-    return texts.length === 0 ? [] : [`- ${plain(row.title)}: ${texts.map(plain).join('; ')}\n`];
+    const texts = row.exitCode !== 0 || change === undefined ? [] : describeChanges(change);
+    return texts.length === 0 ? [] : [`- ${escapeMarkdown(row.title)}: ${texts.map(escapeMarkdown).join('; ')}\n`];
   });
 
-const artifactLink = ({ name, url }: NonNullable<SummaryPlace['artifact']>): string =>
-  ` in the artifact ${url === null ? plain(name) : `[${plain(name)}](${encodeURI(url)})`}`;
+const artifactLink = ({ name, url }: NonNullable<SummaryOptions['artifact']>): string =>
+  ` in the artifact ${url === null ? escapeMarkdown(name) : `[${escapeMarkdown(name)}](${encodeURI(url)})`}`;
 
-/** A line about every failure, and the details of as many as there is room for. */
-function shortened(head: string, troubles: readonly Trouble[], room: number): string {
-  const lines = thatFit(
-    troubles.map(({ line }) => `- ${plain(clip(line, 200))}`),
-    room - sizeOf(head) - sizeOf(moreText(troubles.length)),
+/** Returns a shorter summary with one line per failure, plus the details of as many failures as fit. */
+function shortSummary(head: string, problems: readonly Problem[], maxBytes: number): string {
+  const lines = takeWhileFits(
+    problems.map(({ line }) => `- ${escapeMarkdown(clip(line, 200))}`),
+    maxBytes - byteLength(head) - byteLength(moreText(problems.length)),
   );
-  const more = troubles.length === lines.length ? '' : moreText(troubles.length - lines.length);
+  const more = problems.length === lines.length ? '' : moreText(problems.length - lines.length);
   const list = [head, ...lines, more].join('\n');
-  const details = thatFit(
-    troubles.map((trouble) => trouble.details),
-    room - sizeOf(list),
+  const details = takeWhileFits(
+    problems.map((problem) => problem.details),
+    maxBytes - byteLength(list),
   );
   const whole = [list, ...details].join('\n');
-  return sizeOf(whole) <= room ? whole : '';
+  return byteLength(whole) <= maxBytes ? whole : '';
 }
 
 const moreText = (number: number): string => `- ${pluralize(number, 'more failure')}; see the log\n`;
 
-/** The first parts, as lines of at most `room` bytes. */
-function thatFit(parts: readonly string[], room: number): readonly string[] {
-  let left = room;
-  const end = parts.findIndex((part) => (left -= sizeOf(part) + 1) < 0);
+/** Returns the leading parts that fit into `maxBytes`, counting a newline after each part. */
+function takeWhileFits(parts: readonly string[], maxBytes: number): readonly string[] {
+  let left = maxBytes;
+  const end = parts.findIndex((part) => (left -= byteLength(part) + 1) < 0);
   return end === -1 ? parts : parts.slice(0, end);
+}
+
+/** Returns a Markdown table with a row for each system and its options, and a column for each nemesis. */
+function formatTable({ rows }: Pick<CommandRecord, 'rows'>): string {
+  const columns = [...new Set(rows.map(({ nemesis }) => nemesis))];
+  const lines = [...new Set(rows.map(rowLabel))].map((subject) => {
+    const cells = rows.filter((row) => rowLabel(row) === subject);
+    return [
+      escapeMarkdown(subject),
+      ...columns.map((column) => formatCell(cells.filter(({ nemesis }) => nemesis === column))),
+    ];
+  });
+  const heads = ['system', ...columns.map(escapeMarkdown)];
+  const table = [heads, heads.map((_, index) => (index === 0 ? '---' : ':-:')), ...lines];
+  return [...table.map((cells) => `| ${cells.join(' | ')} |`), ''].join('\n');
+}
+
+/**
+ * Returns the title without the nemesis, which has its own column, and without the planted bug, which only some cells
+ * have.
+ */
+const rowLabel = ({ title, nemesis, bug }: RunSummary): string =>
+  title
+    .replace(` × ${nemesis === 'none' ? 'no faults' : nemesis}`, '')
+    .replace(` (bug ${bug})`, '')
+    .replace(`(bug ${bug}, `, '(');
+
+/** Returns the mark of the worst result among the rows. */
+function formatCell(rows: readonly RunSummary[]): string {
+  const worst = [1, 2, 0].flatMap((code) => rows.find(({ exitCode }) => exitCode === code) ?? [])[0];
+  return worst === undefined ? '' : statusMark(worst);
+}
+
+/** Matches Markdown and HTML syntax, and characters that GitHub turns into links, mentions or emoji. */
+const special = /[\\`*_{}[\]<>&|~!$]|[@#:](?=[\w/+-])|(?<=\bwww)\./gi;
+
+/** Escapes text so that GitHub shows it literally, on one line. */
+const escapeMarkdown = (text: string): string =>
+  printable(text).replace(special, (mark) => `&#${mark.charCodeAt(0)};${/[@#:]/.test(mark) ? wordJoiner : ''}`);
+
+/**
+ * An invisible character that prevents autolinking. Escaping is not enough, because GitHub also looks for links in the
+ * rendered page.
+ */
+const wordJoiner = '&#8288;';
+
+/** Wraps text in a code block whose fence is longer than any run of backticks in the text. */
+function codeBlock(text: string): string {
+  const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([marks]) => marks.length));
+  const fence = '`'.repeat(longest + 1);
+  return `${fence}sh\n${printable(text)}\n${fence}`;
 }

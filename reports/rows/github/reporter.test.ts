@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { changesOf } from '../../../src/report/changes.ts';
+import { findChanges } from '../../../src/report/changes.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
 import { parseWorkflowCommands } from '../../testing/github-runner.ts';
 import { type Fixture, inconclusive, valid, violated } from '../../testing/runs.ts';
-import { summaryOf } from '../summary.ts';
+import { summarizeRun } from '../summary.ts';
 import { withoutCommands } from './commands.ts';
 import { githubReporter } from './reporter.ts';
 
@@ -17,13 +17,13 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const rowOf = (make: () => Fixture, changes: Partial<RunSummary> = {}): RunSummary => ({
-  ...summaryOf(make().run),
+  ...summarizeRun(make().run),
   ...changes,
 });
 const failures = (number: number, changes: Partial<RunSummary> = {}): readonly RunSummary[] =>
   Array.from({ length: number }, (_, index) => rowOf(violated, { title: `raft × fault-${index}`, ...changes }));
 
-/** The log and the summary of a step in which one command ended. */
+/** Runs the reporter for one command, and returns the step's log and summary. */
 async function shown(
   rows: readonly RunSummary[],
   details = '',
@@ -42,11 +42,11 @@ async function shown(
   const startedAt = '2026-11-20T13:45:02.123Z';
   const exitCode = Math.max(0, ...rows.map((row) => row.exitCode));
   const record = { schema: 1, id: 'x', command: 'matrix', startedAt, seconds: 1, exitCode, rows, skipped: [] } as const;
-  await reporter.end(record, changesOf([...earlier, record]));
+  await reporter.end(record, findChanges([...earlier, record]));
   return { log: lines.join('\n'), summary: readFileSync(path, 'utf8') };
 }
 
-test('each run is a group with its long text, and what did not pass is annotated', async () => {
+test('each run is a log group, and runs that did not pass are annotated', async () => {
   const { log } = await shown(
     [valid, violated, inconclusive].map((make) => rowOf(make)),
     'long text',
@@ -74,7 +74,7 @@ test('each run is a group with its long text, and what did not pass is annotated
   expect(log.match(/^long text$/gm)).toHaveLength(3);
 });
 
-test('no text of a store is a command', async () => {
+test('output from a store cannot issue workflow commands', async () => {
   const hostile = '::error::a\n  ::set-env name=A::b\n##[add-mask]c ##[endgroup]%0A::warning::d\r::stop-commands::e';
   const row = rowOf(violated, { title: hostile, brief: hostile, sentence: hostile, during: hostile, repeat: hostile });
   const { log } = await shown([row, { ...row, kind: 'valid', exitCode: 0 }], hostile);
@@ -89,14 +89,14 @@ test('no text of a store is a command', async () => {
   expect(parseWorkflowCommands(hostile).map(({ command }) => command)).toEqual(['error', 'set-env', 'add-mask']);
 });
 
-test('JSON keeps its meaning where commands are escaped', () => {
+test('escaping workflow commands preserves the meaning of JSON', () => {
   const value = { text: '##[error]x ::error::y' };
   const text = withoutCommands(JSON.stringify(value, null, 2));
   expect(parseWorkflowCommands(text)).toEqual([]);
   expect(JSON.parse(text)).toEqual(value);
 });
 
-test('GitHub keeps ten annotations, so that the last one names the rest', async () => {
+test('with more than ten annotations, the tenth lists the rest', async () => {
   const titles = async (number: number): Promise<readonly string[]> =>
     parseWorkflowCommands((await shown(failures(number))).log).map(({ properties }) => properties.replace(/: .*/, ''));
   expect(await titles(10)).toEqual(Array.from({ length: 10 }, (_, index) => `title=raft × fault-${index}`));
@@ -133,14 +133,14 @@ test('new failures come first, in the annotations and in the summary', async () 
   ]);
 });
 
-test('the summary says what has recovered', async () => {
+test('the summary lists recovered plans', async () => {
   const before = rowOf(violated, { startedAt: '2026-11-19T13:45:02.123Z' });
   const record = { schema: 1, id: 'a', command: 'test', startedAt: '', seconds: 1, exitCode: 1, skipped: [] } as const;
   const { summary } = await shown([rowOf(valid)], '', [{ ...record, rows: [before] }]);
   expect(summary).toContain('- raft × partition,kill,pause: recovered\n');
 });
 
-test('the summary shows failures with their details, and a table of all', async () => {
+test('the summary has a table of all runs and the details of each failure', async () => {
   const rows = [
     rowOf(valid, { title: 'raft × kill', nemesis: 'kill' }),
     rowOf(violated, { title: 'raft (bug x) × partition', nemesis: 'partition', bug: 'x' }),
@@ -170,7 +170,7 @@ test('the summary shows failures with their details, and a table of all', async 
   `);
 });
 
-test('a summary that is nearly full keeps a line for each failure before details', async () => {
+test('a nearly full summary drops details before it drops failures', async () => {
   const path = join(folder, 'summary.md');
   const limit = 2 ** 20;
   const many = failures(2_000);
@@ -178,7 +178,7 @@ test('a summary that is nearly full keeps a line for each failure before details
   expect(Buffer.byteLength(summary)).toBeLessThanOrEqual(limit);
   expect(summary.match(/^- ✗ raft/gm)).toHaveLength(2_000);
   expect(summary.match(/^#### /gm)?.length).toBeGreaterThan(500);
-  // Another command of the same step.
+  // A second command in the same step.
   const after = (await shown(many)).summary;
   expect(Buffer.byteLength(after)).toBeLessThanOrEqual(limit);
   writeFileSync(path, 'x'.repeat(limit - 2_000));
@@ -187,7 +187,7 @@ test('a summary that is nearly full keeps a line for each failure before details
   expect(last).toMatch(/- 1,9\d\d more failures; see the log\n/);
 });
 
-test('runs that passed leave half of the summary to later failures', async () => {
+test('a passing command leaves half of the summary for later failures', async () => {
   writeFileSync(join(folder, 'summary.md'), 'x'.repeat(2 ** 19));
   expect((await shown([rowOf(valid)])).summary).toHaveLength(2 ** 19);
   expect((await shown(failures(1))).summary).toContain('linearizability violated');

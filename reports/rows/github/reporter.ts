@@ -1,35 +1,38 @@
-/** Shows the rows of a command in the log of GitHub Actions, as annotations, and in the summary of the job. */
+/** The GitHub Actions reporter, which writes log groups, annotations and a job summary. */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, existsSync, statSync } from 'node:fs';
-import type { LogPlace, RowReporterKind } from '../../../src/report/row-reporter.ts';
+import type { LogTarget, RowReporterKind } from '../../../src/report/row-reporter.ts';
 import type { CommandRecord, RunSummary } from '../../../src/report/run-summary.ts';
 import { briefLine, briefText } from '../brief.ts';
-import { annotationsOf } from './annotations.ts';
+import { buildAnnotations } from './annotations.ts';
 import { workflowCommand } from './commands.ts';
-import { type Changes, type SummaryPlace, jobSummary } from './job-summary.ts';
+import { type Changes, type SummaryOptions, jobSummary } from './job-summary.ts';
 
 export const githubReporter: RowReporterKind = {
   kind: 'log',
   summary: 'log groups, annotations and a job summary for GitHub Actions',
-  make: (place) => ({
+  make: (target) => ({
     name: 'github',
     row(row, details) {
-      const title = row.exitCode === 0 ? briefText(row, place.store) : briefLine(row);
-      if (details === '') place.print(title);
-      else printGroup(title, details, place);
+      const title = row.exitCode === 0 ? briefText(row, target.store) : briefLine(row);
+      if (details === '') target.print(title);
+      else printGroup(title, details, target);
     },
     async end(record, changes) {
-      // New failures first, because GitHub shows only so many.
+      // New failures come first, because GitHub limits the number of annotations.
       const rank = (row: RunSummary): number => Number(changes.get(row)?.verdict.kind !== 'new');
       const rows = record.rows.toSorted((one, other) => rank(one) - rank(other));
-      for (const line of annotationsOf({ ...record, rows })) place.command(line);
-      addSummary({ ...record, rows }, changes, place.variables);
+      for (const line of buildAnnotations({ ...record, rows })) target.command(line);
+      addSummary({ ...record, rows }, changes, target.variables);
     },
   }),
 };
 
-/** The details may hold anything, so that GitHub is told to ignore commands until a word that nobody can guess. */
-function printGroup(title: string, details: string, { print, command }: LogPlace): void {
+/**
+ * Prints a collapsible group. The details are untrusted, so workflow commands are disabled until a random token is
+ * printed.
+ */
+function printGroup(title: string, details: string, { print, command }: LogTarget): void {
   const token = randomUUID();
   command(workflowCommand('group', title));
   command(workflowCommand('stop-commands', token));
@@ -38,21 +41,24 @@ function printGroup(title: string, details: string, { print, command }: LogPlace
   command(workflowCommand('endgroup', ''));
 }
 
-/** GitHub shows nothing of a summary that is larger. All commands of a step share it. */
-const largest = 2 ** 20;
+/** GitHub discards a step's summary if it exceeds this size. All commands in the step share the limit. */
+const maxSummaryBytes = 2 ** 20;
 
-/** Runs that passed leave half of the room to failures of later commands. */
-function addSummary(record: CommandRecord, changes: Changes, variables: LogPlace['variables']): void {
+/** Appends the command's summary. A command that passed leaves half of the space for failures in later commands. */
+function addSummary(record: CommandRecord, changes: Changes, variables: LogTarget['variables']): void {
   const path = variables['GITHUB_STEP_SUMMARY'] ?? '';
   if (path === '') return;
-  const left = largest - (existsSync(path) ? statSync(path).size : 0) - 1;
-  const room = record.exitCode === 0 ? left - largest / 2 : left;
-  const text = jobSummary(record, changes, { artifact: artifactOf(variables), room });
+  const left = maxSummaryBytes - (existsSync(path) ? statSync(path).size : 0) - 1;
+  const room = record.exitCode === 0 ? left - maxSummaryBytes / 2 : left;
+  const text = jobSummary(record, changes, { artifact: readArtifact(variables), maxBytes: room });
   if (text !== '') appendFileSync(path, `${text}\n`);
 }
 
-/** The workflow says how it names what it uploads, because harness cannot know. */
-function artifactOf(variables: LogPlace['variables']): SummaryPlace['artifact'] {
+/**
+ * Reads the artifact's name from HARNESS_ARTIFACT. The workflow must set it, because the harness does not do the
+ * upload.
+ */
+function readArtifact(variables: LogTarget['variables']): SummaryOptions['artifact'] {
   const { HARNESS_ARTIFACT: name = '', GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository } = variables;
   if (name === '') return null;
   const run = variables['GITHUB_RUN_ID'];

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, messageOf } from '../../core/errors.ts';
-import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
 import { toUsageError } from '../../harness/results/history-errors.ts';
 import { readRecording } from '../../harness/results/read-run.ts';
 import { finish } from '../../harness/run.ts';
@@ -32,7 +32,7 @@ export async function analyzeRun(path: string, flags: FlagValues, terminal: Term
   const { recording, folder } = readRecording(path, catalogue, programName(), source);
   if (recording.torn) terminal.note('Warning: the last line of the history is incomplete and was ignored.');
   try {
-    const finished = await finish(recording, ordinaryLimits, folder);
+    const finished = await finish(recording, defaultCheckLimits, folder);
     await showRun({ terminal, reports, json: flags['json'] === true }, finished);
     updateResultsIndex(folder, finished.report, terminal.note);
     return finished.report.outcome.exitCode;

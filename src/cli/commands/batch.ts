@@ -1,5 +1,5 @@
 /** A batch is a campaign in which every seed runs the same plan: `test --seeds`, or one cell of a matrix. */
-import { identityOf } from '../../../reports/index.ts';
+import { identifyRun } from '../../../reports/index.ts';
 import { type BatchReport, batchReport, checkRerun, representativeSeed } from '../../harness/batch.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import { faultNemesisNames } from '../../harness/plan/plan.ts';
@@ -85,7 +85,7 @@ export async function batchCommand(command: TestCommand, count: number, signal: 
   const test = planTest(command, totals.count === 0 ? request.seed : representativeSeed(report, totals));
   const repeat = repeatCommand(test, programName(), customResultsFolder(command));
   if (report.failing !== null) print(`\nRepeat this seed with:\n  ${repeat}`);
-  const identity = identityOf({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
+  const identity = identifyRun({ ...test.plan, nemesis: test.plan.nemeses.join(',') }, repeat);
   rows.add(campaignRow({ ...batch, identity, kept: savedRunRow(run) }));
   if (saveError !== null) rows.lose(`run of seed ${test.plan.seed}`, saveError);
   return (await rows.end(report.outcome.exitCode)).exitCode;

@@ -1,5 +1,5 @@
 /** `harness explore`: runs many simulated seeds in parallel, each with randomly drawn options. */
-import { identityOf } from '../../../reports/index.ts';
+import { identifyRun } from '../../../reports/index.ts';
 import { pluralize } from '../../core/format.ts';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import { type Exploration, judgeExploration } from '../../explore/exploration.ts';
@@ -167,7 +167,7 @@ function summarize(
   const { system, nemesis = 'all', seed } = command.request;
   const test = planTest(command, seed);
   const identity = {
-    ...identityOf({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
+    ...identifyRun({ ...test.plan, system, nemesis }, repeatCommand(test, programName())),
     repeat: fullCommand(totals.count === 0 ? first : representativeSeed(report, totals)),
   };
   const missing = count - totals.count;

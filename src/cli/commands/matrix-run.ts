@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { identityOf, titleOf } from '../../../reports/index.ts';
+import { identifyRun, formatTitle } from '../../../reports/index.ts';
 import { UsageError, UnsupportedError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { PullPolicy } from '../../environments/docker/images/pull-policy.ts';
@@ -42,10 +42,10 @@ export interface Matrix {
 export function cellTitle(cell: Cell): string {
   if (cell.kind === 'impossible') {
     const { set, workload } = cell.labels;
-    return titleOf({ ...cell.labels, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
+    return formatTitle({ ...cell.labels, set: set.replaceAll(',', ', '), workload: workload ?? 'register' });
   }
   const { plan } = cell.test;
-  return identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(cell.test, programName())).title;
+  return identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(cell.test, programName())).title;
 }
 
 /**
@@ -161,7 +161,7 @@ async function runCell({ command, planned, seeds, pool, signal }: CellRun): Prom
   const identify = (seed: number) => {
     const test = tryExpand(command, seed) ?? { ...planned, plan: { ...planned.plan, seed } };
     const { plan } = test;
-    const identity = identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, programName()));
+    const identity = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, programName()));
     return { identity, startedAt };
   };
   const { seed } = command.request;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import { simulation } from '../../environments/simulation/simulation.ts';
-import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
 import { resolveToRun } from '../../harness/plan/expand.ts';
 import { latestRun } from '../../harness/results/run-folders.ts';
 import { readStoredPlan } from '../../harness/results/stored-plan.ts';
@@ -41,7 +41,7 @@ export async function replayCommand(flags: FlagValues, terminal: Terminal): Prom
       version: harnessVersion(),
       program: programName(),
       namedStore: customResultsFolder({ store }),
-      limits: ordinaryLimits,
+      limits: defaultCheckLimits,
       signal,
     });
     await showRun({ terminal, reports, json }, finished);

@@ -1,10 +1,10 @@
 /** `harness runs`: lists saved results by command, newest first. */
 import { existsSync } from 'node:fs';
 import { pluralize } from '../../core/format.ts';
-import { briefLine, changeTexts, day, seedsText, sentenceOf } from '../../../reports/index.ts';
+import { briefLine, describeChanges, formatDate, formatSeeds, formatSentence } from '../../../reports/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { type Change, changesOf } from '../../report/changes.ts';
+import { type Change, findChanges } from '../../report/changes.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 import { type FlagValues, readCount, defaultResultsFolder, readString } from '../flag-values.ts';
 import { loadRecords } from '../results/load-records.ts';
@@ -19,7 +19,7 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
   if (verdict !== undefined && !(verdict in verdicts)) throw unknownName('verdict', verdict, Object.keys(verdicts));
   const limit = flags['limit'] === undefined && json ? Infinity : readCount(flags, 'limit', 20);
   const records = loadRecords({ store, history: readString(flags, 'past-results') });
-  const changes = changesOf(records);
+  const changes = findChanges(records);
   const isWanted = (row: RunSummary): boolean =>
     (system === undefined || row.system === system) && (verdict === undefined || row.exitCode === verdicts[verdict]);
   const rows = records.toReversed().flatMap((record) => record.rows.filter(isWanted).map((row) => ({ record, row })));
@@ -38,7 +38,7 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
     throw new UsageError(`There are no results in ${store}. Choose another folder with --store.`);
   for (const [index, { record, row }] of shown.entries()) {
     if (record !== shown[index - 1]?.record)
-      print(`${index === 0 ? '' : '\n'}${day(record.startedAt)}, harness ${record.command}`);
+      print(`${index === 0 ? '' : '\n'}${formatDate(record.startedAt)}, harness ${record.command}`);
     print(formatRow(row, changes.get(row), store));
   }
   if (rows.length > limit)
@@ -48,11 +48,11 @@ export async function runsCommand(flags: FlagValues, { print, note }: Terminal):
 }
 
 function formatRow(row: RunSummary, change: Change | undefined, store: string): string {
-  const changed = change === undefined ? [] : changeTexts(change);
+  const changed = change === undefined ? [] : describeChanges(change);
   const report = row.folder === null ? null : `${store}/${row.folder}/index.html`;
   return [
-    `  ${[`${briefLine(row)}, ${seedsText(row.seeds)}`, ...changed].join('; ')}`,
-    ...(row.sentence === null ? [] : [`    ${sentenceOf(row)}`]),
+    `  ${[`${briefLine(row)}, ${formatSeeds(row.seeds)}`, ...changed].join('; ')}`,
+    ...(row.sentence === null ? [] : [`    ${formatSentence(row)}`]),
     // The run may have been deleted, or may be on another machine.
     ...(report === null || row.exitCode === 0 || !existsSync(report) ? [] : [`    report: ${report}`]),
   ].join('\n');

@@ -8,7 +8,7 @@ import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { type RunPlan, type Test, defaultsOf, primaryTargets, randomPrimaryRemarks } from '../../harness/plan/plan.ts';
 import { timeLimitFor } from '../../harness/plan/scheduled-faults.ts';
 import { readSchedule } from '../../harness/results/schedule-file.ts';
-import { summaryOf } from '../../../reports/index.ts';
+import { summarizeRun } from '../../../reports/index.ts';
 import type { System } from '../../protocol/system.ts';
 import { batchCommand } from './batch.ts';
 import { catalogue as own } from '../catalogue.ts';
@@ -126,7 +126,7 @@ async function runSingle(command: TestCommand, test: Test, signal: AbortSignal):
     view.end();
     await showRun(command, finished);
     const { report, folder } = finished;
-    command.rows.add(summaryOf(report, folder?.name ?? null));
+    command.rows.add(summarizeRun(report, folder?.name ?? null));
     if (finished.saveError !== null) command.rows.lose('run', finished.saveError);
     return (await command.rows.end(report.outcome.exitCode)).exitCode;
   } catch (error) {

@@ -1,10 +1,10 @@
 /** Summarizes a campaign in one row. */
 import { formatCount, pluralize } from '../../core/format.ts';
-import { type Identity, missedText, outcomeWords, rowCodeOf, summaryOf } from '../../../reports/index.ts';
+import { type Identity, missedText, outcomeLabels, rowExitCode, summarizeRun } from '../../../reports/index.ts';
 import type { BatchReport } from '../../harness/batch.ts';
 import type { SeedTotals } from '../../harness/seed-totals.ts';
 import type { FinishedRun } from '../../harness/run.ts';
-import { figuresOfAll } from '../../report/figures.ts';
+import { combineFigures } from '../../report/figures.ts';
 import type { RunSummary } from '../../report/run-summary.ts';
 
 export interface CampaignRowInput {
@@ -29,7 +29,7 @@ export interface RemainingSeeds {
 }
 
 export const savedRunRow = (stored: Pick<FinishedRun, 'report' | 'folder'> | null): RunSummary | null =>
-  stored === null ? null : summaryOf(stored.report, stored.folder?.name ?? null);
+  stored === null ? null : summarizeRun(stored.report, stored.folder?.name ?? null);
 
 export function campaignRow({
   identity,
@@ -41,7 +41,7 @@ export function campaignRow({
   left,
 }: CampaignRowInput): RunSummary {
   const { outcome } = report;
-  const exitCode = rowCodeOf(outcome, identity.bug);
+  const exitCode = rowExitCode(outcome, identity.bug);
   const failed = totals.kinds.violated + totals.kinds.finding;
   const others = folders.filter((folder) => folder !== kept?.folder);
   // After a failure, the remaining seeds cannot change the verdict.
@@ -74,7 +74,7 @@ type VerdictInput = Pick<CampaignRowInput, 'identity' | 'report' | 'kept' | 'tot
 };
 
 function describeVerdict({ identity: { bug }, report: { outcome }, kept, exitCode, rest, totals }: VerdictInput) {
-  const brief = outcomeWords[outcome.kind];
+  const brief = outcomeLabels[outcome.kind];
   const none = { failures: undefined, during: null };
   if (rest !== null) {
     const wanted = totals.count + rest.count;
@@ -105,5 +105,5 @@ export const errorRow = (
   during: null,
   folder: null,
   holds: [],
-  figures: figuresOfAll([]),
+  figures: combineFigures([]),
 });

@@ -1,6 +1,6 @@
 /** Formats the results of batches and explorations. */
 import { printable } from 'knossos-ts';
-import { duration, markOf, versionText } from '../../../reports/index.ts';
+import { formatDuration, statusMark, formatVersion } from '../../../reports/index.ts';
 import { formatCount, formatPercentFloor, pluralize } from '../../core/format.ts';
 import type { Exploration } from '../../explore/exploration.ts';
 import type { BatchReport } from '../../harness/batch.ts';
@@ -18,7 +18,7 @@ const maxUnseenInputs = 12;
 export function formatBatch(report: BatchReport, seconds: number, nemesis: string, saved: FinishedRun | null): string {
   const { proven, outcome } = report;
   const faults = formatCounts(Object.entries(proven));
-  const tested = saved === null ? '' : versionText({ ...saved.report.plan, version: saved.report.versions.store });
+  const tested = saved === null ? '' : formatVersion({ ...saved.report.plan, version: saved.report.versions.store });
   return [
     '',
     outcome.headline,
@@ -38,7 +38,7 @@ export function formatBatch(report: BatchReport, seconds: number, nemesis: strin
 /** The first lines of an exploration's result. They do not depend on saved runs, so they can be printed at once. */
 export function formatVerdict({ outcome, failures }: Exploration): string {
   const reasons = failures.length === 0 ? outcome.reasons.slice(0, maxReasons) : [];
-  return ['', `${markOf(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
+  return ['', `${statusMark(outcome)} ${outcome.headline}`, ...reasons.map(indent)].join('\n');
 }
 
 /** A failed run in the results folder. */
@@ -77,14 +77,14 @@ export function formatDetails(details: ExplorationDetails): string {
   return [
     ...failures.slice(0, maxFailures).flatMap((failure, index) => [
       // The verdict is the headline of the first failure.
-      ...(index === 0 ? [] : ['', `${markOf({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
+      ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
       ...formatFailure(failure, details),
     ]),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     '',
     ...(verbose
       ? formatExplorationStatistics(details)
-      : [`Ran ${seeds} in ${duration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
+      : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
   ].join('\n');
 }
 
@@ -154,7 +154,7 @@ function formatStatistics(
     ),
     ...extra.faults,
     field('leaders', pluralize(leaderChanges, 'change')),
-    field('speed', `${(seeds / seconds).toFixed(1)} seeds/s${eventRate}, ${duration(seconds * 1e9)} in total`),
+    field('speed', `${(seeds / seconds).toFixed(1)} seeds/s${eventRate}, ${formatDuration(seconds * 1e9)} in total`),
   ];
 }
 

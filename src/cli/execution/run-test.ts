@@ -1,8 +1,8 @@
 /** Runs a single test and prints its result. Shared by all commands that run tests. */
-import { identityOf } from '../../../reports/index.ts';
+import { identifyRun } from '../../../reports/index.ts';
 import { inSeconds } from '../../core/time.ts';
 import type { Progress } from '../../harness/drive/phases.ts';
-import { ordinaryLimits } from '../../harness/judge/model-reports.ts';
+import { defaultCheckLimits } from '../../harness/judge/model-reports.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { repeatCommand } from '../../harness/plan/command.ts';
 import { expand, type PlanRequest } from '../../harness/plan/expand.ts';
@@ -52,7 +52,7 @@ export async function runTest(
 ): Promise<FinishedRun> {
   const settings = buildRunSettings(command, test, signal);
   const { plan } = test;
-  const { title } = identityOf({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, settings.program));
+  const { title } = identifyRun({ ...plan, nemesis: plan.nemeses.join(',') }, repeatCommand(test, settings.program));
   const about = `${plan.environment}, seed ${plan.seed}`;
   using status = new StatusFile(command.store, { title, about }, inSeconds(plan.timeLimit));
   const show = (progress: Progress): void => {
@@ -70,7 +70,7 @@ const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal):
   version: harnessVersion(),
   program: programName(),
   namedStore: customResultsFolder(command),
-  limits: ordinaryLimits,
+  limits: defaultCheckLimits,
   signal,
 });
 

@@ -4,7 +4,7 @@
 import { messageOf } from '../../core/errors.ts';
 import { inResultsFolder, machineError } from '../../core/machine-error.ts';
 import { addPastResult, newRecordId, writeRecord } from '../../harness/results/records.ts';
-import { changesOf } from '../../report/changes.ts';
+import { findChanges } from '../../report/changes.ts';
 import type { RowReporter } from '../../report/row-reporter.ts';
 import type { CommandRecord, Gap, RunSummary } from '../../report/run-summary.ts';
 import { loadRecords, maxRecentRecords } from './load-records.ts';
@@ -121,7 +121,7 @@ export class CommandRows {
       }
     }
     const earlier = loadRecords({ store, history }, maxRecentRecords).filter(({ id }) => id !== record.id);
-    const changes = changesOf([...earlier, record]);
+    const changes = findChanges([...earlier, record]);
     for (const reporter of reporters)
       await reporter
         .end(record, changes)

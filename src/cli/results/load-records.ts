@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { summaryOf } from '../../../reports/index.ts';
+import { summarizeRun } from '../../../reports/index.ts';
 import { parseRecord, readRecords, readRecordsIn, writeRecord } from '../../harness/results/records.ts';
 import { type StoredRun, runFolders } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -73,7 +73,7 @@ const isSynthetic = ({ id, rows: [row] }: CommandRecord): boolean =>
 function createRecord(store: string, { name, startedAt }: StoredRun): CommandRecord | null {
   try {
     const report = JSON.parse(readFileSync(join(store, name, 'results.json'), 'utf8')) as RunReport;
-    const row = summaryOf(report, name);
+    const row = summarizeRun(report, name);
     const record = {
       schema: 1,
       id: syntheticId(name),

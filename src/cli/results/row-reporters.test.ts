@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { valid, violated } from '../../../reports/testing/runs.ts';
-import { summaryOf } from '../../../reports/index.ts';
+import { summarizeRun } from '../../../reports/index.ts';
 import type { FlagValues } from '../flag-values.ts';
 import { type Host, createCommandRows } from './row-reporters.ts';
 
@@ -16,7 +16,7 @@ afterEach(() => rmSync(store, { recursive: true, force: true }));
 const command = (): void => {};
 const laptop = { variables: {}, isTerminal: true, command };
 const service = { variables: { CI: 'true' }, isTerminal: false, command };
-const row = summaryOf(valid().run);
+const row = summarizeRun(valid().run);
 const short = '✓ raft × partition,kill,pause   linearizability holds, 9,787 operations';
 
 /** Returns the standard output and standard error of a command with one passing run. */
@@ -59,7 +59,7 @@ test('a file reporter writes to the results folder or to the given path, in addi
 });
 
 test('the log, annotation, job summary and files describe a failure in the same words', async () => {
-  const failure = summaryOf(violated().run);
+  const failure = summarizeRun(violated().run);
   const summary = join(store, 'summary.md');
   const texts: string[] = [];
   const print = (text: string): void => void texts.push(text);

@@ -1,7 +1,7 @@
 /** Updates the records and the results index after `harness analyze` has rechecked a run. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { gapsIn, outcomeWords, summaryOf } from '../../../reports/index.ts';
+import { listGaps, outcomeLabels, summarizeRun } from '../../../reports/index.ts';
 import { readRecords, writeRecord } from '../../harness/results/records.ts';
 import type { RunFolder } from '../../harness/results/run-folders.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -14,7 +14,7 @@ import { writeIndexPage } from './index-page.ts';
 export function updateVerdict({ path, name }: Pick<RunFolder, 'path' | 'name'>, report: RunReport): void {
   const store = dirname(dirname(resolve(path)));
   if (!existsSync(join(store, 'records'))) return;
-  const rechecked = summaryOf(report, name);
+  const rechecked = summarizeRun(report, name);
   for (const record of readRecords(store))
     if (record.rows.some(({ folder }) => folder === name)) writeRecord(store, updateRecord(record, rechecked));
   writeIndexPage({ store });
@@ -23,7 +23,7 @@ export function updateVerdict({ path, name }: Pick<RunFolder, 'path' | 'name'>, 
 function updateRecord(record: CommandRecord, rechecked: RunSummary): CommandRecord {
   const rows = record.rows.map((row) => (row.folder === rechecked.folder ? applyVerdict(row, rechecked) : row));
   const codes = rows.map(({ exitCode }) => exitCode);
-  const worst = codes.includes(1) ? 1 : codes.includes(2) || gapsIn(record).length > 0 ? 2 : 0;
+  const worst = codes.includes(1) ? 1 : codes.includes(2) || listGaps(record).length > 0 ? 2 : 0;
   return { ...record, rows, exitCode: worst };
 }
 
@@ -52,5 +52,5 @@ export function applyVerdict(row: RunSummary, rechecked: RunSummary): RunSummary
     };
   // Other seeds failed, but only their number is known.
   const rest = `${failing} of ${count} seeds failed. The saved run did not fail when it was rechecked.`;
-  return { ...row, seeds, brief: outcomeWords[row.kind], sentence: rest, during: null, failures: failing };
+  return { ...row, seeds, brief: outcomeLabels[row.kind], sentence: rest, during: null, failures: failing };
 }

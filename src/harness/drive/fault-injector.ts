@@ -12,7 +12,7 @@ import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fa
 import { Schedule, type ScheduleInput, type ShortFaultOptions } from '../../nemesis/schedule.ts';
 import type { CompletedOperation } from '../../nemesis/scheduler.ts';
 import { changesNothing } from '../../protocol/key-value.ts';
-import { assumptionsOf } from '../judge/assumptions.ts';
+import { strictestAssumptions } from '../judge/assumptions.ts';
 import { isRefused } from '../judge/observed.ts';
 import { type Test, claimsOf, primaryTargets } from '../plan/plan.ts';
 import { injectedFaults } from '../plan/scheduled-faults.ts';
@@ -149,7 +149,7 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
     nodes,
     interval: test.plan.nemesisInterval,
     random: seeded(test.plan.seed).fork('nemesis'),
-    assumes: assumptionsOf(claimsOf(test)),
+    assumes: strictestAssumptions(claimsOf(test)),
     stopsRemoved: test.system.kind === 'service',
     awaitsLeader: primaryTargets(test),
     shortFaults: strikesOf(test),

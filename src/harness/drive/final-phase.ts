@@ -9,7 +9,7 @@ import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '..
 import type { Cluster, World } from '../../environments/environment.ts';
 import { readAt } from '../../generators/final-reads.ts';
 import type { Call } from '../../protocol/client.ts';
-import { finalReadId } from '../judge/final-coverage.ts';
+import { finalReadId } from '../judge/coverage.ts';
 import { writtenBy } from '../judge/observed.ts';
 import type { Test } from '../plan/plan.ts';
 import type { EndedOperation, Operations } from './operations.ts';

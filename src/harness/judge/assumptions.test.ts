@@ -3,7 +3,7 @@ import type { Fault, Link } from '../../environments/faults.ts';
 import { instant } from '../../core/time.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Claim } from '../../protocol/system.ts';
-import { assumptionsOf, exceeded } from './assumptions.ts';
+import { strictestAssumptions, findExceededAssumption } from './assumptions.ts';
 import { faultLog } from './fault-log.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 
@@ -30,24 +30,24 @@ const worst = (maxDown: number | undefined, ...marks: Mark[]): string | null =>
 const beyond = (assumes: Claim['assumes'], ...marks: Mark[]): string | null => {
   const claim = { model: 'linearizable', operations: [], assumes, live: () => [] } as const;
   const events = marks.map((mark, index) => ({ index, ...markEvent(instant(index), mark) }));
-  return exceeded(claim, faultLog(marksOf(events)), nodes);
+  return findExceededAssumption(claim, faultLog(marksOf(events)), nodes);
 };
 
 describe('the assumptions of a claim', () => {
-  it('are exceeded by more nodes that are down or cut off at once', () => {
+  it('are exceeded when too many nodes are down or cut off at once', () => {
     expect(worst(1, begin(1, kill('n1')))).toBe(null);
     expect(worst(1, begin(1, kill('n1', 'n2')))).toMatchInlineSnapshot(
       `"2 nodes were down or cut off at once, and the claim assumes at most 1"`,
     );
   });
 
-  it('count faults that overlap together, and others not', () => {
+  it('add up overlapping faults, but not consecutive faults', () => {
     expect(worst(1, begin(1, kill('n1')), begin(2, isolate('n2')))).toContain('2 nodes');
     expect(worst(1, begin(1, kill('n1')), ended(1), begin(2, isolate('n2')))).toBe(null);
     expect(worst(1, begin(1, kill('n1')), begin(2, kill('n1')))).toBe(null);
   });
 
-  it('take a node that is not heard in one direction for cut off, and a ring for whole', () => {
+  it('count a one-way isolation as cut off, but not a ring partition', () => {
     expect(worst(0, begin(1, isolate('n3')))).toContain('1 node was');
     const ring: Fault = {
       kind: 'partition',
@@ -60,7 +60,7 @@ describe('the assumptions of a claim', () => {
     expect(worst(0, begin(1, ring))).toBe(null);
   });
 
-  it('are exceeded by a clock that drifts more, and not by one that does so after the first was put right', () => {
+  it('are exceeded by overlapping clock drifts, but not by consecutive drifts', () => {
     const drift = (rate: number): Fault => ({ kind: 'clock', nodes: nodes.slice(0, 2), skew: { type: 'drift', rate } });
     expect(beyond({ maxDrift: 0.05 }, begin(1, drift(0.05)), ended(1), begin(2, drift(-0.05)))).toBe(null);
     expect(beyond({ maxDrift: 0.05 }, begin(1, drift(0.05)), begin(2, drift(0.05)))).toMatchInlineSnapshot(
@@ -69,15 +69,15 @@ describe('the assumptions of a claim', () => {
     expect(beyond({ maxDown: 5 }, begin(1, drift(0.5)))).toBe(null);
   });
 
-  it('of several claims are as strict as the strictest', () => {
-    expect(assumptionsOf([{ assumes: { maxDown: 2 } }, { assumes: { maxDown: 1, maxDrift: 0.1 } }])).toEqual({
+  it('combine to the strictest limits of several claims', () => {
+    expect(strictestAssumptions([{ assumes: { maxDown: 2 } }, { assumes: { maxDown: 1, maxDrift: 0.1 } }])).toEqual({
       maxDown: 1,
       maxDrift: 0.1,
     });
-    expect(assumptionsOf([{ assumes: {} }])).toEqual({ maxDown: null, maxDrift: null });
+    expect(strictestAssumptions([{ assumes: {} }])).toEqual({ maxDown: null, maxDrift: null });
   });
 
-  it('are not exceeded where nothing is assumed', () => {
+  it('are never exceeded if the claim assumes nothing', () => {
     expect(worst(undefined, begin(1, kill(...nodes)))).toBe(null);
   });
 });

@@ -4,7 +4,7 @@ import { instant } from '../../core/time.ts';
 import { type NodeId, nodeNames } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
 import { between } from '../../nemesis/grudge.ts';
-import { availabilityOf } from './availability.ts';
+import { measureAvailability } from './availability.ts';
 import { type Mark, markEvent } from '../results/marks.ts';
 
 const nodes = nodeNames(3);
@@ -20,7 +20,7 @@ const historyOf = (...parts: readonly (Entry | readonly Entry[])[]): readonly Hi
 
 const mark = (at: number, what: Mark): Entry => markEvent(instant(at), what);
 
-/** From `from` to `until`; asked for and asked to end one unit before. */
+/** Returns the marks of a fault that is confirmed at `from`, and whose healing is requested at `until`. */
 const fault = (id: number, kind: Fault, from: number, until: number, held = true): readonly Entry[] => [
   mark(from - 1, { mark: 'begin', id, nemesis: 'x', variant: 'any', targets: '', nodes: [], fault: kind }),
   mark(from, { mark: 'begun', id, kind: kind.kind, held, text: '' }),
@@ -30,7 +30,7 @@ const fault = (id: number, kind: Fault, from: number, until: number, held = true
 
 const over = (at: number): Entry => mark(at, { mark: 'phase', phase: 'heal' });
 
-/** Process 0 is at home at n1, 1 at n2, 2 at n3, 3 at n1 again. */
+/** Returns the events of one operation. The home nodes of processes 0, 1, 2 and 3 are n1, n2, n3 and n1. */
 function operation(
   process: number,
   f: string,
@@ -49,7 +49,7 @@ function operation(
 
 const alone: Fault = { kind: 'partition', cut: between([[n1], [n2, n3]]) };
 
-test('an operation is served by a node on the side of its home, and by no other', () => {
+test("an operation counts as served only if a node on the client's side responds", () => {
   const history = historyOf(
     fault(1, alone, 100, 200),
     operation(0, 'read', 110, 120, 'ok', n1),
@@ -60,13 +60,13 @@ test('an operation is served by a node on the side of its home, and by no other'
     operation(2, 'write', 130, 140, 'ok', n1),
     over(300),
   );
-  expect(availabilityOf(history, nodes)).toMatchObject({
+  expect(measureAvailability(history, nodes)).toMatchObject({
     minority: { read: { tried: 2, served: 1 } },
     majority: { read: { tried: 1, served: 1 }, write: { tried: 3, served: 1 } },
   });
 });
 
-test('what ran outside of the proof of a fault does not count, nor a fault that was not proven', () => {
+test('ignores unconfirmed faults, and operations that extend beyond a fault', () => {
   const history = historyOf(
     fault(1, alone, 100, 200),
     fault(2, alone, 300, 400, false),
@@ -75,8 +75,8 @@ test('what ran outside of the proof of a fault does not count, nor a fault that 
     operation(1, 'read', 310, 320, 'ok', n2),
     over(500),
   );
-  expect(availabilityOf(history, nodes)).toMatchObject({ minority: {}, majority: {} });
-  expect(availabilityOf(history, nodes).recoveries).toHaveLength(1);
+  expect(measureAvailability(history, nodes)).toMatchObject({ minority: {}, majority: {} });
+  expect(measureAvailability(history, nodes).recoveries).toHaveLength(1);
 });
 
 test('clients of a node that is down may be served by any other', () => {
@@ -86,10 +86,10 @@ test('clients of a node that is down may be served by any other', () => {
     operation(1, 'read', 110, 120, 'info'),
     over(300),
   );
-  expect(availabilityOf(history, nodes).majority).toEqual({ read: { tried: 2, served: 1 } });
+  expect(measureAvailability(history, nodes).majority).toEqual({ read: { tried: 2, served: 1 } });
 });
 
-test('it serves again when clients of every node had every function succeed, with operations that began after healing', () => {
+test('recovery ends when every function has succeeded for the clients of every node', () => {
   const served = (from: number, processes: readonly number[]) =>
     processes.flatMap((process) => [
       ...operation(process, 'read', from, from + 2, 'ok', n1),
@@ -106,5 +106,5 @@ test('it serves again when clients of every node had every function succeed, wit
     over(500),
     served(510, [0, 1, 2]),
   );
-  expect(availabilityOf(history, nodes).recoveries).toEqual([16, null]);
+  expect(measureAvailability(history, nodes).recoveries).toEqual([16, null]);
 });

@@ -1,9 +1,10 @@
 /**
- * How available a cluster was during faults, and how soon it served again, from the history of a run.
+ * Measures from a run's history how available the cluster was during faults, and how quickly it recovered.
  *
- * In a simulation, clients reach every node, and a client without an answer from its home node tries the next. In a real
- * partition, a client is on one side. So an operation counts as served only if a node on the side of its home answered.
- * Operations in flight when the fault ended are left out, because their outcome without the healing is unknown.
+ * In a simulation, clients can reach every node, and a client that gets no response from its home node tries the next
+ * node. In a real partition, a client is stuck on one side. An operation therefore counts as served only if the
+ * responding node was on the same side as the client's home node. Operations still in flight when the fault ended are
+ * ignored, because they might not have completed without the healing.
  */
 import { type HistoryEvent, pairOperations, type Operation } from 'knossos-ts';
 import { processId } from '../../core/ids.ts';
@@ -13,42 +14,43 @@ import type { Fault } from '../../environments/faults.ts';
 import { homeOf } from '../../generators/interpreter.ts';
 import { marksOf } from '../results/marks.ts';
 
-/** The number of operations, and how many of them were served. */
-export interface Share {
+/** The number of operations that were tried and served. */
+export interface ServedCount {
   readonly tried: number;
   readonly served: number;
 }
 
-export type Shares = { readonly [f: string]: Share };
+export type ServedCounts = { readonly [f: string]: ServedCount };
 
 export interface Availability {
-  /** By function, for clients on a side with a majority of the nodes, while a fault was active. */
-  readonly majority: Shares;
-  /** By function, for clients on a side without a majority. */
-  readonly minority: Shares;
+  /** Counts per function during faults, for clients on the majority side. */
+  readonly majority: ServedCounts;
+  /** Counts per function during faults, for clients on a side without a majority. */
+  readonly minority: ServedCounts;
   /**
-   * By fault: the time from the proof that it is healed until every function has succeeded for clients of every node, with
-   * operations that began after the proof. Null if the next fault began or the main phase ended before that.
+   * The recovery time of each fault: from the confirmed healing until every function has succeeded for the clients of
+   * every node. Only operations invoked after the healing count. Null if the next fault started or the main phase ended
+   * first.
    */
   readonly recoveries: readonly (Duration | null)[];
 }
 
 interface Window {
   readonly fault: Fault;
-  /** From the proof of the fault until the order to heal it, in nanoseconds. */
+  /** When the fault was confirmed (`from`) and when its healing was requested (`until`), in nanoseconds. */
   readonly from: number;
   readonly until: number;
-  /** When it was proven healed, and when the next fault begins, in nanoseconds. */
+  /** When the healing was confirmed (`healed`) and when the next fault started (`next`), in nanoseconds. */
   readonly healed: number;
   readonly next: number;
 }
 
-export function availabilityOf(events: readonly HistoryEvent[], nodes: readonly NodeId[]): Availability {
+export function measureAvailability(events: readonly HistoryEvent[], nodes: readonly NodeId[]): Availability {
   const operations = pairOperations(events);
-  const windows = windowsOf(events);
-  const tallies = { majority: new Map<string, Share>(), minority: new Map<string, Share>() };
+  const windows = findFaultWindows(events);
+  const tallies = { majority: new Map<string, ServedCount>(), minority: new Map<string, ServedCount>() };
   for (const window of windows) {
-    const reach = reachOf(window.fault, nodes);
+    const reach = reachableNodes(window.fault, nodes);
     for (const operation of operations) {
       if (operation.invokedAt < window.from || operation.completedAt > window.until) continue;
       const side = reach(homeOf(processId(operation.process), nodes));
@@ -61,17 +63,17 @@ export function availabilityOf(events: readonly HistoryEvent[], nodes: readonly 
   return {
     majority: Object.fromEntries(tallies.majority),
     minority: Object.fromEntries(tallies.minority),
-    recoveries: windows.map((window) => recovery(window, operations, nodes, functions)),
+    recoveries: windows.map((window) => measureRecovery(window, operations, nodes, functions)),
   };
 }
 
 const isServed = ({ type, node }: Operation, side: readonly string[]): boolean =>
   type === 'ok' && node !== undefined && side.includes(node);
 
-/** The faults that were proven, and proven healed before the main phase ended. */
-function windowsOf(events: readonly HistoryEvent[]): readonly Window[] {
+/** Returns the faults that were confirmed, and healed before the main phase ended. */
+function findFaultWindows(events: readonly HistoryEvent[]): readonly Window[] {
   const marks = marksOf(events);
-  const over = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'heal')?.at ?? Infinity;
+  const mainPhaseEnd = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'heal')?.at ?? Infinity;
   return marks.flatMap(({ mark }, index) => {
     if (mark.mark !== 'begin') return [];
     const later = marks.slice(index + 1);
@@ -79,14 +81,17 @@ function windowsOf(events: readonly HistoryEvent[]): readonly Window[] {
       later.find((one) => one.mark.mark === name && one.mark.id === mark.id),
     );
     if (begun?.mark.mark !== 'begun' || !begun.mark.held || end === undefined || ended === undefined) return [];
-    if (ended.at >= over) return [];
-    const next = later.find((one) => one.mark.mark === 'begin')?.at ?? over;
+    if (ended.at >= mainPhaseEnd) return [];
+    const next = later.find((one) => one.mark.mark === 'begin')?.at ?? mainPhaseEnd;
     return [{ fault: mark.fault, from: begun.at, until: end.at, healed: ended.at, next }];
   });
 }
 
-/** Returns the nodes on the same side as a node. The clients of a node that is down are served by the nodes that are up. */
-function reachOf(fault: Fault, nodes: readonly NodeId[]): (home: NodeId) => readonly NodeId[] {
+/**
+ * Returns a function that lists the nodes on the same side as a home node. Clients of a node that is down may use any
+ * node that is up.
+ */
+function reachableNodes(fault: Fault, nodes: readonly NodeId[]): (home: NodeId) => readonly NodeId[] {
   if (fault.kind === 'partition') {
     const cut = new Set(fault.cut.map(([from, to]) => `${from} ${to}`));
     return (home) => nodes.filter((node) => !cut.has(`${home} ${node}`) && !cut.has(`${node} ${home}`));
@@ -95,7 +100,7 @@ function reachOf(fault: Fault, nodes: readonly NodeId[]): (home: NodeId) => read
   return () => nodes.filter((node) => !away.includes(node));
 }
 
-function recovery(
+function measureRecovery(
   { healed, next }: Window,
   operations: readonly Operation[],
   nodes: readonly NodeId[],
@@ -104,8 +109,8 @@ function recovery(
   const first = new Map<string, number>();
   for (const { process, f, type, invokedAt, completedAt } of operations) {
     if (type !== 'ok' || invokedAt < healed || completedAt > next) continue;
-    const place = `${homeOf(processId(process), nodes)} ${f}`;
-    first.set(place, Math.min(first.get(place) ?? Infinity, completedAt));
+    const slot = `${homeOf(processId(process), nodes)} ${f}`;
+    first.set(slot, Math.min(first.get(slot) ?? Infinity, completedAt));
   }
   if (first.size < nodes.length * functions.length) return null;
   return nanoseconds(Math.max(...first.values()) - healed);

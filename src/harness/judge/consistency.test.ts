@@ -3,7 +3,7 @@ import { consistencyModels } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
 import type { AnyConsistencyModel } from '../../protocol/system.ts';
-import { decide, extremes } from './consistency.ts';
+import { checkModels, findBoundaryModels } from './consistency.ts';
 import { scribble } from '../testing/fake-test.ts';
 
 const limits = { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 };
@@ -13,7 +13,7 @@ const workload: Workload = {
   decides: consistencyModels.map((model) => ({ model, dataModel: 'cas-register', operations })),
 };
 
-/** `0 w 1`: process 0 writes 1 to x; each operation is over before the next begins. */
+/** Builds a sequential history on key x. `0 w 1` means that process 0 writes 1. */
 const history = (...lines: readonly string[]): HistoryEvent[] =>
   lines
     .flatMap((line) => {
@@ -33,10 +33,13 @@ const verdicts = async (
   of: Workload = workload,
 ) =>
   Object.fromEntries(
-    [...(await decide(models, of, events, limits))].map(([model, { valid, impliedBy }]) => [model, [valid, impliedBy]]),
+    [...(await checkModels(models, of, events, limits))].map(([model, { valid, impliedBy }]) => [
+      model,
+      [valid, impliedBy],
+    ]),
   );
 
-test('what is linearizable keeps every weaker model, and is not searched for them', async () => {
+test('linearizability implies every weaker model without further checks', async () => {
   expect(await verdicts(['linearizable', 'sequential', 'pram'], history('0 w 1', '1 r 1'))).toEqual({
     linearizable: [true, undefined],
     sequential: [true, 'linearizable'],
@@ -44,7 +47,7 @@ test('what is linearizable keeps every weaker model, and is not searched for the
   });
 });
 
-test('a stale read of another process breaks linearizability and not sequential consistency', async () => {
+test('a stale read by another process violates linearizability but not sequential consistency', async () => {
   const stale = history('0 w 1', '0 w 2', '1 r 1');
   expect(await verdicts(['linearizable', 'sequential'], stale)).toEqual({
     linearizable: [false, undefined],
@@ -53,8 +56,13 @@ test('a stale read of another process breaks linearizability and not sequential 
   expect(await verdicts(['sequential'], stale)).toEqual({ sequential: [true, undefined] });
 });
 
-test('a process that does not see its own write breaks the claim, which names the weakest model and the sentence', async () => {
-  const found = await decide(['sequential', 'read-your-writes'], workload, history('0 w 1', '0 w 2', '0 r 1'), limits);
+test('a process that misses its own write violates the claim, and the result names the weakest violated model', async () => {
+  const found = await checkModels(
+    ['sequential', 'read-your-writes'],
+    workload,
+    history('0 w 1', '0 w 2', '0 r 1'),
+    limits,
+  );
 
   expect(found.get('sequential')).toMatchObject({ valid: false, impliedBy: 'read-your-writes' });
   expect(found.get('sequential')?.refutation?.sentence).toContain(
@@ -62,8 +70,8 @@ test('a process that does not see its own write breaks the claim, which names th
   );
 });
 
-test('a model that the workload cannot decide is unknown, with the reason', async () => {
-  const found = await decide(['sequential'], scribble, history('0 w 1', '0 w 2', '1 r 1'), limits);
+test('a model that the workload cannot check is unknown, with a reason', async () => {
+  const found = await checkModels(['sequential'], scribble, history('0 w 1', '0 w 2', '1 r 1'), limits);
 
   expect(found.get('sequential')).toMatchObject({
     valid: 'unknown',
@@ -71,10 +79,10 @@ test('a model that the workload cannot decide is unknown, with the reason', asyn
   });
 });
 
-test('the extremes are the strongest that hold and the weakest that are broken', () => {
+test('finds the strongest models that hold and the weakest models that are violated', () => {
   const report = (model: AnyConsistencyModel, valid: boolean) => ({ model, valid });
   expect(
-    extremes([
+    findBoundaryModels([
       report('linearizable', false),
       report('sequential', false),
       report('causal', true),
@@ -84,8 +92,8 @@ test('the extremes are the strongest that hold and the weakest that are broken',
   ).toEqual({ holds: ['causal', 'monotonic-reads'], breaks: ['sequential'] });
 });
 
-test('a refutation keeps the operation that the checker has accused', async () => {
-  const found = await decide(['sequential'], workload, history('0 w 1', '0 w 2', '0 r 1'), limits);
+test('a refutation includes the offending operation', async () => {
+  const found = await checkModels(['sequential'], workload, history('0 w 1', '0 w 2', '0 r 1'), limits);
 
   expect(found.get('sequential')?.refutation?.impossible).toBe(4);
 });

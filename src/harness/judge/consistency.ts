@@ -1,7 +1,7 @@
 /**
- * Checks the history of a run for consistency models. Linearizability comes first: it is checked key by key and fast, has
- * counterexamples that can be drawn, and implies all weaker models. If it does not hold, the weaker models are checked
- * together, over the whole history.
+ * Checks a run's history against consistency models. Linearizability is checked first, because it can be checked
+ * quickly key by key, yields counterexamples that can be drawn, and implies all weaker models. If it does not hold, the
+ * weaker models are checked together over the whole history.
  */
 import {
   type Analysis,
@@ -23,57 +23,62 @@ import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, anyTransactionModels, isOfTransactions } from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport } from '../../report/run-report.ts';
-import { deciderOf, extremeLevels } from './isolation.ts';
-import { type Found, noKeys, undecided } from './model-finding.ts';
-import { crowded } from './judged-together.ts';
-import { decideTransactions } from './transactions.ts';
+import { type ModelResult, noKeys, undecided, checkMemory } from './model-result.ts';
+import { findDecider, findBoundaryLevels, checkTransactionModels } from './transactions.ts';
 
 export interface CheckBudget {
   readonly milliseconds: number;
   readonly bytes: number;
-  /** Additional threads. 0 in a batch, which uses all processors already. */
+  /** Number of extra threads. Batches pass 0, because they already use every CPU. */
   readonly workers?: number;
 }
 
-/** The data types for which the weaker models can be checked, too. */
-const observant: ReadonlySet<string> = new Set<DataTypeName>(['register', 'cas-register', 'list-append']);
+/** Data types in which a read identifies the write it observed. The weaker models can only be checked for these. */
+const traceableTypes: ReadonlySet<string> = new Set<DataTypeName>(['register', 'cas-register', 'list-append']);
 
-/** The verdict of each requested model. Throws only a HistoryError. */
-export async function decide(
+/** Returns the verdict for each requested model. Throws only `HistoryError`. */
+export async function checkModels(
   models: readonly AnyConsistencyModel[],
   workload: Workload,
   events: readonly HistoryEvent[],
-  means: CheckBudget,
-): Promise<ReadonlyMap<AnyConsistencyModel, Found>> {
-  const found = new Map<AnyConsistencyModel, Found>();
-  const asked = models.filter((model): model is ConsistencyModel => model !== 'eventual' && !isOfTransactions(model));
-  for (const model of models.filter(isOfTransactions)) found.set(model, undecided(obstacleTo(workload, model)));
-  for (const [model, one] of decideTransactions(models, workload, events, means.milliseconds)) found.set(model, one);
-  const decidable = asked.filter((model) => isDecidable(workload, model));
+  budget: CheckBudget,
+): Promise<ReadonlyMap<AnyConsistencyModel, ModelResult>> {
+  const found = new Map<AnyConsistencyModel, ModelResult>();
+  const requested = models.filter(
+    (model): model is ConsistencyModel => model !== 'eventual' && !isOfTransactions(model),
+  );
+  for (const model of models.filter(isOfTransactions)) found.set(model, undecided(whyUndecided(workload, model)));
+  for (const [model, one] of checkTransactionModels(models, workload, events, budget.milliseconds))
+    found.set(model, one);
+  const decidable = requested.filter((model) => isDecidable(workload, model));
   const dataType = dataTypeOf(workload, 'linearizable') ?? dataTypeOf(workload, decidable[0]);
-  for (const model of asked) found.set(model, undecided(obstacleTo(workload, model)));
+  for (const model of requested) found.set(model, undecided(whyUndecided(workload, model)));
   if (dataType === undefined || !isDataType(dataType)) return found;
-  const begun = performance.now();
-  // The other half is for the weaker models, which are needed if this one is broken or takes too long.
-  const share = asked.length === 1 && asked[0] === 'linearizable' ? 1 : 0.5;
-  const first = await linearizability(events, dataType, { ...means, milliseconds: means.milliseconds * share });
-  if (asked.includes('linearizable')) found.set('linearizable', first);
+  const startedAt = performance.now();
+  // Reserve half of the time for the weaker models, in case linearizability is violated or its check times out.
+  const fraction = requested.length === 1 && requested[0] === 'linearizable' ? 1 : 0.5;
+  const first = await checkLinearizability(events, dataType, {
+    ...budget,
+    milliseconds: budget.milliseconds * fraction,
+  });
+  if (requested.includes('linearizable')) found.set('linearizable', first);
   if (first.valid === true) {
     const summary = 'implied by linearizability';
-    for (const model of asked.filter((one) => one !== 'linearizable'))
+    for (const model of requested.filter((one) => one !== 'linearizable'))
       found.set(model, { ...first, summary, keys: noKeys, impliedBy: 'linearizable' });
     return found;
   }
   const weaker = decidable.filter((model) => model !== 'linearizable');
-  const milliseconds = Math.max(means.milliseconds - (performance.now() - begun), 1);
-  for (const [model, one] of await weakerModels(events, weaker, { ...means, milliseconds })) found.set(model, one);
+  const milliseconds = Math.max(budget.milliseconds - (performance.now() - startedAt), 1);
+  for (const [model, one] of await checkWeakerModels(events, weaker, { ...budget, milliseconds }))
+    found.set(model, one);
   return found;
 }
 
 const dataTypeOf = (workload: Workload, model: AnyConsistencyModel | undefined): string | undefined =>
-  model && deciderOf(workload, model)?.dataModel;
+  model && findDecider(workload, model)?.dataModel;
 
-/** The data type that single keys are judged by; undefined if they are not. */
+/** Returns the data type used to check individual keys, or undefined if the workload is not checked key by key. */
 export function keyType(workload: Workload): DataTypeName | undefined {
   const name = dataTypeOf(workload, 'linearizable') ?? '';
   return isDataType(name) ? name : undefined;
@@ -81,30 +86,30 @@ export function keyType(workload: Workload): DataTypeName | undefined {
 
 const isDataType = (name: string): name is DataTypeName => (dataTypeNames as readonly string[]).includes(name);
 
-/** Whether reads name the write that they saw, which the weaker models and staleness need. */
-export const isObservant = (dataType: string): boolean => observant.has(dataType);
+/** Whether each read identifies the write it observed. The weaker models and the staleness report require this. */
+export const hasTraceableReads = (dataType: string): boolean => traceableTypes.has(dataType);
 
 const isDecidable = (workload: Workload, model: AnyConsistencyModel): boolean => {
   const dataType = dataTypeOf(workload, model) ?? '';
-  return model === 'linearizable' ? isDataType(dataType) : isObservant(dataType);
+  return model === 'linearizable' ? isDataType(dataType) : hasTraceableReads(dataType);
 };
 
-function obstacleTo(workload: Workload, model: AnyConsistencyModel): string {
-  if (deciderOf(workload, model) === undefined) return `the ${workload.name} workload cannot check this model`;
+function whyUndecided(workload: Workload, model: AnyConsistencyModel): string {
+  if (findDecider(workload, model) === undefined) return `the ${workload.name} workload cannot check this model`;
   return isDecidable(workload, model)
     ? 'the checker returned no verdict'
     : 'there is no checker for this model and data type';
 }
 
-async function linearizability(
+async function checkLinearizability(
   events: readonly HistoryEvent[],
   dataType: DataTypeName,
   { milliseconds, bytes, workers }: CheckBudget,
-): Promise<Found> {
+): Promise<ModelResult> {
   try {
     const threads = workers === undefined ? {} : { workers };
-    // One program recorded all events as they happened, so their order holds even for equal times.
-    return foundBy(
+    // A single process recorded all events in order, so the order is reliable even when timestamps are equal.
+    return toLinearizabilityResult(
       await check(events, { model: dataType, ties: 'ordered', budget: { milliseconds, bytes }, ...threads }),
     );
   } catch (error) {
@@ -116,7 +121,7 @@ async function linearizability(
 const impossibleAt = ({ operations, impossible }: Counterexample): number =>
   operations.find(({ id }) => id === impossible)?.returned ?? Infinity;
 
-function foundBy({ verdict, keys, summary }: Analysis): Found {
+function toLinearizabilityResult({ verdict, keys, summary }: Analysis): ModelResult {
   const count = (valid: boolean | 'unknown'): number => keys.filter((key) => key.verdict.valid === valid).length;
   const counterexamples = keys
     .flatMap((key) => (key.verdict.valid === false ? [key.verdict.counterexample] : []))
@@ -129,24 +134,24 @@ function foundBy({ verdict, keys, summary }: Analysis): Found {
   };
 }
 
-async function weakerModels(
+async function checkWeakerModels(
   events: readonly HistoryEvent[],
   models: readonly ConsistencyModel[],
   { milliseconds, bytes }: CheckBudget,
-): Promise<readonly (readonly [ConsistencyModel, Found])[]> {
+): Promise<readonly (readonly [ConsistencyModel, ModelResult])[]> {
   if (models.length === 0) return [];
-  const obstacle = crowded(events);
-  if (obstacle !== null) return models.map((model) => [model, undecided(obstacle)] as const);
+  const reason = checkMemory(events);
+  if (reason !== null) return models.map((model) => [model, undecided(reason)] as const);
   try {
     const { verdicts } = await check(events, { models, budget: { milliseconds, bytes } });
-    return [...verdicts].map(([model, verdict]) => [model, weakFound(verdict)] as const);
+    return [...verdicts].map(([model, verdict]) => [model, toModelResult(verdict)] as const);
   } catch (error) {
     if (error instanceof HistoryError) throw error;
     return models.map((model) => [model, undecided(`the checker failed: ${messageOf(error)}`)] as const);
   }
 }
 
-function weakFound(verdict: ModelVerdict): Found {
+function toModelResult(verdict: ModelVerdict): ModelResult {
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
   const { impliedBy } = verdict;
   const implied = impliedBy === undefined ? {} : { impliedBy };
@@ -163,15 +168,18 @@ function weakFound(verdict: ModelVerdict): Found {
   return { valid: false, summary, keys: noKeys, counterexamples: [], refutation, ...implied };
 }
 
-/** The strongest models that hold, and the weakest that are broken. Leaves out `eventual`, which is in no such order. */
-export function extremes(reports: readonly Pick<ModelReport, 'model' | 'valid'>[]): {
+/**
+ * Returns the strongest models that hold and the weakest models that are violated. Ignores `eventual`, which is not
+ * part of the hierarchy.
+ */
+export function findBoundaryModels(reports: readonly Pick<ModelReport, 'model' | 'valid'>[]): {
   readonly holds: readonly AnyConsistencyModel[];
   readonly breaks: readonly AnyConsistencyModel[];
 } {
   const which = <Model extends string>(models: readonly Model[], valid: boolean): readonly Model[] =>
     models.filter((model) => reports.some((report) => report.model === model && report.valid === valid));
   const broken = which(consistencyModels, false);
-  const { holds, breaks } = extremeLevels(which(anyTransactionModels, true), which(anyTransactionModels, false));
+  const { holds, breaks } = findBoundaryLevels(which(anyTransactionModels, true), which(anyTransactionModels, false));
   return {
     holds: [...holds, ...maximal(which(consistencyModels, true))],
     breaks: [...breaks, ...broken.filter((model) => !broken.some((other) => weakerThan(model).has(other)))],

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type HistoryEvent, pairOperations } from 'knossos-ts';
 import { nodeNames } from '../../core/ids.ts';
 import { instant } from '../../core/time.ts';
-import { type CoverageInput, coverageOf } from './coverage.ts';
+import { type CoverageInput, checkCoverage } from './coverage.ts';
 import { faultLog } from './fault-log.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';
 
@@ -23,7 +23,7 @@ function given(steps: readonly Step[]): CoverageInput {
     clients: { nodes: nodeNames(2), concurrency: 2 },
     ended: true,
     interrupted: false,
-    shortcomings: [],
+    missedDeadlines: [],
     finalFrom: -1,
   };
 }
@@ -54,11 +54,11 @@ const fault: readonly Step[] = [begin, begun, end, ended];
 const work = [...op(1, 'write', 1), ...op(2, 'read', null, 1), ...op(1, 'cas', [1, 2], { swapped: true })];
 
 const unmet = (input: CoverageInput): readonly string[] =>
-  coverageOf(input).flatMap(({ met, text }) => (met ? [] : [text]));
+  checkCoverage(input).flatMap(({ met, text }) => (met ? [] : [text]));
 
-describe('the coverage gate', () => {
-  it('is met by a run in which everything happened', () => {
-    expect(coverageOf(given([...fault, ...work])).map(({ name, met }) => `${name}: ${met}`)).toEqual([
+describe('coverage', () => {
+  it('is met by a run that exercises everything', () => {
+    expect(checkCoverage(given([...fault, ...work])).map(({ name, met }) => `${name}: ${met}`)).toEqual([
       'every phase: true',
       'whole run: true',
       'read ok: true',
@@ -74,7 +74,7 @@ describe('the coverage gate', () => {
     ]);
   });
 
-  it('is not met if a fault waited for a leader that no node ever reported, although other faults were injected', () => {
+  it('is not met if a fault waited for a leader that was never reported, even if other faults were injected', () => {
     const waiting = (...steps: Step[]) =>
       unmet({ ...given([...steps, ...fault, ...work]), primaryTargets: ['cut:primary'] });
     expect(waiting()).toMatchInlineSnapshot(`
@@ -85,7 +85,7 @@ describe('the coverage gate', () => {
     expect(waiting({ mark: 'leader', node: 'n1', term: null })).toEqual([]);
   });
 
-  it('asks for no fault when none was asked for, and for no function that was not generated', () => {
+  it('requires only the requested faults and the generated functions', () => {
     const input = {
       ...given([...op(1, 'write', 1), ...op(2, 'read', null, 1)]),
       functions: ['read', 'write'],
@@ -102,7 +102,7 @@ describe('the coverage gate', () => {
     `);
   });
 
-  it('asks of inserts that some add their pair and some meet another, and that reads see those that did', () => {
+  it('requires a successful insert, a rejected insert, and a read that sees an insert', () => {
     const added = op(1, 'insert', 1, { inserted: true });
     const refused = op(2, 'insert', 2, { inserted: false, current: 1 });
     const of = (...steps: Step[]) =>
@@ -122,7 +122,7 @@ describe('the coverage gate', () => {
     `);
   });
 
-  it('asks of transactions that one was committed over another, and that reads see what others wrote in them', () => {
+  it("requires two transactions that write the same key, and a read that sees another process's write", () => {
     const parts = (version: number): HistoryEvent['value'] => [
       ['c', 'a', version],
       ['w', 'a', { balance: version, id: version }],
@@ -133,7 +133,7 @@ describe('the coverage gate', () => {
     const sight: HistoryEvent['value'] = [['r', 'a', { value: { balance: 0, id: 0 }, version: 1 }]];
     const audit = op(2, 'txn', [['r', 'a', null]], { committed: true, parts: sight });
     const of = (...steps: Step[]) =>
-      coverageOf({ ...given(steps), functions: ['txn', 'read'], nemeses: [] })
+      checkCoverage({ ...given(steps), functions: ['txn', 'read'], nemeses: [] })
         .filter(({ name, met }) => name === 'transactions committed' || (name === 'reads observed writes' && !met))
         .map(({ text }) => text);
 
@@ -156,7 +156,7 @@ describe('the coverage gate', () => {
     expect(of(...committed)).toContain("No read saw another process's write. Run longer, or use fewer keys.");
   });
 
-  it('asks of locks that they were acquired, refused and released', () => {
+  it('requires locks to be acquired, refused and released', () => {
     const unmetOf = (...steps: readonly Step[][]): readonly string[] =>
       unmet({ ...given(steps.flat()), functions: ['acquire', 'release'], nemeses: [] });
     const [got, refused, released] = [
@@ -187,7 +187,7 @@ describe('the coverage gate', () => {
     `);
   });
 
-  it('does not count what touched a fault as being outside of it', () => {
+  it('does not count an operation that overlaps a fault as fault-free', () => {
     const [invoke, ok] = op(1, 'write', 9) as [Step, Step];
     const rest = [...op(3, 'write', 1), ...op(2, 'read', null, 1), ...op(1, 'cas', [1, 2], { swapped: true })];
     const only = (steps: readonly Step[]): readonly string[] => {
@@ -195,16 +195,16 @@ describe('the coverage gate', () => {
       const operations = input.operations.filter(({ process, f }) => f !== 'write' || process === 1);
       return unmet({ ...input, functions: functions.filter((f) => f === 'write'), operations });
     };
-    const complaint =
+    const message =
       'write succeeded once, but only during faults. Leave more time between faults (--nemesis-interval).';
-    expect(only([invoke, begin, ok, begun, end, ended])).toEqual([complaint]);
-    expect(only([begin, invoke, ok, begun, end, ended])).toEqual([complaint]);
-    expect(only([begin, begun, end, invoke, ended, ok])).toEqual([complaint]);
+    expect(only([invoke, begin, ok, begun, end, ended])).toEqual([message]);
+    expect(only([begin, invoke, ok, begun, end, ended])).toEqual([message]);
+    expect(only([begin, begun, end, invoke, ended, ok])).toEqual([message]);
     expect(only([begin, begun, end, ended, invoke, ok])).toEqual([]);
     expect(only([invoke, ok, begin, begun, end, ended])).toEqual([]);
   });
 
-  it('wants at least half of what was called outside of faults to succeed', () => {
+  it('requires at least half of the fault-free operations to succeed', () => {
     const refused: Step[] = [
       [3, 'invoke', 'write', 2],
       [3, 'fail', 'write', null],
@@ -218,7 +218,7 @@ describe('the coverage gate', () => {
     );
   });
 
-  it('wants every final read to succeed once all faults have healed, and every phase to be done', () => {
+  it('requires every final read to succeed and every phase to finish in time', () => {
     const input = given([
       ...fault,
       ...work,
@@ -237,7 +237,7 @@ describe('the coverage gate', () => {
         "The run ended before the final reads. Run it again.",
       ]
     `);
-    expect(unmet({ ...given([...fault, ...work]), shortcomings: ['The final reads did not finish in time.'] }))
+    expect(unmet({ ...given([...fault, ...work]), missedDeadlines: ['The final reads did not finish in time.'] }))
       .toMatchInlineSnapshot(`
       [
         "The final reads did not finish in time.",
@@ -245,7 +245,7 @@ describe('the coverage gate', () => {
     `);
   });
 
-  it('wants a cas that swapped, not one that was refused', () => {
+  it('requires a cas that swapped', () => {
     const refused = op(1, 'cas', [5, 2], { swapped: false, current: 1 });
     expect(unmet(given([...fault, ...op(1, 'write', 1), ...op(2, 'read', null, 1), ...refused])))
       .toMatchInlineSnapshot(`
@@ -255,7 +255,7 @@ describe('the coverage gate', () => {
       `);
   });
 
-  it('wants reads that saw what another process wrote, not their own and not nothing', () => {
+  it("requires a read that sees another process's write", () => {
     const own = [
       ...op(1, 'write', 1),
       ...op(1, 'read', null, 1),
@@ -269,16 +269,16 @@ describe('the coverage gate', () => {
     `);
   });
 
-  it('takes the write of a swapped cas for a write, and a refused one for none', () => {
+  it('counts a successful cas as a write, but not a rejected cas', () => {
     const seen = (swapped: boolean): readonly string[] =>
       unmet(given([...fault, ...work.slice(0, 2), ...op(1, 'cas', [1, 7], { swapped }), ...op(2, 'read', null, 7)]));
     expect(seen(true)).toEqual([]);
     expect(seen(false)).toContain("No read saw another process's write. Run longer, or use fewer keys.");
   });
 
-  it('wants every fault proven and healed', () => {
-    const unproven: Step = { mark: 'begun', id: 1, kind: 'kill', held: false, text: 'n1 still answers' };
-    expect(unmet(given([begin, unproven, end, ended, ...work]))).toMatchInlineSnapshot(`
+  it('requires every fault to be confirmed and healed', () => {
+    const unconfirmed: Step = { mark: 'begun', id: 1, kind: 'kill', held: false, text: 'n1 still answers' };
+    expect(unmet(given([begin, unconfirmed, end, ended, ...work]))).toMatchInlineSnapshot(`
       [
         "No cut fault was confirmed.",
         "Fault 1 (n1 | n2) was not confirmed: n1 still answers",

@@ -1,14 +1,15 @@
 /**
- * The coverage gate: checks that the run tested anything, because a pass that tested nothing is worse than no run. Every
- * item must be met, or the run is inconclusive. Only operations that the workload generates are required.
+ * Checks that a run actually exercised the system, because a pass that tested nothing is misleading. If any coverage
+ * item is not met, the run is inconclusive. Only the functions that the workload generates are required.
  */
 import { type Operation, type Value, operationsByKey } from 'knossos-ts';
 import { formatCount } from '../../core/format.ts';
+import { noKey, processId } from '../../core/ids.ts';
+import { homeOf } from '../../generators/interpreter.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type FaultCoverageInput, faultCoverage } from './fault-coverage.ts';
-import { finalReadsServed } from './final-coverage.ts';
-import { type FunctionTally, tallyOperations } from './function-tallies.ts';
+import { type FaultCoverageInput, checkFaultCoverage } from './fault-coverage.ts';
+import { type LoggedFault, overlapsAnyFault } from './fault-log.ts';
 import { isRefused, seenBy, writtenBy } from './observed.ts';
 
 export interface CoverageInput extends FaultCoverageInput {
@@ -18,38 +19,41 @@ export interface CoverageInput extends FaultCoverageInput {
   /** Whether the history has its end mark. */
   readonly ended: boolean;
   readonly interrupted: boolean;
-  /** Deadlines that the run missed, in whole sentences. */
-  readonly shortcomings: readonly string[];
-  /** The index in the history at which the final reads began. */
+  /** One sentence for each deadline that the run missed. */
+  readonly missedDeadlines: readonly string[];
+  /** The history index at which the final reads started. */
   readonly finalFrom: number;
-  /** When the shifts were over. Default: the run had none. */
-  readonly shiftedUntil?: number | undefined;
+  /** When quorum churn ended, in nanoseconds. Undefined if the run had no quorum churn. */
+  readonly churnEnd?: number | undefined;
 }
 
-/** A store that refuses most operations without any fault was hardly tested, even if all its answers were right. */
-const leastShareOk = 0.5;
+/**
+ * The minimum fraction of operations that must succeed while no fault is active. A store that rejects most operations
+ * has barely been tested, even if all its responses are correct.
+ */
+const minOkFraction = 0.5;
 
-export function coverageOf(input: CoverageInput): readonly CoverageItem[] {
+export function checkCoverage(input: CoverageInput): readonly CoverageItem[] {
   const { functions, operations, faults, finalFrom } = input;
-  const of = tallyOperations(operations, faults, finalFrom);
+  const tallyFor = tallyOperations(operations, faults, finalFrom);
   return [
-    // The first unmet item should explain why a run ended early.
-    everyPhase(input),
-    wholeRun(input),
-    ...functions.map((f) => succeededOutsideFaults(f, of(f), input)),
-    ...(functions.includes('cas') ? [casSwapped(of('cas'))] : []),
-    ...(functions.includes('insert') ? [insertsMet(of('insert'))] : []),
+    // These come first, because the first unmet item should explain why a run ended early.
+    phasesOnTime(input),
+    runCompleted(input),
+    ...functions.map((f) => succeededOutsideFaults(f, tallyFor(f), input)),
+    ...(functions.includes('cas') ? [casSwapped(tallyFor('cas'))] : []),
+    ...(functions.includes('insert') ? [insertsConflicted(tallyFor('insert'))] : []),
     ...(functions.includes('txn') ? [transactionsCommitted(operations)] : []),
     ...(functions.some((f) => ['read', 'elements', 'dequeue'].includes(f)) ? [readsObservedWrites(input)] : []),
-    ...(functions.includes('count') ? [countsGrew(of('count'))] : []),
-    ...(functions.includes('acquire') ? [locksChanged(of('acquire'), of('release'))] : []),
+    ...(functions.includes('count') ? [incrementsObserved(tallyFor('count'))] : []),
+    ...(functions.includes('acquire') ? [locksChanged(tallyFor('acquire'), tallyFor('release'))] : []),
     finalReadsServed(operations, finalFrom, input.clients),
-    ...faultCoverage(input),
-    ...(input.shiftedUntil === undefined ? [] : [wroteDuringShifts(input, input.shiftedUntil)]),
+    ...checkFaultCoverage(input),
+    ...(input.churnEnd === undefined ? [] : [wroteDuringChurn(input, input.churnEnd)]),
   ];
 }
 
-function wholeRun({ ended, interrupted, shortcomings }: CoverageInput): CoverageItem {
+function runCompleted({ ended, interrupted, missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
   const name = 'whole run';
   if (!ended) return { name, met: false, text: 'The run was cut short: its history has no end mark. Run it again.' };
   if (interrupted && shortcomings.length > 0)
@@ -58,16 +62,16 @@ function wholeRun({ ended, interrupted, shortcomings }: CoverageInput): Coverage
   return { name, met: true, text: 'The run completed.' };
 }
 
-function everyPhase({ shortcomings }: CoverageInput): CoverageItem {
+function phasesOnTime({ missedDeadlines: shortcomings }: CoverageInput): CoverageItem {
   const name = 'every phase';
   if (shortcomings.length > 0) return { name, met: false, text: shortcomings.join(' ') };
   return { name, met: true, text: 'Setup, recovery and final reads finished in time.' };
 }
 
 function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: CoverageInput): CoverageItem {
-  const { outside, okOutside: ok, ok: inAll } = tally;
+  const { outside, okOutside: ok, ok: total } = tally;
   const name = `${f} ok`;
-  if (ok > 0 && ok >= leastShareOk * outside)
+  if (ok > 0 && ok >= minOkFraction * outside)
     return { name, met: true, text: `${f} succeeded ${times(ok)} while no fault was active.` };
   if (ok > 0) {
     const ratio = `${formatCount(ok)} of ${formatCount(outside)}`;
@@ -81,13 +85,16 @@ function succeededOutsideFaults(f: string, tally: FunctionTally, { schedule }: C
     schedule === undefined
       ? 'Leave more time between faults (--nemesis-interval).'
       : 'Leave a gap without faults in the schedule, or raise --time-limit.';
-  const advice = inAll > 0 ? moreTime : 'Check the node logs.';
-  const found = inAll > 0 ? `${f} succeeded ${times(inAll)}, but only during faults.` : `${f} never succeeded.`;
+  const advice = total > 0 ? moreTime : 'Check the node logs.';
+  const found = total > 0 ? `${f} succeeded ${times(total)}, but only during faults.` : `${f} never succeeded.`;
   return { name, met: false, text: `${found} ${advice}` };
 }
 
-/** The operations before the first move and after the last one would meet all other items by themselves. */
-function wroteDuringShifts({ operations, faults: [first] }: CoverageInput, until: number): CoverageItem {
+/**
+ * Requires a successful write during quorum churn. Otherwise, the operations before the first move and after the last
+ * move could satisfy all other items.
+ */
+function wroteDuringChurn({ operations, faults: [first] }: CoverageInput, until: number): CoverageItem {
   const name = 'writes during shifts';
   const from = first?.active.from ?? until;
   let ok = 0;
@@ -107,8 +114,11 @@ function casSwapped({ accepted: swapped }: FunctionTally): CoverageItem {
   return { name, met: false, text: 'No cas swapped a value, so cas was not tested. Run longer, or use fewer keys.' };
 }
 
-/** Needs an insert that added its pair and one that was refused: with only one of them, it could be a write or a read. */
-function insertsMet({ ok, accepted: added }: FunctionTally): CoverageItem {
+/**
+ * Requires both a successful and a rejected insert. With only one kind, an insert is indistinguishable from a write or
+ * a read.
+ */
+function insertsConflicted({ ok, accepted: added }: FunctionTally): CoverageItem {
   const name = 'inserts met';
   const refused = ok - added;
   if (added > 0 && refused > 0)
@@ -122,22 +132,22 @@ function insertsMet({ ok, accepted: added }: FunctionTally): CoverageItem {
 }
 
 /**
- * Needs a transaction that overwrites a value of another one: without it, transactions were not tested against each
- * other.
+ * Requires two committed transactions that write the same key. Otherwise, conflicts between transactions were not
+ * tested.
  */
 function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
   const name = 'transactions committed';
   const written = new Set<string>();
-  let [committed, refused, over] = [0, 0, 0];
+  let [committed, refused, overwrites] = [0, 0, 0];
   for (const operation of operations) {
     if (operation.f !== 'txn' || operation.type !== 'ok') continue;
-    const keys = writtenBy(operation).map(({ key }) => placeOf(key, null));
+    const keys = writtenBy(operation).map(({ key }) => pairId(key, null));
     if (keys.length > 0) committed++;
     if (isRefused(operation)) refused++;
-    if (keys.some((key) => written.has(key))) over++;
+    if (keys.some((key) => written.has(key))) overwrites++;
     for (const key of keys) written.add(key);
   }
-  if (over > 0)
+  if (overwrites > 0)
     return {
       name,
       met: true,
@@ -153,46 +163,46 @@ function transactionsCommitted(operations: readonly Operation[]): CoverageItem {
 function readsObservedWrites({ functions, operations }: CoverageInput): CoverageItem {
   const name = 'reads observed writes';
   let observed = 0;
-  // A transaction is about several keys. Otherwise, the writes of one key at a time are enough.
+  // A transaction spans several keys. Other workloads can be scanned one key at a time.
   const parts = functions.includes('txn') ? [operations] : operationsByKey(operations);
-  for (const part of parts) observed += observationsIn(part);
+  for (const part of parts) observed += countObservedWrites(part);
   if (observed > 0) return { name, met: true, text: `Reads saw another process's write ${times(observed)}.` };
   if (functions.every((f) => f === 'read'))
     return { name, met: false, text: 'Nothing was written. Check that the client has a function named "write".' };
   return { name, met: false, text: "No read saw another process's write. Run longer, or use fewer keys." };
 }
 
-/** A place that several processes wrote to. */
-const several = -1;
+/** Marks a key-value pair that more than one process wrote. */
+const multipleWriters = -1;
 
-/** The number of operations that saw what another process wrote. */
-function observationsIn(operations: readonly Operation[]): number {
+/** Counts the operations that observed another process's write. */
+function countObservedWrites(operations: readonly Operation[]): number {
   const writers = new Map<string, number>();
   for (const operation of operations) {
     if (operation.type === 'fail') continue;
     for (const { key, value } of writtenBy(operation)) {
-      const place = placeOf(key, value);
+      const id = pairId(key, value);
       const { process } = operation;
-      writers.set(place, (writers.get(place) ?? process) === process ? process : several);
+      writers.set(id, (writers.get(id) ?? process) === process ? process : multipleWriters);
     }
   }
   let observed = 0;
   for (const operation of operations) {
     const isObserved = seenBy(operation).some(
-      ({ key, value }) => (writers.get(placeOf(key, value)) ?? operation.process) !== operation.process,
+      ({ key, value }) => (writers.get(pairId(key, value)) ?? operation.process) !== operation.process,
     );
     if (isObserved) observed++;
   }
   return observed;
 }
 
-function countsGrew({ aboveZero: grown }: FunctionTally): CoverageItem {
+function incrementsObserved({ aboveZero: grown }: FunctionTally): CoverageItem {
   const name = 'counts grew';
   if (grown > 0) return { name, met: true, text: `Reads saw increments ${times(grown)}.` };
   return { name, met: false, text: 'No read saw an increment. Run longer, or use fewer keys.' };
 }
 
-/** Needs a refused acquire, too: without one, no two owners ever wanted the same lock. */
+/** Also requires a refused acquire. Otherwise, no two clients ever contended for a lock. */
 function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageItem {
   const name = 'locks changed owners';
   const [acquired, refused, released] = [acquire.accepted, acquire.ok - acquire.accepted, release.accepted];
@@ -204,10 +214,103 @@ function locksChanged(acquire: FunctionTally, release: FunctionTally): CoverageI
   return { name, met: false, text: `No ${never}, so locks were not fully tested. Run longer, or use fewer keys.` };
 }
 
-/** Equal for equal keys and values. Most keys are strings, and most values numbers. */
-const placeOf = (key: Value, value: Value): string =>
+/** Returns a map key for a key-value pair, with a fast path for string keys and numeric values. */
+const pairId = (key: Value, value: Value): string =>
   typeof key === 'string' && typeof value === 'number'
     ? `${value} ${key}`
     : JSON.stringify([key, value], (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
 
 const times = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`);
+
+export interface FunctionTally {
+  readonly ok: number;
+  /** Successful operations that were not rejected because of the current value. */
+  readonly accepted: number;
+  /** Successful operations with a result other than 0. */
+  readonly aboveZero: number;
+  /** Operations that overlap no fault (`outside`), and how many of them succeeded (`okOutside`). */
+  readonly outside: number;
+  readonly okOutside: number;
+}
+
+const emptyTally = (): { -readonly [name in keyof FunctionTally]: number } => ({
+  ok: 0,
+  accepted: 0,
+  aboveZero: 0,
+  outside: 0,
+  okOutside: 0,
+});
+
+/**
+ * Counts the operations of each function in a single pass. `finalFrom` is the history index at which the final reads
+ * started.
+ */
+function tallyOperations(
+  operations: readonly Operation[],
+  faults: readonly LoggedFault[],
+  finalFrom: number,
+): (f: string) => FunctionTally {
+  const overlapsFault = overlapsAnyFault(faults);
+  const functions = new Map<string, ReturnType<typeof emptyTally>>();
+  for (const operation of operations) {
+    const { f, type, called, output } = operation;
+    let tally = functions.get(f);
+    if (tally === undefined) functions.set(f, (tally = emptyTally()));
+    const isOk = type === 'ok';
+    // Failed final reads do not count, because they are retried while the cluster recovers.
+    if (called > finalFrom && !isOk) continue;
+    const isOutside = !overlapsFault(operation);
+    if (isOutside) tally.outside++;
+    if (!isOk) continue;
+    tally.ok++;
+    if (isOutside) tally.okOutside++;
+    if (!isRefused(operation)) tally.accepted++;
+    if (output !== 0) tally.aboveZero++;
+  }
+  return (f) => functions.get(f) ?? emptyTally();
+}
+
+type Clients = Pick<RunPlan, 'nodes' | 'concurrency'>;
+
+/**
+ * Whether a retry is sure to have the same home node. After an indeterminate outcome, a client moves to another node
+ * unless the clients are spread evenly over the nodes. Plain reads are never indeterminate.
+ */
+const isPinned = ({ nodes, concurrency }: Clients, f: string): boolean =>
+  concurrency % nodes.length === 0 || ['read', 'elements', 'count'].includes(f);
+
+/**
+ * Returns an id that is the same for all attempts of a planned final read. A transaction is identified by `input`,
+ * which holds its keys.
+ */
+export function finalReadId(
+  clients: Clients,
+  { home, f, key, input }: { readonly home: string; readonly f: string; readonly key: Value; readonly input: Value },
+): string {
+  return JSON.stringify([isPinned(clients, f) ? home : null, f, key === null || key === noKey ? input : key]);
+}
+
+/**
+ * Checks that every planned final read succeeded in some attempt. `finalFrom` is the history index at which the final
+ * reads started.
+ */
+function finalReadsServed(operations: readonly Operation[], finalFrom: number, clients: Clients): CoverageItem {
+  const name = 'served after healing';
+  const homeOfOperation = ({ process }: Operation): string => homeOf(processId(process), clients.nodes);
+  /** Maps each planned read to its first failed attempt, or to null once an attempt has succeeded. */
+  const reads = new Map<string, Operation | null>();
+  for (const operation of operations) {
+    if (operation.called <= finalFrom) continue;
+    const id = finalReadId(clients, { ...operation, home: homeOfOperation(operation) });
+    if (operation.type === 'ok') reads.set(id, null);
+    else if (!reads.has(id)) reads.set(id, operation);
+  }
+  if (reads.size === 0) return { name, met: false, text: 'The run ended before the final reads. Run it again.' };
+  const failed = [...reads.values()].filter((read) => read !== null);
+  const count = `${(reads.size - failed.length).toLocaleString('en')} of ${reads.size.toLocaleString('en')}`;
+  if (failed.length === 0)
+    return { name, met: true, text: `${count} final reads succeeded after all faults had healed.` };
+  const nodes = [...new Set(failed.map(homeOfOperation))].toSorted().join(', ');
+  const text = `Only ${count} final reads succeeded after all faults had healed. The others kept failing on ${nodes}. Check the node logs.`;
+  return { name, met: false, text };
+}

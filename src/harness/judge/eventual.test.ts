@@ -1,4 +1,7 @@
-/** The claim `eventual`, in whole runs of a store with correct answers and different values on its nodes. */
+/**
+ * Tests the `eventual` claim in complete runs against a fake store whose responses are correct but whose nodes may
+ * diverge.
+ */
 import { expect, test } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { instant, seconds } from '../../core/time.ts';
@@ -41,7 +44,7 @@ const reportOf = async (
   return finished.report;
 };
 
-test('is kept by nodes that agree on what was issued', async () => {
+test('holds if the nodes agree on a written value', async () => {
   const { outcome, convergence } = await reportOf();
   expect(outcome).toMatchObject({
     exitCode: 0,
@@ -50,7 +53,7 @@ test('is kept by nodes that agree on what was issued', async () => {
   expect(convergence).toMatchObject({ valid: true, keys: 1, nodes: 3, agreed: 1, lost: 0 });
 });
 
-test('is broken by a node that keeps something else, and the sentence says which', async () => {
+test('is violated if one node has a different value, and the message names that node', async () => {
   const { outcome, models } = await reportOf({
     peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }),
   });
@@ -60,35 +63,35 @@ test('is broken by a node that keeps something else, and the sentence says which
   );
 });
 
-test('is broken by nodes that agree on what nobody issued', async () => {
+test('is violated if the nodes agree on a value that was never written', async () => {
   const { outcome } = await reportOf({ peek: () => ({ ok: true, value: 'rubbish' }) });
   expect(outcome.exitCode).toBe(1);
 });
 
-test('is unknown where a node does not answer', async () => {
+test('is unknown if a node does not respond', async () => {
   const silent = await reportOf({
     peek: (node) => (node === 'n2' ? { ok: false, error: 'it is down' } : { ok: true, value: null }),
   });
   expect(silent.outcome).toMatchObject({ kind: 'unknown', exitCode: 2 });
 });
 
-/** All nodes hold the same only when they have been asked so often: rounds are 200 ms apart, and there are three nodes. */
+/** Makes the three nodes converge after `wait` seconds. Polling rounds are 200 ms apart. */
 function agreeingAfter(wait: number): FakeBehaviour {
   let left = (wait / 0.2) * 3;
   return { peek: (node) => ({ ok: true, value: left-- > 0 && node === 'n3' ? 1 : 2 }) };
 }
 
-test('is waited for as long as the system says that it may take, and no longer', async () => {
+test('waits as long as the claim allows, and no longer', async () => {
   const late = agreeingAfter(60);
   expect((await reportOf(late, true, { convergesWithin: () => seconds(90) })).outcome.exitCode).toBe(0);
   expect((await reportOf(agreeingAfter(60))).outcome.exitCode).toBe(1);
   expect((await reportOf(agreeingAfter(120), true, { convergesWithin: () => seconds(90) })).outcome.exitCode).toBe(1);
 });
 
-test('is waited for while a node comes to something new, and unknown where that takes longer than anybody would wait', async () => {
+test('keeps waiting while a node makes progress, and is unknown if the node never catches up', async () => {
   const agreeing = ({ wait, end }: { wait: number; end: number }): FakeBehaviour => {
     let rounds = 0;
-    // Every five seconds something that was written, so that there is enough of it.
+    // Advance to another written value only every five seconds, so that the values do not run out.
     const held = (): number => (++rounds * 0.2 < wait ? 3 + Math.floor((rounds * 0.2) / 5) : end);
     return { peek: (node) => ({ ok: true, value: node === 'n3' ? held() : 2 }) };
   };
@@ -102,13 +105,13 @@ test('is waited for while a node comes to something new, and unknown where that 
   );
 });
 
-test('is not broken by what nobody saw while harness stood still', async () => {
+test('does not count the time during which the harness was suspended', async () => {
   const standstill = { from: instant(8e9), to: instant(68e9) };
   expect((await reportOf({ ...agreeingAfter(10), standstill })).outcome.exitCode).toBe(0);
   expect((await reportOf({ ...agreeingAfter(1e6), standstill })).outcome.exitCode).toBe(1);
 });
 
-test('is broken by a node that comes to something new all the time which nobody wrote', async () => {
+test('is violated by a node that keeps changing to values that were never written', async () => {
   let made = 1_000;
   const { outcome, models } = await reportOf({ peek: (node) => ({ ok: true, value: node === 'n3' ? made++ : 2 }) });
   expect(outcome.exitCode).toBe(1);
@@ -117,7 +120,7 @@ test('is broken by a node that comes to something new all the time which nobody 
   );
 });
 
-test('is unknown where the run was cut short while the nodes still differed, but not what nobody wrote', async () => {
+test('is unknown if the run is cut short during divergence, but still violated by a value that was never written', async () => {
   const cut = async (valueOf: (node: string) => Json): Promise<number> => {
     const abort = new AbortController();
     const peek: FakeBehaviour['peek'] = (node) => {
@@ -130,7 +133,7 @@ test('is unknown where the run was cut short while the nodes still differed, but
   expect(await cut(() => 'rubbish')).toBe(1);
 });
 
-test('is not judged if it may take longer than the harness waits', async () => {
+test('is not enforced if the claim allows more time than the harness waits', async () => {
   const { outcome, models } = await reportOf(agreeingAfter(1e6), true, { convergesWithin: () => seconds(4800) });
   expect(outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
   expect(models.find(({ model }) => model === 'eventual')).toMatchObject({

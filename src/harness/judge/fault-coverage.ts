@@ -1,30 +1,33 @@
-/** The part of the coverage gate about faults: all requested faults took effect, were healed, and met some clients. */
+/**
+ * Checks the coverage of faults: every requested fault must take effect, be healed, and overlap with client operations.
+ */
 import type { Operation } from 'knossos-ts';
 import { pluralize } from '../../core/format.ts';
 import { inSeconds, instant, nanoseconds } from '../../core/time.ts';
+import type { Fault } from '../../environments/faults.ts';
 import type { CoverageItem } from '../../report/run-report.ts';
 import type { PlannedSchedule } from '../plan/plan.ts';
 import { scheduledFaults, timeLimitFor } from '../plan/scheduled-faults.ts';
 import { type MarkEvent, mainPhaseStart } from '../results/marks.ts';
-import { type LoggedFault, withinSome } from './fault-log.ts';
+import { type LoggedFault, withinAnyFault } from './fault-log.ts';
 
 export interface FaultCoverageInput {
-  /** The names of the nemeses of the run that inject faults. */
+  /** The names of the run's nemeses that inject faults. */
   readonly nemeses: readonly string[];
   readonly operations: readonly Operation[];
   readonly faults: readonly LoggedFault[];
   readonly marks: readonly MarkEvent[];
   readonly schedule?: PlannedSchedule | undefined;
-  /** The variants that wait for the leader of a store, such as `kill:primary`. Default: none. */
+  /** The variants that wait for a store to report its leader, such as `kill:primary`. Defaults to none. */
   readonly primaryTargets?: readonly string[];
 }
 
-export function faultCoverage(input: FaultCoverageInput): readonly CoverageItem[] {
+export function checkFaultCoverage(input: FaultCoverageInput): readonly CoverageItem[] {
   if (input.nemeses.length === 0) return [];
   return [
     ...(input.schedule === undefined ? [] : [scheduleFollowed(input, input.schedule)]),
-    faultsHappened(input),
-    faultsProven(input),
+    faultsInjected(input),
+    faultsConfirmed(input),
     faultsHealed(input),
     servedDuringFaults(input),
   ];
@@ -41,21 +44,22 @@ function scheduleFollowed({ faults, marks }: FaultCoverageInput, schedule: Plann
     const found = injected === 0 ? `None of the faults in ${schedule.file} was injected` : `Only ${count}`;
     return { name, met: false, text: `${found}. ${advice}` };
   }
-  // No fault starts before the main phase. That shortens faults whose times count from the start of the run.
+  // Faults cannot start before the main phase, so a slow setup shortens faults that are timed from the start of the
+  // run.
   const shortened = planned.filter(({ at, until }) => until > at && mainAt - at > until - mainAt).length;
   if (shortened === 0) return { name, met: true, text: `${count}.` };
   const text =
-    `Setup took ${secondsText(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
+    `Setup took ${formatSeconds(mainAt)}, which cut ${shortened} of the ${planned.length} faults in ${schedule.file} ` +
     'to less than half their length. Add "timesFrom": "main-phase" to the file, so that its times count from the end of setup.';
   return { name, met: false, text };
 }
 
-function faultsHappened({ nemeses, faults, marks, schedule, primaryTargets = [] }: FaultCoverageInput): CoverageItem {
+function faultsInjected({ nemeses, faults, marks, schedule, primaryTargets = [] }: FaultCoverageInput): CoverageItem {
   const name = 'faults happened';
   const missing = nemeses.filter(
     (nemesis) => !faults.some(({ begin, proof }) => begin.nemesis === nemesis && proof.held),
   );
-  // Without a leader, other variants of the same nemesis may still have been injected.
+  // A variant may wait forever for a leader while other variants of the same nemesis are injected.
   const hadLeader = marks.some(({ mark }) => mark.mark === 'leader');
   const waiting = primaryTargets.find(
     (target) =>
@@ -70,13 +74,13 @@ function faultsHappened({ nemeses, faults, marks, schedule, primaryTargets = [] 
     const advice = `${waiting} waits until a node reports that it is the leader. Check that the nodes report their role, or run longer.`;
     return { name, met: false, text: `${text} ${advice}` };
   }
-  // Other items explain faults that failed, and scheduled faults that were left out.
+  // Other items already explain failed faults and skipped scheduled faults.
   const isTried = missing.every((nemesis) => faults.some(({ begin }) => begin.nemesis === nemesis));
   const advice = isTried || schedule !== undefined ? '' : ' Run longer, or lower --nemesis-interval.';
   return { name, met: false, text: `${text}${advice}` };
 }
 
-function faultsProven({ faults }: FaultCoverageInput): CoverageItem {
+function faultsConfirmed({ faults }: FaultCoverageInput): CoverageItem {
   const name = 'faults proven';
   const bad = faults.find(({ proof }) => !proof.held);
   if (bad === undefined)
@@ -101,8 +105,9 @@ function faultsHealed({ faults }: FaultCoverageInput): CoverageItem {
 }
 
 /**
- * A correct store may serve nobody during faults that are short or leave no majority. If a majority had a leader for long
- * enough and still no call succeeded, the clients probably never reached that leader, so the failover was not tested.
+ * A correct store may be unavailable during faults that are short or leave no majority. But if a majority had a leader
+ * for long enough and still no operation succeeded, the clients probably never reached that leader, so failover was not
+ * tested.
  */
 function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
   const name = 'served during faults';
@@ -116,11 +121,11 @@ function servedDuringFaults(input: FaultCoverageInput): CoverageItem {
     };
   const text =
     `No operation succeeded during any fault, although ${missed.node} led a connected majority for at least ` +
-    `${secondsText(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.`;
+    `${formatSeconds(missed.length)}. Clients may give up before they find the leader: raise --attempt-timeout, or check how they fail over.`;
   return { name, met: false, text };
 }
 
-/** The remark for a run that passes this part of the gate although no operation succeeded during its faults. */
+/** Returns a remark if no operation succeeded during any fault, but the coverage check did not require it. */
 export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
   if (!input.faults.some(({ proof }) => proof.held) || isServed(input) || missedLeaders(input).length > 0) return [];
   return [
@@ -129,11 +134,14 @@ export function unservedRemarks(input: FaultCoverageInput): readonly string[] {
 }
 
 function isServed({ operations, faults }: FaultCoverageInput): boolean {
-  const isDuringFault = withinSome(faults);
+  const isDuringFault = withinAnyFault(faults);
   return operations.some((operation) => operation.type === 'ok' && isDuringFault(operation));
 }
 
-/** The periods with a leader in a connected majority, in which calls failed and none succeeded. `length`: nanoseconds. */
+/**
+ * Returns the periods in which a connected majority had a leader, operations completed, and none succeeded. `length` is
+ * in nanoseconds.
+ */
 const missedLeaders = ({
   marks,
   operations,
@@ -146,4 +154,56 @@ const missedLeaders = ({
       : [];
   });
 
-const secondsText = (time: number): string => `${Number(inSeconds(nanoseconds(time)).toPrecision(3))} s`;
+const formatSeconds = (time: number): string => `${Number(inSeconds(nanoseconds(time)).toPrecision(3))} s`;
+
+/** The minimum length of a fault that is expected to cause a failover, in nanoseconds. */
+const minFaultLength = 1e9;
+/**
+ * How long after a fault a takeover may still be detected, in nanoseconds. A new leader is only seen at the next
+ * inspection.
+ */
+const detectionDelay = 2e9;
+
+/**
+ * Returns a remark if failover went untested: faults hit the leader for long enough, but no other node took over. Returns
+ * null otherwise, and for systems that do not report a leader.
+ */
+export function failoverRemark(
+  faults: readonly LoggedFault[],
+  marks: readonly MarkEvent[],
+  nodes: readonly string[],
+): string | null {
+  const leaders = marks.flatMap(({ index, at, mark }) =>
+    mark.mark === 'leader' ? [{ index, at, node: mark.node }] : [],
+  );
+  let longest = 0;
+  let hits = 0;
+  for (const { asked, begunAt, endedAt, proof, begin } of faults) {
+    const leader = leaders.findLast(({ index }) => index < asked)?.node;
+    if (leader === undefined || !proof.held || !isUnavailable(leader, begin.fault, nodes)) continue;
+    const end = endedAt ?? marks.at(-1)?.at ?? begunAt;
+    if (leaders.some(({ index, at, node }) => index > asked && at <= end + detectionDelay && node !== leader))
+      return null;
+    if (end - begunAt < minFaultLength) continue;
+    hits++;
+    longest = Math.max(longest, end - begunAt);
+  }
+  if (hits === 0) return null;
+  const hit = hits === 1 ? 'a fault hit the leader for' : `${hits} faults hit the leader for up to`;
+  return `Failover was not tested: ${hit} ${(longest / 1e9).toFixed(1)} s, but no other node took over. If you expect a failover, make the faults longer (--nemesis-interval, or endAt in a schedule).`;
+}
+
+/**
+ * Whether the fault takes the node out of the cluster: it is down, removed, or cannot exchange messages with a
+ * majority.
+ */
+function isUnavailable(node: string, fault: Fault, nodes: readonly string[]): boolean {
+  if (nodes.length < 2) return false;
+  // If all nodes are down, no node can take over.
+  if ((fault.kind === 'kill' || fault.kind === 'pause') && fault.nodes.length === nodes.length) return false;
+  if (fault.kind === 'kill' || fault.kind === 'pause') return fault.nodes.some((one) => one === node);
+  if (fault.kind === 'membership') return fault.node === node && fault.leads !== true && fault.adds !== true;
+  if (fault.kind !== 'partition') return false;
+  const cut = new Set(fault.cut.flatMap(([from, to]) => (from === node ? [to] : to === node ? [from] : [])));
+  return (nodes.length - cut.size) * 2 <= nodes.length;
+}

@@ -1,25 +1,31 @@
-/** The faults of a run, from its history: when each was ordered, proven, ordered to heal, and proven healed. */
+/** Reconstructs the faults of a run from its history: when each was requested, confirmed and healed. */
 import type { Operation } from 'knossos-ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 import { Spans } from './spans.ts';
 
 export interface LoggedFault {
   readonly begin: MarkOf<'begin'>;
-  /** Indexes in the history; Infinity for events that never came. */
+  /**
+   * History indexes of the four steps: fault requested (`asked`), fault confirmed (`begun`), healing requested
+   * (`ending`) and healing confirmed (`ended`). Infinity if the step never happened.
+   */
   readonly asked: number;
   readonly begun: number;
   readonly ending: number;
   readonly ended: number;
-  /** Nanoseconds. */
+  /** When the fault was requested and when its healing was confirmed, in nanoseconds. */
   readonly begunAt: number;
   readonly endedAt: number | null;
-  /** Between the proof of the fault and the order to heal it, in nanoseconds; Infinity for what never came. */
+  /**
+   * The period from the confirmation of the fault to the request to heal it, in nanoseconds. A bound is Infinity if
+   * that step never happened.
+   */
   readonly active: { readonly from: number; readonly to: number };
   readonly proof: { readonly held: boolean; readonly text: string };
   readonly healed: { readonly held: boolean; readonly text: string };
 }
 
-const missing = (what: string): { readonly held: boolean; readonly text: string } => ({ held: false, text: what });
+const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text: text });
 
 export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
   const faults = new Map<number, LoggedFault>();
@@ -41,12 +47,12 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
     }
     if (mark.mark !== 'begun' && mark.mark !== 'end' && mark.mark !== 'ended') continue;
     const fault = faults.get(mark.id);
-    if (fault !== undefined) faults.set(mark.id, { ...fault, ...changeBy(fault, mark, index, at) });
+    if (fault !== undefined) faults.set(mark.id, { ...fault, ...applyMark(fault, mark, index, at) });
   }
   return [...faults.values()];
 }
 
-function changeBy(
+function applyMark(
   { active }: LoggedFault,
   mark: MarkOf<'begun' | 'end' | 'ended'>,
   index: number,
@@ -59,22 +65,22 @@ function changeBy(
     : { ended: index, endedAt: at, healed: answer };
 }
 
-/** Whether the whole operation ran between the proof of the fault and the order to heal it. */
+/** Whether the operation ran entirely between the confirmation of the fault and the request to heal it. */
 export const isWithin = (fault: LoggedFault, { called, returned }: Operation): boolean =>
   fault.proof.held && called > fault.begun && returned < fault.ending;
 
-/** Whether an operation is within some fault, for many operations and faults. */
-export function withinSome(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
-  const proven = faults.filter(({ proof }) => proof.held);
-  const spans = new Spans(proven.map(({ begun, ending }) => ({ from: begun, to: ending })));
+/** Returns a predicate that tests `isWithin` against all faults in logarithmic time. */
+export function withinAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
+  const confirmed = faults.filter(({ proof }) => proof.held);
+  const spans = new Spans(confirmed.map(({ begun, ending }) => ({ from: begun, to: ending })));
   return ({ called, returned }) => spans.has(called, returned);
 }
 
 /**
- * Whether an operation overlaps with some fault, from the order to begin it until the proof that it is healed; for many
- * operations and faults.
+ * Returns a predicate that tests in logarithmic time whether an operation overlaps any fault. Here a fault lasts from
+ * the request to inject it until its healing is confirmed.
  */
-export function touchedBySome(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
+export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
   const spans = new Spans(faults.map(({ asked, ended }) => ({ from: asked, to: ended })));
   return ({ called, returned }) => spans.has(returned, called);
 }

@@ -1,9 +1,11 @@
-import { describe, expect, it } from 'vitest';
 import type { Operation } from 'knossos-ts';
+import { describe, expect, it, test } from 'vitest';
+import { seeded } from '../../core/random.ts';
 import { instant } from '../../core/time.ts';
-import { faultLog, isWithin } from './fault-log.ts';
-import { faultReports } from './fault-reports.ts';
+import type { Link } from '../../environments/faults.ts';
 import { type Mark, markEvent, marksOf } from '../results/marks.ts';
+import { faultLog, isWithin } from './fault-log.ts';
+import { faultReports, servedDuring, partitionSides, OperationIndex, hasWritten } from './fault-reports.ts';
 
 const begin: Mark = {
   mark: 'begin',
@@ -23,9 +25,9 @@ const answer = (mark: 'begun' | 'ended', held = true): Mark => ({
 });
 const end: Mark = { mark: 'end', id: 4, kind: 'kill' };
 
-/** Marks at the positions 0, 10, 20, ... */
+/** Builds a fault log from marks at the history indexes 0, 10, 20 and so on. */
 const logged = (...marks: readonly Mark[]) =>
-  faultLog(marksOf(marks.map((mark, place) => ({ index: place * 10, ...markEvent(instant(place * 1000), mark) }))));
+  faultLog(marksOf(marks.map((mark, step) => ({ index: step * 10, ...markEvent(instant(step * 1000), mark) }))));
 
 const operation = (called: number, returned: number, type: Operation['type'] = 'ok'): Operation => ({
   id: called,
@@ -41,8 +43,8 @@ const operation = (called: number, returned: number, type: Operation['type'] = '
   completedAt: returned,
 });
 
-describe('the log of faults', () => {
-  it('records the changes of a fault, and counts what was invoked while it was proven', () => {
+describe('the fault log', () => {
+  it('records the steps of a fault, and counts the operations invoked while it was active', () => {
     const operations = [
       operation(5, 8),
       operation(11, 12),
@@ -69,7 +71,7 @@ describe('the log of faults', () => {
     ]);
   });
 
-  it('counts the writes that succeeded during a fault, and measures the time to the next one after healing', () => {
+  it('counts the successful writes during a fault, and measures the time from healing to the next write', () => {
     const write = (called: number, returned: number, type: Operation['type'] = 'ok'): Operation => ({
       ...operation(called, returned, type),
       f: 'write',
@@ -80,7 +82,8 @@ describe('the log of faults', () => {
     const blocked = [write(11, 12, 'fail'), write(13, Infinity, 'info')];
 
     expect(writesOf(...blocked, operation(14, 15), operation(31, 32))).toEqual({ ok: 0, all: 2, againAfter: null });
-    // The fault was healed at position 30, at 3000 ns. What waited until then was not done meanwhile.
+    // The fault was healed at index 30, at 3000 ns. A write that completed after that does not count as successful
+    // during the fault.
     const refused = { ...write(12, 13), f: 'cas', input: [1, 2], output: { swapped: false, current: 3 } };
     const later = [
       { ...write(15, 33), completedAt: 3300 },
@@ -90,7 +93,7 @@ describe('the log of faults', () => {
     expect(writesOf(...blocked, write(11, 19), ...later)?.ok).toBe(1);
   });
 
-  it('takes an operation for one during the fault only if it ran wholly while the fault was proven', () => {
+  it('counts an operation as within a fault only if it ran entirely while the fault was confirmed', () => {
     const [fault] = logged(begin, answer('begun'), end, answer('ended'));
     const within = (called: number, returned: number): boolean =>
       fault !== undefined && isWithin(fault, operation(called, returned));
@@ -103,8 +106,8 @@ describe('the log of faults', () => {
         false,
       ]
     `);
-    const [unproven] = logged(begin, answer('begun', false), end, answer('ended'));
-    expect(unproven !== undefined && isWithin(unproven, operation(11, 19))).toBe(false);
+    const [unconfirmed] = logged(begin, answer('begun', false), end, answer('ended'));
+    expect(unconfirmed !== undefined && isWithin(unconfirmed, operation(11, 19))).toBe(false);
   });
 
   it('reports a fault without an end as not healed', () => {
@@ -115,4 +118,86 @@ describe('the log of faults', () => {
       healed: { held: false, text: 'The run ended before the fault was healed.' },
     });
   });
+});
+
+const timedOperation = (f: string, type: Operation['type'], invokedAt: number, completedAt: number): Operation => ({
+  id: invokedAt,
+  process: 1,
+  f,
+  key: 'k',
+  input: f === 'write' ? 1 : null,
+  output: null,
+  type,
+  called: invokedAt,
+  returned: type === 'info' ? Infinity : completedAt,
+  invokedAt,
+  completedAt,
+});
+
+it('counts reads and writes during a fault, and only the waiting time within the fault', () => {
+  const operations = [
+    timedOperation('read', 'ok', 50, 90),
+    timedOperation('read', 'ok', 90, 110),
+    timedOperation('read', 'fail', 120, 130),
+    timedOperation('write', 'ok', 140, 150),
+    // This write was blocked until after the fault was healed.
+    timedOperation('write', 'ok', 150, 250),
+    timedOperation('write', 'info', 160, Infinity),
+    timedOperation('read', 'ok', 200, 210),
+  ];
+  expect(servedDuring({ from: 100, to: 200 }, operations)).toEqual({
+    reads: { ok: 1, all: 2 },
+    writes: { ok: 1, all: 3 },
+    waited: 10 + 10 + 10 + 50 + 40,
+  });
+});
+
+const cut = (...links: readonly string[]): readonly Link[] => links.map((link) => link.split(' ') as unknown as Link);
+
+it('groups the nodes that can reach each other, directly or indirectly', () => {
+  expect(partitionSides(cut('a b', 'b a', 'a c', 'c a'), ['a', 'b', 'c'])).toEqual([['a'], ['b', 'c']]);
+  expect(partitionSides(cut('a c', 'c a'), ['a', 'b', 'c'])).toEqual([['a', 'b', 'c']]);
+  expect(partitionSides(cut('a b', 'a c'), ['a', 'b', 'c'])).toEqual([['a'], ['b', 'c']]);
+});
+
+const random = seeded('operations around faults');
+
+/** History indexes equal times. One in ten operations never completes, and another one in ten ends as info. */
+const operations = Array.from({ length: 300 }, (_, id): Operation => {
+  const called = 10 * id + random.below(10);
+  const end = called + 1 + random.below(200);
+  const fate = random.below(10);
+  return {
+    id,
+    process: id,
+    f: random.pick(['read', 'write']),
+    key: 'k',
+    input: id,
+    output: null,
+    type: fate < 2 ? 'info' : random.pick(['ok', 'fail']),
+    called,
+    returned: fate < 2 ? Infinity : end,
+    invokedAt: called,
+    completedAt: fate === 0 ? Infinity : end,
+  };
+});
+const moments = Array.from({ length: 91 }, (_, index) => 37 * index - 50);
+const around = new OperationIndex(operations, random.shuffle(moments));
+
+test('the index finds the same operations as a full scan', () => {
+  for (const from of moments) {
+    const to = from + random.below(400);
+    expect([...around.calledBetween(from, to)]).toEqual(
+      operations.filter(({ called }) => called > from && called < to),
+    );
+    expect(servedDuring({ from, to }, around.near(from, to))).toEqual(servedDuring({ from, to }, operations));
+    const later = operations.filter((one) => hasWritten(one) && one.returned > from);
+    const first = later.length === 0 ? null : Math.min(...later.map(({ completedAt }) => completedAt));
+    expect(around.writtenAfter(from)).toBe(first);
+  }
+});
+
+test('the index skips operations that ended long before the fault', () => {
+  const near = [...around.near(2000, 2100)].filter(({ completedAt }) => completedAt !== Infinity);
+  expect(near.every(({ invokedAt }) => invokedAt > 1799 && invokedAt < 2100)).toBe(true);
 });

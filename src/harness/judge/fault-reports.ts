@@ -1,11 +1,13 @@
-/** Describes each fault of a run for its readers: what it hit, whether it was proved, and what clients got meanwhile. */
+/**
+ * Builds the report of each fault: which nodes it hit, whether it was confirmed, and how client operations fared during
+ * it.
+ */
 import type { Operation } from 'knossos-ts';
+import type { Link } from '../../environments/faults.ts';
 import type { FaultReport } from '../../report/run-report.ts';
 import { type LoggedFault, isWithin } from './fault-log.ts';
-import { isWrite } from './observed.ts';
-import { OperationsAround, hasWritten } from './operations-around.ts';
-import { sidesOf } from './partition-sides.ts';
-import { servedDuring } from './served.ts';
+import { findFirstIndex } from './spans.ts';
+import { isWrite, writtenBy } from './observed.ts';
 
 export function faultReports(
   faults: readonly LoggedFault[],
@@ -16,7 +18,7 @@ export function faultReports(
   let end = 0;
   for (const { invokedAt, completedAt } of operations)
     end = Math.max(end, completedAt === Infinity ? invokedAt : completedAt);
-  const around = new OperationsAround(
+  const around = new OperationIndex(
     operations,
     faults.map(({ ended }) => ended),
   );
@@ -38,20 +40,137 @@ export function faultReports(
       kind: fault.kind,
       targets,
       nodes,
-      ...(fault.kind === 'partition' ? { sides: sidesOf(fault.cut, all) } : {}),
+      ...(fault.kind === 'partition' ? { sides: partitionSides(fault.cut, all) } : {}),
       begunAt,
       endedAt,
       proof,
       healed,
       during,
       served: servedDuring(active, around.near(active.from, active.to)),
-      writes: { ...writes, againAfter: againAfter(logged, around) },
+      writes: { ...writes, againAfter: timeToNextWrite(logged, around) },
     };
   });
 }
 
-/** The time from the healing until the first write that succeeded after it, even if that began earlier. */
-function againAfter({ ended, endedAt }: LoggedFault, around: OperationsAround): number | null {
+/**
+ * Returns the time from healing until the next successful write completed. The write may have been invoked before the
+ * healing.
+ */
+function timeToNextWrite({ ended, endedAt }: LoggedFault, around: OperationIndex): number | null {
   const written = around.writtenAfter(ended);
   return endedAt === null || written === null ? null : written - endedAt;
 }
+
+/**
+ * Counts the operations that were in progress at any point during a fault, and sums the time that clients waited. `to`
+ * must be finite: either the request to heal the fault or the end of the run.
+ */
+export function servedDuring(
+  { from, to }: { readonly from: number; readonly to: number },
+  operations: Iterable<Operation>,
+): NonNullable<FaultReport['served']> {
+  const served = { reads: { ok: 0, all: 0 }, writes: { ok: 0, all: 0 }, waited: 0 };
+  if (from >= to) return served;
+  for (const operation of operations) {
+    const { type, invokedAt, completedAt } = operation;
+    if (invokedAt >= to || completedAt <= from) continue;
+    const kind = isWrite(operation) ? served.writes : served.reads;
+    kind.all++;
+    if (type === 'ok' && completedAt < to) kind.ok++;
+    served.waited += Math.min(completedAt, to) - Math.max(invokedAt, from);
+  }
+  return served;
+}
+
+/**
+ * Returns the groups of nodes that are connected, directly or indirectly, by links that work in both directions. The
+ * result follows the order of `nodes`.
+ */
+export function partitionSides(cut: readonly Link[], nodes: readonly string[]): readonly (readonly string[])[] {
+  const isCut = (one: string, other: string): boolean =>
+    cut.some(([from, to]) => (from === one && to === other) || (from === other && to === one));
+  const sides: string[][] = [];
+  const left = new Set(nodes);
+  for (const first of nodes) {
+    if (!left.delete(first)) continue;
+    const side = [first];
+    for (const node of side) {
+      for (const other of left) {
+        if (isCut(node, other)) continue;
+        left.delete(other);
+        side.push(other);
+      }
+    }
+    sides.push(nodes.filter((node) => side.includes(node)));
+  }
+  return sides;
+}
+
+/** Finds the operations around a fault without a full scan, since a long run has many operations and many faults. */
+export class OperationIndex {
+  readonly #operations: readonly Operation[];
+  readonly #neverEnded: readonly Operation[];
+  /** The duration of the longest completed operation, in nanoseconds. */
+  readonly #longest: number;
+  /** Maps a history index to the completion time of the first successful write after it. */
+  readonly #written: ReadonlyMap<number, number>;
+
+  /**
+   * `operations` must be sorted by invocation. `positions` lists the history indexes that will be passed to
+   * `writtenAfter`.
+   */
+  constructor(operations: readonly Operation[], positions: readonly number[]) {
+    const neverEnded: Operation[] = [];
+    const sorted = [...new Set(positions)].toSorted((one, other) => one - other);
+    const written = sorted.map(() => Infinity);
+    let longest = 0;
+    for (const operation of operations) {
+      const { invokedAt, completedAt, returned } = operation;
+      if (completedAt === Infinity) neverEnded.push(operation);
+      else longest = Math.max(longest, completedAt - invokedAt);
+      if (!hasWritten(operation)) continue;
+      const last = findFirstIndex(sorted.length, (index) => (sorted[index] as number) >= returned) - 1;
+      if (last >= 0) written[last] = Math.min(written[last] as number, completedAt);
+    }
+    // A write after one position is also a write after every earlier position.
+    for (let index = written.length - 2; index >= 0; index--)
+      written[index] = Math.min(written[index] as number, written[index + 1] as number);
+    this.#operations = operations;
+    this.#neverEnded = neverEnded;
+    this.#longest = longest;
+    this.#written = new Map(sorted.map((position, index) => [position, written[index] as number]));
+  }
+
+  /** Yields the operations invoked between two history indexes. */
+  *calledBetween(after: number, before: number): Generator<Operation> {
+    const operations = this.#operations;
+    const first = findFirstIndex(operations.length, (index) => (operations[index] as Operation).called > after);
+    for (let index = first; index < operations.length; index++) {
+      const operation = operations[index] as Operation;
+      if (operation.called >= before) return;
+      yield operation;
+    }
+  }
+
+  /** Yields every operation that was in progress between two times. May also yield operations outside that interval. */
+  *near(from: number, to: number): Generator<Operation> {
+    const operations = this.#operations;
+    const since = from - this.#longest;
+    const first = findFirstIndex(operations.length, (index) => (operations[index] as Operation).invokedAt > since);
+    for (let index = first; index < operations.length; index++) {
+      const operation = operations[index] as Operation;
+      if (operation.invokedAt >= to) break;
+      if (operation.completedAt !== Infinity) yield operation;
+    }
+    for (const operation of this.#neverEnded) yield operation;
+  }
+
+  /** Returns the completion time of the first successful write after a history index, or null if there is none. */
+  writtenAfter(position: number): number | null {
+    const at = this.#written.get(position) ?? Infinity;
+    return at === Infinity ? null : at;
+  }
+}
+
+/** Whether the operation succeeded and wrote a value. A rejected operation writes nothing. */
+export const hasWritten = (operation: Operation): boolean => operation.type === 'ok' && writtenBy(operation).length > 0;

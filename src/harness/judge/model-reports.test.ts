@@ -1,6 +1,6 @@
 import { type HistoryEvent, consistencyModels } from 'knossos-ts';
 import { expect, test } from 'vitest';
-import { modelReports, ordinaryLimits } from './model-reports.ts';
+import { modelReports, defaultCheckLimits } from './model-reports.ts';
 import type { Claim, AnyConsistencyModel } from '../../protocol/system.ts';
 import type { Test } from '../plan/plan.ts';
 import { fakeTest } from '../testing/fake-test.ts';
@@ -32,10 +32,10 @@ function sequentialTest(): Test {
   };
 }
 
-const limits = { ...ordinaryLimits, workers: 0 };
+const limits = { ...defaultCheckLimits, workers: 0 };
 const input = { test: sequentialTest(), events: history, faults: [] };
 
-test('every model that the workload decides is reported, strongest first, and only the claimed one is judged', async () => {
+test('reports every checkable model, strongest first, and enforces only the claimed model', async () => {
   const reports = await modelReports({ ...input, limits });
 
   expect(reports.map(({ model }) => model)).toEqual(consistencyModels);
@@ -43,7 +43,7 @@ test('every model that the workload decides is reported, strongest first, and on
   expect(reports.map(({ valid }) => valid)).toEqual(consistencyModels.map((model) => model !== 'linearizable'));
 });
 
-test('what is claimed of other operations, in a model that the workload does not decide, is not in question', async () => {
+test('ignores a claim about other functions in a model that the workload cannot check', async () => {
   const plain = sequentialTest();
   const claim = (model: AnyConsistencyModel, ...operations: string[]): Claim => ({
     model,
@@ -58,13 +58,13 @@ test('what is claimed of other operations, in a model that the workload does not
   expect(reports.map(({ model, judged }) => [model, judged])).toEqual([['sequential', true]]);
 });
 
-test('a batch has no time for more than what is claimed', async () => {
+test('checks only the claimed models with onlyClaims', async () => {
   const reports = await modelReports({ ...input, limits: { ...limits, onlyClaims: true } });
 
   expect(reports.map(({ model, valid }) => [model, valid])).toEqual([['sequential', true]]);
 });
 
-test('where no operation succeeded, no model is said to hold', async () => {
+test('reports every model as unknown if no operation succeeded', async () => {
   const events = history.map((event) => (event.type === 'ok' ? { ...event, type: 'fail' as const } : event));
   const reports = await modelReports({ ...input, events, limits });
 

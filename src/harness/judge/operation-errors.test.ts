@@ -13,7 +13,7 @@ const ended = (type: HistoryEvent['type'], text?: string): HistoryEvent => ({
   ...(text === undefined ? {} : { error: { code: null, text } }),
 });
 
-it('counts reasons that differ only in the address or name of a node as one', () => {
+it("merges errors that differ only in a node's address or name", () => {
   const events = [
     ended('info', 'no answer in time'),
     ended('fail', 'connect ECONNREFUSED 127.0.0.1:41231'),
@@ -33,7 +33,7 @@ it('counts reasons that differ only in the address or name of a node as one', ()
   ]);
 });
 
-it('keeps what is the same in all of them, and numbers that mean something', () => {
+it('keeps an address that never varies, and does not merge different status codes', () => {
   const events = ['HTTP 500 from db.example:8080', 'HTTP 500 from db.example:8080', 'HTTP 503 from db.example:8080'];
   expect(
     operationErrors(

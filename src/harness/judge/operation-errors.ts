@@ -1,40 +1,43 @@
-/** Counts why operations failed or have an unknown outcome. Reasons that differ only in the node count as one. */
+/**
+ * Counts the errors of failed and indeterminate operations. Errors that differ only in a node's name or address are
+ * merged.
+ */
 import type { HistoryEvent } from 'knossos-ts';
 import type { OperationErrorReport } from '../../report/run-report.ts';
 
-const mostReasons = 10;
+const maxErrors = 10;
 
-/** Returns the most frequent reasons first. */
+/** Returns the most frequent errors, in descending order of frequency. */
 export function operationErrors(
   events: readonly HistoryEvent[],
   nodes: readonly string[],
 ): readonly OperationErrorReport[] {
   const groups = new Map<string, { type: 'fail' | 'info'; text: string; count: number }>();
-  const general = generalizer(nodes);
+  const normalize = createNormalizer(nodes);
   for (const { process, type, error } of events) {
     if (process === 'nemesis' || (type !== 'fail' && type !== 'info')) continue;
     const text = error?.text ?? 'no reason given';
-    const pattern = general(text);
+    const pattern = normalize(text);
     const known = groups.get(`${type} ${pattern}`);
     if (known === undefined) groups.set(`${type} ${pattern}`, { type, text, count: 1 });
     else {
       known.count++;
-      // A single address would look as if only that node had failed.
+      // Show the pattern, because a specific address would suggest that only one node failed.
       if (known.text !== text) known.text = pattern;
     }
   }
-  return [...groups.values()].toSorted((one, other) => other.count - one.count).slice(0, mostReasons);
+  return [...groups.values()].toSorted((one, other) => other.count - one.count).slice(0, maxErrors);
 }
 
-/** IPv4, IPv6, and names of hosts with a port; also a port on its own. */
+/** Matches IPv4 addresses, IPv6 addresses, and host names with a port. */
 const addresses = [
   /\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g,
   /\[[\da-f:]+\](?::\d+)?|(?<![\w:])[\da-f:]*::[\da-f:]+/gi,
   /\b(?:localhost|[\w-]+(?:\.[\w-]+)+):\d{2,5}\b/g,
 ];
 
-/** Returns a function that replaces what varies by node. */
-function generalizer(nodes: readonly string[]): (text: string) => string {
+/** Returns a function that replaces node names, addresses and ports with placeholders. */
+function createNormalizer(nodes: readonly string[]): (text: string) => string {
   const names = nodes.map((node) => node.replaceAll(/[^\w-]/g, String.raw`\$&`)).join('|');
   const node = new RegExp(String.raw`(?<![\w-])(?:${names})(:\d+)?(?![\w-])`, 'g');
   const known = new Map<string, string>();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { ModelReport } from '../../report/run-report.ts';
-import { type Evidence, judge } from './outcome.ts';
+import { type OutcomeInput, judge } from './outcome.ts';
 
 const model = (valid: ModelReport['valid'], more: Partial<ModelReport> = {}): ModelReport => ({
   model: 'linearizable',
@@ -13,7 +13,7 @@ const model = (valid: ModelReport['valid'], more: Partial<ModelReport> = {}): Mo
   ...more,
 });
 
-const evidence = (more: Partial<Evidence>): Evidence => ({
+const evidence = (more: Partial<OutcomeInput>): OutcomeInput => ({
   subject: 'Raft',
   models: [model(true)],
   findings: [],
@@ -27,7 +27,7 @@ const gap = { name: 'read ok', met: false, text: 'read never succeeded.' };
 const finding = { kind: 'crash', node: 'n1', at: 1, text: 'boom' };
 
 describe('the outcome', () => {
-  it('is valid when each claim holds and the run proved enough', () => {
+  it('is valid when every claim holds and coverage is met', () => {
     expect(judge(evidence({}))).toMatchInlineSnapshot(`
       {
         "exitCode": 0,
@@ -38,7 +38,7 @@ describe('the outcome', () => {
     `);
   });
 
-  it('says that a planted bug was not found, and only then that the promise was kept', () => {
+  it('leads with a missed planted bug, and mentions the pass second', () => {
     expect(judge(evidence({ subject: 'Raft with the bug stale-read', bug: 'stale-read' }))).toMatchInlineSnapshot(`
       {
         "exitCode": 0,
@@ -51,7 +51,7 @@ describe('the outcome', () => {
     `);
   });
 
-  it('is a violation if a judged model is broken, regardless of the rest', () => {
+  it('is a violation if an enforced model is violated, regardless of other results', () => {
     const { kind, exitCode, headline } = judge(
       evidence({ models: [model('unknown'), model(false, { model: 'causal' })], findings: [finding], coverage: [gap] }),
     );
@@ -64,7 +64,7 @@ describe('the outcome', () => {
     `);
   });
 
-  it('is a finding, and exit 1, also when every model holds', () => {
+  it('is a finding with exit code 1, even if every model holds', () => {
     expect(judge(evidence({ findings: [finding] }))).toEqual({
       kind: 'finding',
       exitCode: 1,
@@ -87,7 +87,7 @@ describe('the outcome', () => {
     `);
   });
 
-  it('is inconclusive when no checker of the run can decide a claimed model', () => {
+  it('is inconclusive when the workload cannot check a claimed model', () => {
     const { kind, exitCode, reasons } = judge(evidence({ models: [model('unknown')], decidable: [] }));
     expect({ kind, exitCode, reasons }).toMatchInlineSnapshot(`
       {
@@ -108,7 +108,7 @@ describe('the outcome', () => {
     });
   });
 
-  it('never accuses for a model that is not claimed, or not judged since a fault went too far', () => {
+  it('is never a violation because of a model that is unclaimed or not enforced', () => {
     const unclaimed = model(false, { model: 'causal', claimed: false, judged: false });
     expect(judge(evidence({ models: [model(true), unclaimed] })).kind).toBe('valid');
     expect(judge(evidence({ models: [model(false, { judged: false })] }))).toMatchObject({

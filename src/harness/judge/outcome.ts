@@ -1,20 +1,23 @@
-/** Combines all results into one outcome: a violation wins over a finding, a finding over unknown, unknown over inconclusive. */
+/**
+ * Combines all results of a run into its outcome. The order of precedence is: violated, finding, unknown, inconclusive,
+ * valid.
+ */
 import { pluralize } from '../../core/format.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { CoverageItem, FindingReport, ModelReport, RunOutcome } from '../../report/run-report.ts';
 
-export interface Evidence {
-  /** The name of the system, with its bug: `Raft with the bug stale-read`. */
+export interface OutcomeInput {
+  /** The system's name, including any planted bug: `Raft with the bug stale-read`. */
   readonly subject: string;
-  /** The planted bug of the run, which it should have found. */
+  /** The planted bug that the run is expected to find. */
   readonly bug?: string | null;
   readonly models: readonly ModelReport[];
   readonly findings: readonly FindingReport[];
   readonly coverage: readonly CoverageItem[];
   readonly notes: readonly string[];
-  /** The models that the workload can decide. */
+  /** The models that the workload can check. */
   readonly decidable: readonly string[];
-  /** The functions of the workload about which nothing is claimed. */
+  /** The workload's functions that no claim covers. */
   readonly unclaimed?: readonly string[];
 }
 
@@ -27,7 +30,7 @@ export function judge({
   notes,
   decidable,
   unclaimed = [],
-}: Evidence): RunOutcome {
+}: OutcomeInput): RunOutcome {
   const judged = models.filter((model) => model.judged);
   const violated = judged.filter(({ valid }) => valid === false);
   const undecided = judged.filter(({ valid }) => valid === 'unknown');
@@ -60,9 +63,9 @@ export function judge({
     const headline = `Inconclusive: this run did not test ${subject} thoroughly enough.`;
     return { kind: 'inconclusive', exitCode: 2, headline, reasons: [...gaps, ...notes] };
   }
-  const kept = `${subject} passed: the history ${describePass(judged)}.`;
-  if (bug === null) return { kind: 'valid', exitCode: 0, headline: kept, reasons: notes };
-  return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [kept, ...notes] };
+  const passed = `${subject} passed: the history ${describePass(judged)}.`;
+  if (bug === null) return { kind: 'valid', exitCode: 0, headline: passed, reasons: notes };
+  return { kind: 'valid', exitCode: 0, headline: `The planted bug ${bug} was not found.`, reasons: [passed, ...notes] };
 }
 
 const listModels = (models: readonly ModelReport[]): string =>

@@ -2,11 +2,11 @@ import { type HistoryEvent, pairOperations } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import type { Instant } from '../../core/time.ts';
 import { type Mark, marksOf, markEvent } from '../results/marks.ts';
-import { replicasOf, stalenessReport } from './replicas.ts';
+import { checkConvergence, stalenessReport } from './replicas.ts';
 
 const nodes = ['n1', 'n2'];
 
-/** Writes of 1 and 2 to x, one after the other, a read of 1 after both, and then the marks. */
+/** Returns a history that writes 1 and then 2 to x, reads 1, and ends with the given marks. */
 const history = (...marks: readonly Mark[]): HistoryEvent[] =>
   [
     { time: 1, process: 0, type: 'invoke', f: 'write', key: 'x', value: 1 } as const,
@@ -15,7 +15,7 @@ const history = (...marks: readonly Mark[]): HistoryEvent[] =>
     { time: 4, process: 0, type: 'ok', f: 'write', key: 'x', value: 2 } as const,
     { time: 9, process: 1, type: 'invoke', f: 'read', key: 'x', value: null } as const,
     { time: 9, process: 1, type: 'ok', f: 'read', key: 'x', value: 1 } as const,
-    ...marks.map((mark, place) => markEvent((10 + place) as Instant, mark)),
+    ...marks.map((mark, offset) => markEvent((10 + offset) as Instant, mark)),
   ].map((event, index) => ({ index, ...event }));
 
 const healed: Mark = { mark: 'phase', phase: 'quiesce' };
@@ -28,43 +28,43 @@ const peek = (round: number, node: string, value: number | null): Mark => ({
 
 const judged = (...marks: readonly Mark[]) => {
   const events = history(...marks);
-  return replicasOf(pairOperations(events), marksOf(events), nodes, { isWhole: true, onlyCompare: false });
+  return checkConvergence(pairOperations(events), marksOf(events), nodes, { isWhole: true, onlyCompare: false });
 };
 
-test('replicas that agree in the end have converged, when the last of them was first seen so', () => {
+test('replicas converge at the time when the last replica is first seen with its final value', () => {
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1), peek(2, 'n1', 2), peek(2, 'n2', 2));
 
   expect(found?.report).toEqual({ valid: true, keys: 1, nodes: 2, agreed: 1, after: 4, lost: 0 });
   expect(found?.found.valid).toBe(true);
 });
 
-test('replicas that differ at the last have not, and the sentence says which', () => {
+test('replicas that differ in the last round have not converged, and the message names them', () => {
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1));
 
   expect(found?.report).toMatchObject({ valid: false, agreed: 0, after: null });
   expect(found?.found.refutation?.sentence).toBe('Replica n1 ended with 2 for key x and replica n2 with 1.');
 });
 
-test('a node that did not answer the last round leaves it unknown, regardless of its earlier answers', () => {
+test('convergence is unknown if a node did not respond in the last round', () => {
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 2), peek(2, 'n1', 2));
 
   expect(found?.found).toMatchObject({ valid: 'unknown' });
   expect(found?.found.summary).toContain('n2');
 });
 
-test('an acknowledged write that is gone is counted, and does not break the model', () => {
+test('a lost acknowledged write is counted, but does not violate the model', () => {
   const found = judged(healed, peek(1, 'n1', 1), peek(1, 'n2', 1));
 
   expect(found?.report).toMatchObject({ valid: true, lost: 1 });
 });
 
-test('nothing is said where no node was asked', () => {
+test('there is no result if the nodes were never read', () => {
   expect(judged(healed)).toBeNull();
 });
 
 const limits = { isLinearizable: false, milliseconds: 5_000, bytes: 2 ** 20 };
 
-test('a read of what was overwritten 5 ns before it began is behind by one write', () => {
+test('a read of a value overwritten 5 ns earlier is stale by one write', () => {
   expect(stalenessReport(pairOperations(history()), limits)).toEqual({
     reads: 1,
     stale: 1,
@@ -84,12 +84,12 @@ test('a read of what was overwritten 5 ns before it began is behind by one write
       max: 5,
       histogram: [0, 1, 2, 4, 8].map((upTo) => ({ upTo, count: upTo === 8 ? 1 : 0 })),
     },
-    // To a microsecond: the read of 9 ns, begun at the beginning.
+    // Delta is only accurate to a microsecond, so the read at 9 ns is moved to the very start.
     delta: { kind: 'delta', nanoseconds: 10 },
   });
 });
 
-test('how much earlier reads would have had to begin is not asked of what is linearizable, nor beyond its time', () => {
+test('Delta-atomicity is 0 for a linearizable history, and unknown after a timeout', () => {
   const deltaWith = (more: Partial<typeof limits>) =>
     stalenessReport(pairOperations(history()), { ...limits, ...more })?.delta;
 

@@ -1,6 +1,6 @@
 /**
- * Checks from a history whether the replicas agreed in the end, and how stale its reads were. knossos-ts does the checking;
- * this file selects its input.
+ * Checks whether the replicas converged, and measures how stale the reads were. This file selects the input; knossos-ts
+ * does the checking.
  */
 import {
   type ConvergenceVerdict,
@@ -14,27 +14,30 @@ import {
 import { formatCount, pluralize } from '../../core/format.ts';
 import { inMilliseconds, nanoseconds } from '../../core/time.ts';
 import type { ConvergenceReport, DeltaReport, StalenessReport } from '../../report/run-report.ts';
-import { type Found, undecided } from './model-finding.ts';
+import { type ModelResult, undecided } from './model-result.ts';
 import type { MarkEvent, MarkOf } from '../results/marks.ts';
 
 type PeekMark = { readonly at: number; readonly mark: MarkOf<'peek'> };
 
 interface Replicas {
   readonly report: ConvergenceReport;
-  readonly found: Found;
-  /** The last answer of each node for the key that the verdict is about; empty unless replicas differ. */
-  readonly apart: readonly Peek[];
+  readonly found: ModelResult;
+  /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
+  readonly divergent: readonly Peek[];
 }
 
 /**
- * Null if no node was asked. A node that did not answer in the last round is left out. `isWhole`: the run was not cut
- * short, so the replicas had their time to agree. `onlyCompare`: nodes do not hold what operations write.
+ * Checks whether the replicas converged. Returns null if their final values were never read. Nodes that did not respond
+ * in the last round are left out.
+ *
+ * `isComplete` means that the run was not cut short, so the replicas had time to converge. `onlyCompare` means that the
+ * nodes do not store the written values as they are, so they can only be compared with each other.
  */
-export function replicasOf(
+export function checkConvergence(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
   nodes: readonly string[],
-  { isWhole, onlyCompare }: { readonly isWhole: boolean; readonly onlyCompare: boolean },
+  { isWhole: isComplete, onlyCompare }: { readonly isWhole: boolean; readonly onlyCompare: boolean },
 ): Replicas | null {
   const all = marks.flatMap(({ at, mark }): PeekMark[] => (mark.mark === 'peek' ? [{ at, mark }] : []));
   const last = Math.max(0, ...all.map(({ mark }) => mark.round));
@@ -52,7 +55,7 @@ export function replicasOf(
     ...(onlyCompare ? { onlyCompare } : {}),
   });
   const { agreed, timeToConverge, lost } = judged;
-  const verdict = isWhole ? judged.verdict : excused(judged.verdict);
+  const verdict = isComplete ? judged.verdict : excuseDivergence(judged.verdict);
   const report: ConvergenceReport = {
     valid: verdict.valid,
     keys: new Set(peeks.map(({ key }) => key)).size,
@@ -61,23 +64,29 @@ export function replicasOf(
     after: timeToConverge ?? null,
     lost: lost.length,
   };
-  if (verdict.valid === 'unknown') return { report, found: undecided(verdict.detail), apart: [] };
+  if (verdict.valid === 'unknown') return { report, found: undecided(verdict.detail), divergent: [] };
   const empty = { keys: { proven: 0, violated: 0, undecided: 0 }, counterexamples: [] };
   if (!verdict.valid) {
     const refutation = { sentence: verdict.sentence, operations: [], cycle: [], verified: false };
     const summary = `the ${report.nodes} nodes agree on ${formatCount(report.agreed)} of ${pluralize(report.keys, 'key')}`;
-    return { report, found: { valid: false, summary, ...empty, refutation }, apart: lastPeeks(peeks, verdict.peeks) };
+    return {
+      report,
+      found: { valid: false, summary, ...empty, refutation },
+      divergent: lastPeeks(peeks, verdict.peeks),
+    };
   }
-  return { report, found: { valid: true, summary: summaryOf(report), ...empty }, apart: [] };
+  return { report, found: { valid: true, summary: describeConvergence(report), ...empty }, divergent: [] };
 }
 
-/** `about`: the peeks that the verdict names, all for the same key. */
+/** Returns each node's last value for the key that the peeks in `about` refer to. */
 const lastPeeks = (peeks: readonly Peek[], about: readonly Peek[]): readonly Peek[] => [
   ...new Map(peeks.filter(({ key }) => key === about[0]?.key).map((peek) => [peek.replica, peek])).values(),
 ];
 
-/** In a run that was cut short, replicas that differ prove nothing. A value that nobody wrote is still wrong. */
-const excused = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
+/**
+ * Downgrades divergence to unknown, for a run that was cut short. A value that was never written remains a violation.
+ */
+const excuseDivergence = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
   verdict.valid === false && verdict.peeks.length > 1
     ? {
         valid: 'unknown',
@@ -85,20 +94,20 @@ const excused = (verdict: ConvergenceVerdict): ConvergenceVerdict =>
       }
     : verdict;
 
-function summaryOf({ keys, nodes, after, lost }: ConvergenceReport): string {
+function describeConvergence({ keys, nodes, after, lost }: ConvergenceReport): string {
   const time = `${formatCount(Math.ceil(inMilliseconds(nanoseconds(after ?? 0))))} ms`;
   return `${pluralize(nodes, 'node')} converged on ${pluralize(keys, 'key')} within ${time} of healing; ${pluralize(lost, 'acknowledged write')} lost`;
 }
 
-/** The limits for Delta-atomicity, which checks linearizability many times. */
+/** The budget for computing Delta-atomicity, which runs many linearizability checks. */
 export interface DeltaLimits {
-  /** Whether the run is known to be linearizable, so that nothing has to be checked. */
+  /** Whether the run is already known to be linearizable, in which case no check is needed. */
   readonly isLinearizable: boolean;
   readonly milliseconds: number;
   readonly bytes: number;
 }
 
-/** Undefined if there were no reads that name the write they saw. */
+/** Measures the staleness of reads. Returns undefined if no read can be traced to the write it observed. */
 export function stalenessReport(operations: readonly Operation[], limits: DeltaLimits): StalenessReport | undefined {
   const { reads, undecided: unclear } = stalenessOf(operations);
   if (reads.count === 0) return undefined;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { seeded } from '../../core/random.ts';
 import { Spans } from './spans.ts';
 
-test('it finds out whether one of many spans fits, as a look at all of them does', () => {
+test('Spans.has agrees with a linear scan', () => {
   const random = seeded('spans');
   const all = Array.from({ length: 40 }, () => {
     const from = random.below(1000);

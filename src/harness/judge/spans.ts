@@ -1,14 +1,14 @@
-/** Many spans, which may overlap. Finds out whether one of them fits without looking at each: a long run has many faults. */
-import { firstPlace } from './first-place.ts';
+/** Binary search over intervals. A long run has too many faults to scan them for every operation. */
 
 export interface Span {
   readonly from: number;
   readonly to: number;
 }
 
+/** A set of intervals, which may overlap. */
 export class Spans {
   readonly #sorted: readonly Span[];
-  /** By place: the latest end of the spans up to there. */
+  /** `#latest[i]` is the latest end among the first `i + 1` sorted spans. */
   readonly #latest: readonly number[];
 
   constructor(spans: readonly Span[]) {
@@ -17,9 +17,19 @@ export class Spans {
     this.#latest = this.#sorted.map(({ to }) => (latest = Math.max(latest, to)));
   }
 
-  /** Whether some span begins before the one position and ends after the other. */
+  /** Whether any span starts before `before` and ends after `after`. */
   has(before: number, after: number): boolean {
-    const count = firstPlace(this.#sorted.length, (place) => (this.#sorted[place] as Span).from >= before);
+    const count = findFirstIndex(this.#sorted.length, (index) => (this.#sorted[index] as Span).from >= before);
     return (this.#latest[count - 1] ?? -Infinity) > after;
   }
+}
+
+export function findFirstIndex(length: number, holds: (index: number) => boolean): number {
+  let [from, to] = [0, length];
+  while (from < to) {
+    const middle = (from + to) >> 1;
+    if (holds(middle)) to = middle;
+    else from = middle + 1;
+  }
+  return from;
 }

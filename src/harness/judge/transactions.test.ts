@@ -2,7 +2,7 @@ import { type HistoryEvent, HistoryError, type Value, transactionModels } from '
 import { expect, test } from 'vitest';
 import type { Workload } from '../../generators/workload.ts';
 import type { AnyConsistencyModel } from '../../protocol/system.ts';
-import { decide, extremes } from './consistency.ts';
+import { checkModels, findBoundaryModels } from './consistency.ts';
 import { scribble } from '../testing/fake-test.ts';
 
 const operations = ['read', 'txn'];
@@ -10,9 +10,9 @@ const bank: Workload = {
   ...scribble,
   decides: transactionModels.map((model) => ({ model, dataModel: 'versioned-registers', operations })),
 };
-const means = { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 };
+const budget = { milliseconds: 10_000, bytes: 2 ** 26, workers: 0 };
 
-/** Each is over before the next begins. */
+/** Builds a history of sequential transactions. */
 const history = (...done: readonly (readonly [process: number, input: Value, output: Value])[]): HistoryEvent[] =>
   done
     .flatMap(([process, input, output]) => [
@@ -27,8 +27,8 @@ const opens: Value = [
 ];
 const stale = history([0, opens, opens], [1, [['r', 'alice', null]], [['r', 'alice', { value: null, version: 0 }]]]);
 
-test('a read that is behind breaks the strict model alone, with its operations and the sentence', async () => {
-  const found = await decide(transactionModels, bank, stale, means);
+test('a stale read violates only strict serializability, with a counterexample', async () => {
+  const found = await checkModels(transactionModels, bank, stale, budget);
   const reports = [...found].map(([model, { valid }]) => ({ model, valid }));
 
   expect(reports.map(({ valid }) => valid)).toEqual([false, true, true]);
@@ -43,17 +43,17 @@ test('a read that is behind breaks the strict model alone, with its operations a
     },
   });
   expect(found.get('serializable')?.summary).toBe('no cycles in 2 transactions');
-  expect(extremes(reports)).toEqual({ holds: ['session-serializable'], breaks: ['strict-serializable'] });
+  expect(findBoundaryModels(reports)).toEqual({ holds: ['session-serializable'], breaks: ['strict-serializable'] });
 });
 
-test('transactions over lists are judged, too, and the summary says what still holds', async () => {
+test('checks transactions over lists, and lists the levels that still hold', async () => {
   const lists = {
     ...bank,
     decides: transactionModels.map((model) => ({ model, dataModel: 'list-append', operations })),
   };
   const events = history([0, [['append', 'x', 1]], [['append', 'x', 1]]], [1, [['r', 'x', null]], [['r', 'x', []]]]);
 
-  const found = await decide(transactionModels, lists, events, means);
+  const found = await checkModels(transactionModels, lists, events, budget);
 
   expect(found.get('strict-serializable')).toMatchObject({
     valid: false,
@@ -64,7 +64,7 @@ test('transactions over lists are judged, too, and the summary says what still h
   expect(found.get('serializable')).toMatchObject({ valid: true, summary: 'no cycles in 2 transactions' });
 });
 
-test('transactions over lists decide every isolation level, and a broken one names its anomaly', async () => {
+test('checks every isolation level for transactions over lists, and names the anomaly', async () => {
   const lists = { ...bank, decides: [{ model: 'serializable', dataModel: 'list-append', operations }] } as const;
   const skew = history(
     [
@@ -103,7 +103,7 @@ test('transactions over lists decide every isolation level, and a broken one nam
   );
   const levels = ['serializable', 'strong-snapshot-isolation', 'snapshot-isolation', 'read-committed'] as const;
 
-  const found = await decide(levels, lists, skew, means);
+  const found = await checkModels(levels, lists, skew, budget);
 
   const rest = 'still holds: strong-read-committed, strong-session-snapshot-isolation';
   expect([...found].map(([model, { valid, summary }]) => [model, valid, summary])).toEqual([
@@ -114,13 +114,13 @@ test('transactions over lists decide every isolation level, and a broken one nam
   ]);
   expect(found.get('strong-snapshot-isolation')?.refutation?.verified).toBe(true);
   const reports = [...found].map(([model, { valid }]) => ({ model, valid }));
-  expect(extremes(reports)).toEqual({
+  expect(findBoundaryModels(reports)).toEqual({
     holds: ['snapshot-isolation'],
     breaks: ['serializable', 'strong-snapshot-isolation'],
   });
 });
 
-test('so do transactions over registers without versions', async () => {
+test('checks isolation levels for transactions over unversioned registers', async () => {
   const registers = { ...bank, decides: [{ model: 'serializable', dataModel: 'key-value', operations }] } as const;
   const lost = history(
     [
@@ -147,7 +147,7 @@ test('so do transactions over registers without versions', async () => {
     ],
   );
 
-  const found = await decide(['serializable', 'snapshot-isolation', 'read-committed'], registers, lost, means);
+  const found = await checkModels(['serializable', 'snapshot-isolation', 'read-committed'], registers, lost, budget);
 
   expect([...found].map(([model, { valid }]) => [model, valid])).toEqual([
     ['serializable', false],
@@ -157,9 +157,9 @@ test('so do transactions over registers without versions', async () => {
   expect(found.get('snapshot-isolation')?.summary).toMatch(/^lost-update anomaly in 2 operations; still holds: /);
 });
 
-test('what the workload cannot decide is not decided', async () => {
+test('models that the workload cannot check are unknown', async () => {
   const models: readonly AnyConsistencyModel[] = ['strict-serializable', 'linearizable'];
-  const found = await decide(models, { ...bank, decides: [] }, stale, means);
+  const found = await checkModels(models, { ...bank, decides: [] }, stale, budget);
 
   expect([...found].map(([model, { valid, summary }]) => [model, valid, summary])).toEqual([
     ['strict-serializable', 'unknown', 'the scribble workload cannot check this model'],
@@ -169,5 +169,5 @@ test('what the workload cannot decide is not decided', async () => {
 
 test('a history without transactions is an error', async () => {
   const events = stale.map((event) => ({ ...event, f: 'write' }));
-  await expect(decide(['strict-serializable'], bank, events, means)).rejects.toThrow(HistoryError);
+  await expect(checkModels(['strict-serializable'], bank, events, budget)).rejects.toThrow(HistoryError);
 });

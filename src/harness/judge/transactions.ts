@@ -1,41 +1,53 @@
-/** Checks the history of a run for the consistency models of transactions. */
-import { HistoryError, type HistoryEvent, type TransactionVerdict, checkTransactions } from 'knossos-ts';
+/** Checks a run's history against transactional consistency models and isolation levels. */
+import {
+  HistoryError,
+  type HistoryEvent,
+  type TransactionVerdict,
+  checkTransactions,
+  type IsolationAnalysis,
+  type IsolationAnomaly,
+  type IsolationLevel,
+  type TransactionModel,
+  impliesLevel,
+  levelOf,
+  transactionModels,
+} from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { type AnyConsistencyModel, isOfTransactions } from '../../protocol/system.ts';
-import { brokenBy, deciderOf, isTransactionModel, leveled, levelFound, whatHolds } from './isolation.ts';
-import { crowded } from './judged-together.ts';
-import type { Found } from './model-finding.ts';
-import { noKeys, undecided } from './model-finding.ts';
+import { type AnyConsistencyModel, isOfTransactions, type AnyTransactionModel } from '../../protocol/system.ts';
+import { checkMemory, type ModelResult, noKeys, undecided } from './model-result.ts';
 
-/** The data types whose transactions can be judged: lists, and registers with versions or without. */
-const transactional: ReadonlySet<string> = new Set(['versioned-registers', ...leveled]);
+/** The data types whose transactions can be checked against every isolation level. */
+const isolationDataTypes: readonly string[] = ['list-append', 'key-value'];
 
-/** The verdicts of the models that the workload can decide. Throws only a HistoryError. */
-export function decideTransactions(
+/** The data types whose transactions can be checked: lists, and registers with or without versions. */
+const transactional: ReadonlySet<string> = new Set(['versioned-registers', ...isolationDataTypes]);
+
+/** Returns the verdict for each transactional model that the workload can check. Throws only `HistoryError`. */
+export function checkTransactionModels(
   models: readonly AnyConsistencyModel[],
   { decides }: Pick<Workload, 'decides'>,
   events: readonly HistoryEvent[],
   milliseconds: number,
-): ReadonlyMap<AnyConsistencyModel, Found> {
+): ReadonlyMap<AnyConsistencyModel, ModelResult> {
   const decidable = models
     .filter(isOfTransactions)
-    .filter((model) => transactional.has(deciderOf({ decides }, model)?.dataModel ?? ''));
+    .filter((model) => transactional.has(findDecider({ decides }, model)?.dataModel ?? ''));
   if (decidable.length === 0) return new Map();
-  const obstacle = crowded(events);
-  if (obstacle !== null) return new Map(decidable.map((model) => [model, undecided(obstacle)]));
+  const reason = checkMemory(events);
+  if (reason !== null) return new Map(decidable.map((model) => [model, undecided(reason)]));
   try {
     const { verdicts, transactions, isolation } = checkTransactions(events.map(withPlainResult), {
       milliseconds,
       ties: 'ordered',
     });
     const held = `no cycles in ${pluralize(transactions, 'transaction')}`;
-    const rest = isolation === undefined ? '' : `; ${whatHolds(isolation.holds)}`;
+    const rest = isolation === undefined ? '' : `; ${describeHeldLevels(isolation.holds)}`;
     return new Map(
       decidable.map((model) => {
-        if (isTransactionModel(model)) return [model, foundBy(verdicts.get(model), { held, rest })];
-        return [model, isolation === undefined ? noLevels : levelFound(model, isolation, transactions)];
+        if (isTransactionModel(model)) return [model, toTransactionResult(verdicts.get(model), { held, rest })];
+        return [model, isolation === undefined ? noLevels : toLevelResult(model, isolation, transactions)];
       }),
     );
   } catch (error) {
@@ -46,18 +58,21 @@ export function decideTransactions(
 
 const noLevels = undecided('isolation levels cannot be checked for these transactions');
 
-/** The parts of a committed transaction over lists, which is what other tools record, too. */
+/** Unwraps the result of a committed transaction to its list of parts, the format that other tools record. */
 function withPlainResult(event: HistoryEvent): HistoryEvent {
   const { f, type, value } = event;
   if (f !== 'txn' || type !== 'ok' || value === null || typeof value !== 'object' || !('parts' in value)) return event;
   return { ...event, value: value['parts'] ?? null };
 }
 
-/** `held`: the summary of a model that holds. `rest`: what holds if it does not. */
-function foundBy(
+/**
+ * Converts a verdict into a result. `held` is the summary if the model holds; `rest` is appended to the summary if it
+ * is violated.
+ */
+function toTransactionResult(
   verdict: TransactionVerdict | undefined,
   { held, rest }: { readonly held: string; readonly rest: string },
-): Found {
+): ModelResult {
   if (verdict === undefined) return undecided('the checker returned no verdict');
   if (verdict.valid === 'unknown') return undecided(verdict.detail);
   if (verdict.valid) return { valid: true, summary: held, keys: noKeys, counterexamples: [] };
@@ -65,9 +80,79 @@ function foundBy(
   const refutation = { sentence, operations, cycle, verified };
   return {
     valid: false,
-    summary: `${brokenBy(operations.length, anomaly)}${rest}`,
+    summary: `${describeAnomaly(operations.length, anomaly)}${rest}`,
     keys: noKeys,
     counterexamples: [],
     refutation,
   };
 }
+
+const isTransactionModel = (model: AnyTransactionModel): model is TransactionModel =>
+  (transactionModels as readonly AnyTransactionModel[]).includes(model);
+
+const levelFor = (model: AnyTransactionModel): IsolationLevel => (isTransactionModel(model) ? levelOf[model] : model);
+
+/** Whether `one` implies `other` and is not the same model. */
+const implies = (one: AnyTransactionModel, other: AnyTransactionModel): boolean =>
+  one !== other && impliesLevel(levelFor(one), levelFor(other));
+
+/** Returns the entry of `workload.decides` that allows checking the model, if there is one. */
+export const findDecider = (
+  { decides }: Pick<Workload, 'decides'>,
+  model: AnyConsistencyModel,
+): Workload['decides'][number] | undefined =>
+  decides.find((one) => one.model === model) ??
+  (isOfTransactions(model) && !isTransactionModel(model)
+    ? decides.find((one) => isOfTransactions(one.model) && isolationDataTypes.includes(one.dataModel))
+    : undefined);
+
+/** Returns the strongest levels that hold and the weakest levels that are violated. */
+export function findBoundaryLevels(
+  held: readonly AnyTransactionModel[],
+  violated: readonly AnyTransactionModel[],
+): { readonly holds: readonly AnyTransactionModel[]; readonly breaks: readonly AnyTransactionModel[] } {
+  return {
+    holds: held.filter((one) => !held.some((other) => implies(other, one))),
+    breaks: violated.filter((one) => !violated.some((other) => implies(one, other))),
+  };
+}
+
+/**
+ * Converts the isolation analysis into the result for one level. `transactions` is the number of transactions checked.
+ */
+function toLevelResult(
+  model: AnyTransactionModel,
+  { levels, anomalies, holds }: IsolationAnalysis,
+  transactions: number,
+): ModelResult {
+  const level = levelFor(model);
+  const verdict = levels.get(level);
+  const none = { keys: noKeys, counterexamples: [] };
+  if (verdict === true)
+    return {
+      valid: true,
+      summary: `no anomalies in ${pluralize(transactions, 'transaction')}`,
+      ...none,
+    };
+  const witness = verdict === false ? smallest(anomalies.filter((one) => impliesLevel(level, one.level))) : undefined;
+  if (witness === undefined)
+    return undecided(
+      'the order of the writes is unknown, because the checker ran out of time or a value was written twice',
+    );
+  const { anomaly, sentence, operations, cycle, verified } = witness;
+  return {
+    valid: false,
+    summary: `${describeAnomaly(operations.length, anomaly)}; ${describeHeldLevels(holds)}`,
+    refutation: { sentence, operations, cycle, verified },
+    ...none,
+  };
+}
+
+const describeAnomaly = (operations: number, anomaly: string): string =>
+  `${anomaly} anomaly in ${pluralize(operations, 'operation')}`;
+
+const describeHeldLevels = (levels: readonly IsolationLevel[]): string =>
+  levels.length === 0 ? 'no isolation level holds' : `still holds: ${levels.join(', ')}`;
+
+const smallest = (anomalies: readonly IsolationAnomaly[]): IsolationAnomaly | undefined =>
+  anomalies.toSorted((one, other) => one.operations.length - other.operations.length)[0];

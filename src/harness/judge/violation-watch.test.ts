@@ -4,7 +4,7 @@ import { instant, seconds } from '../../core/time.ts';
 import { fakeTest } from '../testing/fake-test.ts';
 import { ViolationWatch } from './violation-watch.ts';
 
-/** Notes operations on one key, each at its second, and returns whether a violation is known after each. */
+/** Records operations on one key at the given seconds, and returns whether a violation was known after each. */
 function watched(operations: readonly (readonly [at: number, f: string, input: Value, output: Value])[]): boolean[] {
   const history = new RecordedHistory(0);
   let reads = 0;
@@ -20,14 +20,14 @@ function watched(operations: readonly (readonly [at: number, f: string, input: V
       watch.note(event, instant(at * 1e9));
     }
     watch.isViolated(instant(seconds(at + 2)));
-    // Without any event for more than a minute, the key is retired.
+    // After a minute without events, the key is evicted.
     return watch.isViolated(instant(seconds(at + 90)));
   });
   expect(reads).toBe(operations.length - 1);
   return found;
 }
 
-test('a key that comes back after a long time is judged with all that had happened', () => {
+test('an evicted key is checked with all its earlier events when it is used again', () => {
   const writes = [
     [1, 'write', 1, 1],
     [100, 'write', 2, 2],

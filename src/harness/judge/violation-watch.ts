@@ -1,26 +1,30 @@
 /**
- * Judges the operations on each key while a run goes on, so that it can end at the first violation. An order that is
- * impossible now stays impossible, whatever happens later. What costs much to judge is left to the end of the run.
+ * Checks each key while the run is in progress, so that the run can stop at the first violation. This is sound because
+ * later events cannot make an impossible history possible. Expensive checks time out here and are left to the final
+ * analysis.
  */
 import { HistoryError, type HistoryEvent, checkSync } from 'knossos-ts';
 import { type Duration, type Instant, seconds, since } from '../../core/time.ts';
 import { type Test, claimsOf } from '../plan/plan.ts';
 import { keyType } from './consistency.ts';
-import { decideTransactions } from './transactions.ts';
+import { checkTransactionModels } from './transactions.ts';
 
-/** A key on which nothing has happened for this long is judged with all that it has. */
-const quiet = seconds(1);
-/** The events of a key on which nothing has happened for this long are read from the history again when they are needed. */
-const retired = seconds(60);
-/** No key is judged before it has this many events. */
-const fewest = 16;
-/** The time to judge one key, and all keys that are due at the same moment. Simulations have time, and must be repeatable. */
-const usual = { perKey: 50, together: 30 };
-const simulated = { perKey: 2_000, together: Infinity };
+/** A key that has been idle for this long is checked, however few new events it has. */
+const checkAfterIdle = seconds(1);
+/** A key that has been idle for this long is evicted. Its events are reloaded from the history if it is used again. */
+const evictAfterIdle = seconds(60);
+/** The minimum number of events before a key that is still active is checked. */
+const minEvents = 16;
+/**
+ * Time limits in milliseconds, for one key and for all keys that are due at once. Simulations get generous limits,
+ * because they must be reproducible and do not run in real time.
+ */
+const realTimeLimits = { perKey: 50, together: 30 };
+const simulationLimits = { perKey: 2_000, together: Infinity };
 
 interface Watched {
   readonly events: HistoryEvent[];
-  /** How many of the events have been judged. */
+  /** The number of events that have been checked. */
   judged: number;
   changedAt: Instant;
 }
@@ -28,31 +32,31 @@ interface Watched {
 type Judge = (events: readonly HistoryEvent[], limit: number) => boolean;
 
 export class ViolationWatch {
-  /** Null if the run goes on whatever happens, or if nothing that is promised can be judged before the end. */
+  /** Null if the run does not stop early, or if no claim can be checked before the run ends. */
   readonly #judge: Judge | null;
-  readonly #limits: typeof usual;
-  /** By key: those with events that have not been judged. */
+  readonly #limits: typeof realTimeLimits;
+  /** The keys that have unchecked events. */
   readonly #open = new Map<HistoryEvent['key'], Watched>();
   readonly #all = new Map<HistoryEvent['key'], Watched>();
-  /** Those with all events judged, in the order in which that happened. */
+  /** The fully checked keys, in the order in which they were checked. */
   readonly #judged = new Map<HistoryEvent['key'], Watched>();
-  /** The positions of the events on retired keys. */
-  readonly #retired = new Map<HistoryEvent['key'], Int32Array>();
+  /** The history indexes of the events of each evicted key. */
+  readonly #evicted = new Map<HistoryEvent['key'], Int32Array>();
   readonly #history: () => readonly HistoryEvent[];
   #isViolated = false;
 
-  /** `history`: returns all events so far. */
+  /** `history` returns all events recorded so far. */
   constructor(test: Test, history: () => readonly HistoryEvent[]) {
     this.#history = history;
-    this.#judge = test.plan.stopsEarly === true ? judgeOf(test) : null;
-    this.#limits = test.plan.environment === 'sim' ? simulated : usual;
+    this.#judge = test.plan.stopsEarly === true ? createJudge(test) : null;
+    this.#limits = test.plan.environment === 'sim' ? simulationLimits : realTimeLimits;
   }
 
-  /** An event of a client. */
+  /** Records a client event. */
   note(event: HistoryEvent, now: Instant): void {
     if (this.#judge === null) return;
     const { key } = event;
-    const watched = this.#all.get(key) ?? this.#recalled(key, now);
+    const watched = this.#all.get(key) ?? this.#reload(key, now);
     watched.events.push(event);
     watched.changedAt = now;
     this.#all.set(key, watched);
@@ -60,48 +64,51 @@ export class ViolationWatch {
     this.#judged.delete(key);
   }
 
-  /** Judges what is due. To be called now and then. */
+  /** Checks the keys that are due and returns whether a violation has been found. Call this periodically. */
   isViolated(now: Instant): boolean {
-    const begun = performance.now();
+    const startedAt = performance.now();
     for (const [key, watched] of this.#open) {
-      if (this.#isViolated || performance.now() - begun > this.#limits.together) break;
+      if (this.#isViolated || performance.now() - startedAt > this.#limits.together) break;
       if (!isDue(watched, since(watched.changedAt, now))) continue;
       watched.judged = watched.events.length;
       this.#open.delete(key);
       this.#judged.set(key, watched);
       this.#isViolated = this.#judge?.(watched.events, this.#limits.perKey) === true;
     }
-    this.#retire(now);
+    this.#evict(now);
     return this.#isViolated;
   }
 
-  #retire(now: Instant): void {
+  #evict(now: Instant): void {
     for (const [key, { events, changedAt }] of this.#judged) {
-      if (since(changedAt, now) < retired) return;
+      if (since(changedAt, now) < evictAfterIdle) return;
       this.#judged.delete(key);
       this.#all.delete(key);
-      this.#retired.set(
+      this.#evicted.set(
         key,
         Int32Array.from(events, ({ index }) => index),
       );
     }
   }
 
-  #recalled(key: HistoryEvent['key'], now: Instant): Watched {
-    const places = this.#retired.get(key);
-    if (places === undefined) return { events: [], judged: 0, changedAt: now };
-    this.#retired.delete(key);
+  #reload(key: HistoryEvent['key'], now: Instant): Watched {
+    const indexes = this.#evicted.get(key);
+    if (indexes === undefined) return { events: [], judged: 0, changedAt: now };
+    this.#evicted.delete(key);
     const history = this.#history();
-    const events = Array.from(places, (place) => history[place] as HistoryEvent);
+    const events = Array.from(indexes, (index) => history[index] as HistoryEvent);
     return { events, judged: events.length, changedAt: now };
   }
 }
 
-/** The work stays proportional to the number of events, because a key must have doubled them. */
+/**
+ * An active key is checked again only when its number of events has doubled, so the total number of events checked
+ * stays linear.
+ */
 const isDue = ({ events, judged }: Watched, idle: Duration): boolean =>
-  events.length >= Math.max(fewest, 2 * judged) || idle >= quiet;
+  events.length >= Math.max(minEvents, 2 * judged) || idle >= checkAfterIdle;
 
-function judgeOf(test: Test): Judge | null {
+function createJudge(test: Test): Judge | null {
   const { workload, plan } = test;
   const functions = workload.functions(plan.workloadOptions);
   const claimed = claimsOf(test)
@@ -110,17 +117,20 @@ function judgeOf(test: Test): Judge | null {
   const model = keyType(workload);
   if (claimed.includes('linearizable') && model !== undefined)
     return (events, limit) =>
-      wrong(() => checkSync(events, { model, ties: 'ordered', budget: { milliseconds: limit } }).verdict.valid);
-  const decidable = decideTransactions(claimed, workload, [], 1);
+      findsViolation(
+        () => checkSync(events, { model, ties: 'ordered', budget: { milliseconds: limit } }).verdict.valid,
+      );
+  const decidable = checkTransactionModels(claimed, workload, [], 1);
   if (decidable.size === 0) return null;
   return (events, limit) =>
-    wrong(
-      () => ![...decideTransactions(claimed, workload, events, limit).values()].some(({ valid }) => valid === false),
+    findsViolation(
+      () =>
+        ![...checkTransactionModels(claimed, workload, events, limit).values()].some(({ valid }) => valid === false),
     );
 }
 
-/** The end of the run tells what cannot be judged. */
-function wrong(judge: () => boolean | 'unknown'): boolean {
+/** Whether the check finds a violation. A malformed history is ignored here; the final analysis reports it. */
+function findsViolation(judge: () => boolean | 'unknown'): boolean {
   try {
     return judge() === false;
   } catch (error) {

@@ -13,7 +13,7 @@ import {
   withRoles,
 } from '../../nemesis/selection.ts';
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
-import { assumptionsOf } from '../judge/assumptions.ts';
+import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
 import { currentOptionName, renameKeys } from './aliases.ts';
 import { type Catalogue, find } from './catalogue.ts';
@@ -164,7 +164,7 @@ const select = (
       hasMembership: system.membership !== undefined,
       hidesLeader: system.leadership === 'unreported',
     },
-    assumes: assumptionsOf(claims),
+    assumes: strictestAssumptions(claims),
   });
 
 /** Returns the faults that the environment supports for this system, and the reason for each unsupported one. */

@@ -1,6 +1,7 @@
 /**
- * The figures of simulated runs that differ only in their seeds, from 1 on, as `harness test --env sim` measured them: successful
- * operations, seconds, operations that succeeded while a fault was active and all of those, milliseconds of the slowest recovery.
+ * Metrics that `harness test --env sim` measured for consecutive seeds, starting at 1. The fields of each entry are:
+ * successful operations / seconds / successful operations during faults / all operations during faults / slowest
+ * recovery in milliseconds.
  */
 import type { Figures } from '../run-summary.ts';
 
@@ -129,12 +130,12 @@ const runs = {
     589/21.13/79/219/1135 768/20.33/529/640/2168 680/20.93/357/485/1851 850/20.43/155/267/780 828/20.33/508/607/1135`,
 };
 
-/** By plan. */
+/** The metrics of the repeated runs, by plan. */
 export const repeatedRuns: ReadonlyMap<string, readonly Figures[]> = new Map(
-  Object.entries(runs).map(([plan, text]) => [plan, text.trim().split(/\s+/).map(figuresIn)]),
+  Object.entries(runs).map(([plan, text]) => [plan, text.trim().split(/\s+/).map(parseFigures)]),
 );
 
-function figuresIn(text: string): Figures {
+function parseFigures(text: string): Figures {
   const [ok = 0, worked = 0, served = 0, all = 0, recovery = Number.NaN] = text.split('/').map(Number);
   return {
     operations: ok,

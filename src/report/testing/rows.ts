@@ -1,7 +1,7 @@
-/** Rows for tests of what compares and lists them. */
+/** Builds rows and records for tests. */
 import type { CommandRecord, RunSummary } from '../run-summary.ts';
 
-/** Some night in January. */
+/** Returns the time of a nightly run on the given day of January. */
 export const night = (day: number): string => new Date(Date.UTC(2027, 0, day, 2)).toISOString();
 
 export const rowOf = (row: Partial<RunSummary> = {}): RunSummary => ({
@@ -29,7 +29,7 @@ export const rowOf = (row: Partial<RunSummary> = {}): RunSummary => ({
   ...row,
 });
 
-/** The record of a night. Its rows began then, unless they say otherwise. */
+/** Returns the record of a nightly run. Its rows start at the same time unless they set `startedAt`. */
 export const recordOf = (
   day: number,
   rows: readonly Partial<RunSummary>[],

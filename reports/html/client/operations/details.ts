@@ -1,7 +1,7 @@
 /** Describes operations for the list and the plots. */
 import { type OperationColumns, flags, outcomes } from '../../../operations/columns.ts';
 import type { RunOperations, LeaderSpan } from '../../../operations/run-operations.ts';
-import { duration } from '../../../wording.ts';
+import { formatDuration } from '../../../wording.ts';
 
 /** Describes an operation in full, including the details that do not fit in its row. */
 export function describeOperation({ operations, leaders, faults }: RunOperations, index: number): string {
@@ -20,7 +20,7 @@ export function describeOperation({ operations, leaders, faults }: RunOperations
     ...(on === '' ? [] : [`key ${on}`]),
     text(index),
     `invoked at ${time.toFixed(4)} s`,
-    took === Infinity ? 'no response' : duration(took * 1e9),
+    took === Infinity ? 'no response' : formatDuration(took * 1e9),
     `${displayOutcome(operations, index).label}${reason === '' ? '' : `: ${reason}`}`,
     ...(active.length === 0 ? [] : [`during ${active.join(' and ')}`]),
   ].join(' · ');

@@ -1,7 +1,7 @@
 /** Creates the row elements. Text from the run is only ever inserted as text nodes. */
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { RunOperations } from '../../../operations/run-operations.ts';
-import { duration } from '../../../wording.ts';
+import { formatDuration } from '../../../wording.ts';
 import { faultClass, functionClass } from '../../marks.ts';
 import type { PageDocument, PageElement } from '../dom.ts';
 import { Clients } from './clients.ts';
@@ -53,7 +53,7 @@ export class RowView {
       this.#cell(
         `latency ${functionClass(name)}`,
         this.#bar(latency),
-        latency === Infinity ? '–' : duration(latency * 1e9),
+        latency === Infinity ? '–' : formatDuration(latency * 1e9),
       ),
       this.#cell('outcome', this.#icon(mark), this.#part('word', label), this.#part('more', error(index))),
     ]);

@@ -2,7 +2,7 @@
 import { formatCount, pluralize } from '../../../../src/core/format.ts';
 import { lowerBound } from '../../../operations/lower-bound.ts';
 import type { PlottedRun, TimeSpan } from '../../../plots/plotted-run.ts';
-import { moment } from '../../../wording.ts';
+import { formatTime } from '../../../wording.ts';
 import { leadersAt } from '../operations/details.ts';
 
 /** Describes the cluster at a time: `18.9340 s · partition n1 | n2 n3 · n3 leader in term 4`. */
@@ -11,7 +11,7 @@ export function describeTime({ faults, leaders }: PlottedRun, time: number): str
   const leading = leadersAt(leaders, time).map(
     ({ node, role, term }) => `${node} ${role}${term === null ? '' : ` in term ${term}`}`,
   );
-  return [moment(time * 1e9), ...active, ...leading].join(' · ');
+  return [formatTime(time * 1e9), ...active, ...leading].join(' · ');
 }
 
 /** Describes how many operations are in view. `marks` is the number of points that the latency plot draws. */

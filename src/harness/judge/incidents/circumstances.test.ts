@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Fault } from '../../../environments/faults.ts';
 import type { LoggedFault } from '../fault-log.ts';
-import { circumstance, inCircumstances } from './circumstances.ts';
+import { describeFault, withCircumstances } from './circumstances.ts';
 
 const logged = (fault: unknown, targets: string, nodes: readonly string[], endedAt: number | null): LoggedFault => ({
   begin: { mark: 'begin', id: 1, nemesis: 'x', variant: 'x', targets, nodes, fault: fault as Fault },
@@ -54,31 +54,32 @@ describe('the circumstances of a failure', () => {
     ],
   ])('%j of %s', (fault, targets, meanwhile, afterwards) => {
     const nodes = fault.kind === 'pause' ? ['n1', 'n2'] : ['n2'];
-    expect(circumstance(logged(fault, targets, nodes, 20), 15)).toBe(meanwhile);
-    expect(circumstance(logged(fault, targets, nodes, 20), 25)).toBe(afterwards);
-    expect(circumstance(logged(fault, targets, nodes, null), 25)).toBe(meanwhile);
+    expect(describeFault(logged(fault, targets, nodes, 20), 15)).toBe(meanwhile);
+    expect(describeFault(logged(fault, targets, nodes, 20), 25)).toBe(afterwards);
+    expect(describeFault(logged(fault, targets, nodes, null), 25)).toBe(meanwhile);
   });
 
-  it('name the two most likely faults that were active, or else the most likely one that was over', () => {
+  it('name up to two active faults, or else the most likely fault that has ended', () => {
     const kill = logged({ kind: 'kill' }, 'n2', ['n2'], null);
     const pause = logged({ kind: 'pause' }, 'n1', ['n1'], 20);
     const disk = logged({ kind: 'disk' }, 'n1', ['n1'], 20);
     const packets = logged({ kind: 'packets', weather: { type: 'hold' } }, 'n1', ['n1'], null);
-    const told = (faults: readonly LoggedFault[], at: number) => inCircumstances('Process 1 read 2.', faults, at);
-    expect(told([kill, kill, pause, disk], 15)).toMatchInlineSnapshot(
+    const describeAt = (faults: readonly LoggedFault[], at: number) =>
+      withCircumstances('Process 1 read 2.', faults, at);
+    expect(describeAt([kill, kill, pause, disk], 15)).toMatchInlineSnapshot(
       `"While n2 was down after a kill, process 1 read 2."`,
     );
-    expect(told([kill, pause], 15)).toMatchInlineSnapshot(
+    expect(describeAt([kill, pause], 15)).toMatchInlineSnapshot(
       `"While n2 was down after a kill and while n1 was paused, process 1 read 2."`,
     );
-    expect(told([pause, kill, disk], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
-    expect(told([packets, pause], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
-    expect(told([packets], 25)).toMatchInlineSnapshot(`"Process 1 read 2, while packets were held back."`);
-    expect(told([], 25)).toBe('Process 1 read 2.');
+    expect(describeAt([pause, kill, disk], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
+    expect(describeAt([packets, pause], 25)).toMatchInlineSnapshot(`"After n1 had been paused, process 1 read 2."`);
+    expect(describeAt([packets], 25)).toMatchInlineSnapshot(`"Process 1 read 2, while packets were held back."`);
+    expect(describeAt([], 25)).toBe('Process 1 read 2.');
   });
 
-  it('leave names as they are', () => {
+  it('do not change the case of node names', () => {
     const pause = logged({ kind: 'pause' }, 'n1', ['n1'], null);
-    expect(inCircumstances('n2 crashed.', [pause], 15)).toBe('While n1 was paused, n2 crashed.');
+    expect(withCircumstances('n2 crashed.', [pause], 15)).toBe('While n1 was paused, n2 crashed.');
   });
 });

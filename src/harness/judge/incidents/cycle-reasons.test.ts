@@ -1,7 +1,7 @@
 import { checkSync } from 'knossos-ts';
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../../knossos-ts/src/consistency/testing/history-of.ts';
-import { reasonsOf } from './cycle-reasons.ts';
+import { explainCycle } from './cycle-reasons.ts';
 
 function reasons(...lines: string[]): readonly string[] {
   const verdict = checkSync(historyOf(...lines), { models: 'all', initial: 0 }).verdicts.get('sequential');
@@ -12,12 +12,12 @@ function reasons(...lines: string[]): readonly string[] {
       `${f} ${key as string} ${JSON.stringify(input ?? output)}`,
     ]),
   );
-  return reasonsOf(verdict.counterexample).map(
+  return explainCycle(verdict.counterexample).map(
     ({ before, after, rule }) => `${names.get(before)} > ${names.get(after)}: ${rule}`,
   );
 }
 
-test('a stale read is told forwards in time, with the read', () => {
+test('explains a stale read in time order, including the read', () => {
   expect(reasons('w x 1; w x 2; r x 1')).toEqual([
     'write x 1 > write x 2: session',
     'write x 2 > read x 1: session',
@@ -25,11 +25,11 @@ test('a stale read is told forwards in time, with the read', () => {
   ]);
 });
 
-test('the initial value has no reason of its own', () => {
+test('omits edges from the initial value', () => {
   expect(reasons('w x 1; r x 0')).toEqual(['write x 1 > read x 0: session']);
 });
 
-test('two swaps of one value both follow its write', () => {
+test('two swaps of the same value both follow its write', () => {
   expect(reasons('w x 1', '; c x 1 2', '; c x 1 3')).toEqual([
     'write x 1 > cas x [1,2]: reads-from',
     'write x 1 > cas x [1,3]: reads-from',
@@ -45,14 +45,14 @@ test('a cycle over two keys stays a cycle', () => {
   ]);
 });
 
-test('two swaps of the initial value keep their cycle, since no write comes before them', () => {
+test('two swaps of the initial value remain a cycle, because no write precedes them', () => {
   expect(reasons('c x 0 1', '; c x 0 2')).toEqual([
     'cas x [0,1] > cas x [0,2]: read-before-overwrite',
     'cas x [0,2] > cas x [0,1]: read-before-overwrite',
   ]);
 });
 
-test('conclusions from conclusions are told by their facts, too', () => {
+test('expands nested inferences into their underlying facts', () => {
   expect(reasons('w x 1; w x 5; w y 7', '; c x 1 2; r y 7; r y 7; r x 2')).toEqual([
     'write x 1 > write x 5: session',
     'write x 1 > cas x [1,2]: reads-from',

@@ -1,52 +1,53 @@
-/** The reasons that a page draws and lists for a cycle. */
+/** Chooses the ordering constraints that the HTML report draws and lists for a cycle. */
 import type { Edge, Operation } from 'knossos-ts';
 import type { Reason } from '../../../report/incident.ts';
 import type { Refutation } from '../../../report/run-report.ts';
 
 type AnyEdge = Refutation['cycle'][number];
 
-/** More arrows would be harder to follow than the cycle. */
-const mostFacts = 10;
+/** With more arrows than this, the underlying facts are harder to follow than the cycle itself. */
+const maxFacts = 10;
 
 /**
- * An edge that was concluded from others points back in time, and hides the read that matters. Where the sentence tells a
- * story, the reasons are therefore the facts of that story, in the order of time. Otherwise they are the edges of the cycle.
+ * Returns the ordering constraints that explain a cycle. An inferred edge points backward in time and hides the
+ * relevant read. So when the counterexample sentence is a chronological account, this returns the underlying facts in
+ * time order. Otherwise it returns the edges of the cycle.
  */
-export function reasonsOf({ cycle, operations }: Pick<Refutation, 'cycle' | 'operations'>): readonly Reason[] {
-  const concluded = cycle.filter(isConcluded);
-  const isStory = concluded.length === 1 || (concluded.length === 2 && cycle.length === 2);
-  const story = isStory ? factsOf(cycle) : [];
-  if (story.length > 0 && story.length <= mostFacts) return inOrderOfTime(story, operations);
-  // Without these, the read that makes the cycle would have no arrow.
-  const reads = concluded.filter(({ rule }) => rule === 'seen-before-source').map(observationOf);
-  return [...cycle.map(reasonOf), ...distinct(reads)];
+export function explainCycle({ cycle, operations }: Pick<Refutation, 'cycle' | 'operations'>): readonly Reason[] {
+  const inferred = cycle.filter(isInferred);
+  const isChronological = inferred.length === 1 || (inferred.length === 2 && cycle.length === 2);
+  const facts = isChronological ? expandInferredEdges(cycle) : [];
+  if (facts.length > 0 && facts.length <= maxFacts) return sortByInvocation(facts, operations);
+  // Add the reads-from edges. Otherwise, no arrow would point to the read that closes the cycle.
+  const reads = inferred.filter(({ rule }) => rule === 'seen-before-source').map(toReadsFrom);
+  return [...cycle.map(toReason), ...distinct(reads)];
 }
 
-/** Without those that begin at the initial value, which is not drawn. */
+/** Removes duplicates, and edges from the initial value, which is not drawn. */
 const distinct = (reasons: readonly Reason[]): readonly Reason[] =>
   [...new Map(reasons.map((one) => [`${one.before} ${one.after}`, one])).values()].filter(
     ({ before }) => before !== 'initial',
   );
 
-const isConcluded = (edge: AnyEdge): edge is Edge =>
+const isInferred = (edge: AnyEdge): edge is Edge =>
   edge.rule === 'seen-before-source' || edge.rule === 'read-before-overwrite';
 
-const reasonOf = ({ from, to, why, rule }: AnyEdge): Reason => ({ before: from, after: to, why, rule });
+const toReason = ({ from, to, why, rule }: AnyEdge): Reason => ({ before: from, after: to, why, rule });
 
-/** Replaces each concluded edge by the path that it rests on, and by what its read observed. */
-function factsOf(cycle: readonly AnyEdge[]): readonly Reason[] {
+/** Replaces each inferred edge with its premises and the reads-from edge of its read. */
+function expandInferredEdges(cycle: readonly AnyEdge[]): readonly Reason[] {
   const all = new Set(cycle);
-  for (const edge of all) if (isConcluded(edge)) for (const premise of edge.because) all.add(premise);
-  return distinct(Array.from(all, (edge) => (isConcluded(edge) ? observationOf(edge) : reasonOf(edge))));
+  for (const edge of all) if (isInferred(edge)) for (const premise of edge.because) all.add(premise);
+  return distinct(Array.from(all, (edge) => (isInferred(edge) ? toReadsFrom(edge) : toReason(edge))));
 }
 
-function observationOf({ rule, from, to, read, because }: Edge): Reason {
+function toReadsFrom({ rule, from, to, read, because }: Edge): Reason {
   const source = rule === 'seen-before-source' ? to : (because[0]?.from ?? 'initial');
   const why = 'the second observed what the first had written';
   return { before: source, after: read ?? from, why, rule: 'reads-from' };
 }
 
-function inOrderOfTime(reasons: readonly Reason[], operations: readonly Operation[]): readonly Reason[] {
+function sortByInvocation(reasons: readonly Reason[], operations: readonly Operation[]): readonly Reason[] {
   const calls = new Map<Reason['after'], number>(operations.map(({ id, called }) => [id, called]));
   const callOf = (id: Reason['after']): number => calls.get(id) ?? 0;
   return reasons.toSorted(

@@ -7,11 +7,12 @@ import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import { type Mark, markEvent, marksOf } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 import { faultLog } from '../fault-log.ts';
-import { incidentsOf } from './incidents.ts';
+import { findIncidents, commonWindow, groupByOverlap, findIdleIntervals } from './incidents.ts';
+import type { Symptom } from './symptoms.ts';
 
 const second = 1e9;
 
-/** `write`s have an input, `read`s an output. Times are seconds. */
+/** Builds an operation with times in seconds. `value` is the input of a write or the output of a read. */
 const operation = (key: string, f: 'read' | 'write', value: number, from: number, to: number, node: string) =>
   ({
     id: Math.round(from * 100),
@@ -30,7 +31,7 @@ const operation = (key: string, f: 'read' | 'write', value: number, from: number
 
 const stale = (...operations: Operation[]): Counterexample => ({
   key: operations[0]?.key ?? null,
-  sentence: 'Process 1 read the past.',
+  sentence: 'Process 1 read a stale value.',
   operations,
   impossible: operations.at(-1)?.id ?? -1,
   order: [],
@@ -50,7 +51,7 @@ const violated = (counterexamples: readonly Counterexample[]): ModelReport => ({
   counterexamples,
 });
 
-/** A fault from one second to another. */
+/** Returns the marks of a fault, with times in seconds. */
 const faultMarks = (id: number, fault: Fault, targets: string, from: number, to: number): readonly [number, Mark][] => {
   const answer = { id, kind: fault.kind, held: true, text: '' };
   const nodes = 'nodes' in fault ? fault.nodes : ['n1'];
@@ -93,7 +94,7 @@ const n1 = nodeId('n1');
 const cut: Fault = { kind: 'partition', cut: [[n1, nodeId('n2')]] };
 const kill: Fault = { kind: 'kill', nodes: [n1] };
 
-it('takes a stale node for one incident, from the partition to the first stale read, however many keys it answers', async () => {
+it('reports stale reads of several keys on one node as a single incident', async () => {
   const [one, other] = ['a', 'b'].map((key, index) =>
     stale(
       operation(key, 'write', 1, 1 + index / 10, 1.05 + index / 10, 'n1'),
@@ -101,13 +102,13 @@ it('takes a stale node for one incident, from the partition to the first stale r
       operation(key, 'read', 1, 6 + index, 6.1 + index, 'n1'),
     ),
   ) as [Counterexample, Counterexample];
-  // The others go on to see the newer value.
+  // The other nodes still see the newer value.
   const later = operation('a', 'read', 1, 8.2, 8.3, 'n1');
   const others = [operation('a', 'read', 2, 8, 8.1, 'n2'), operation('b', 'read', 2, 8, 8.1, 'n2'), later];
-  const { incidents } = await incidentsOf(failures([one, other], faultMarks(1, cut, 'n1 | n2', 2, 9), { others }));
+  const { incidents } = await findIncidents(failures([one, other], faultMarks(1, cut, 'n1 | n2', 2, 9), { others }));
   expect(incidents).toMatchObject([
     {
-      sentence: 'While n1 was cut off from n2, process 1 read the past.',
+      sentence: 'While n1 was cut off from n2, process 1 read a stale value.',
       promised: true,
       window: { from: 1.15 * second, to: 6.1 * second },
       keys: ['a', 'b'],
@@ -118,14 +119,14 @@ it('takes a stale node for one incident, from the partition to the first stale r
   ]);
 });
 
-it('blames the kill that lost a write, not a later one before which nobody asked for the key', async () => {
+it('blames the kill that lost a write, not a later kill that preceded the read', async () => {
   const lost = (key: string, seenAt: number, wrongAt: number): Counterexample =>
     stale(
       operation(key, 'write', 2, seenAt, seenAt + 0.1, 'n1'),
       operation(key, 'read', 1, wrongAt, wrongAt + 0.1, 'n2'),
     );
   const faults = [...faultMarks(1, kill, 'n1', 2, 3), ...faultMarks(2, { ...kill, nodes: [nodeId('n3')] }, 'n3', 5, 6)];
-  const { incidents } = await incidentsOf(failures([lost('early', 1.5, 3.5), lost('late', 1, 7)], faults));
+  const { incidents } = await findIncidents(failures([lost('early', 1.5, 3.5), lost('late', 1, 7)], faults));
   expect(incidents.map(({ keys, window, faults: blamed }) => ({ keys, window, blamed }))).toEqual([
     {
       keys: ['early', 'late'],
@@ -135,10 +136,10 @@ it('blames the kill that lost a write, not a later one before which nobody asked
   ]);
 });
 
-it('shows what the nodes held where they differ, though every operation was answered correctly', async () => {
+it('reports the values of divergent nodes, even if every response was correct', async () => {
   const text = '9 s after the last operation, the nodes still differ: for a, n1 holds 1 and n2 2.';
   const peeks = [1, 2, 2].map((value, index) => ({ replica: `n${index + 1}`, key: 'a', value, time: 19 * second }));
-  const { incidents } = await incidentsOf(
+  const { incidents } = await findIncidents(
     failures([], [], {
       findings: [{ kind: 'divergence', node: '', at: 20 * second, text }],
       others: [operation('a', 'write', 2, 9, 10, 'n2')],
@@ -158,15 +159,15 @@ it('shows what the nodes held where they differ, though every operation was answ
   ]);
 });
 
-it('names a node that has exited once, with its last error', async () => {
+it('reports an exited node once, with its last error', async () => {
   const text = 'n1 exited with code 1: Error: boom at commit\nIts log ends with\n    Error: boom at commit';
-  const { incidents } = await incidentsOf(
+  const { incidents } = await findIncidents(
     failures([], [], { findings: [{ kind: 'exit', node: 'n1', at: 5 * second, text }] }),
   );
   expect(incidents).toMatchObject([{ sentence: 'n1 exited with code 1: Error: boom at commit', nodes: ['n1'] }]);
 });
 
-it('tells crashes at the same moment once, with the place in the source and what the log said', async () => {
+it('merges simultaneous crashes, and includes the source location and the log', async () => {
   const text = 'an entry is missing (systems/raft/log.ts:40:7)';
   const crash = (node: string, at: number): FindingReport => ({ kind: 'crash', node, at: at * second, text });
   const readLogs: ReadLogs = async (take) => {
@@ -182,7 +183,7 @@ it('tells crashes at the same moment once, with the place in the source and what
         ...(line.startsWith('[') ? { role: { role: 'leader', term: 2, leads: true } } : {}),
       });
   };
-  const { incidents, roles } = await incidentsOf(
+  const { incidents, roles } = await findIncidents(
     failures([], faultMarks(1, kill, 'n1', 4, 8), {
       findings: [crash('n1', 5), crash('n2', 5.5), crash('n1', 7)],
       readLogs,
@@ -204,25 +205,28 @@ it('tells crashes at the same moment once, with the place in the source and what
   expect(roles).toEqual([{ at: 4.5 * second, node: 'n2', role: 'leader', term: 2, leads: true }]);
 });
 
-it('names the nodes that made no progress, and not those that were only healthy', async () => {
+it('names the nodes that made no progress, but not the other healthy nodes', async () => {
   const text =
     'With only n1, n2 healthy for 9 s, these operations never succeeded: write at n2. Last error: no leader.';
-  const { incidents } = await incidentsOf(
+  const { incidents } = await findIncidents(
     failures([], [], { findings: [{ kind: 'liveness', node: '', at: 9 * second, text }] }),
   );
   expect(incidents).toMatchObject([{ sentence: text, nodes: ['n2'], evidence: { kind: 'progress' } }]);
 });
 
-it('asks the system for the likely cause, with the model, the functions and the faults of the incident', async () => {
+it("passes the model, functions and faults to the system's likelyCause hook", async () => {
   const one = stale(operation('a', 'write', 2, 4, 4.1, 'n2'), operation('a', 'read', 1, 6, 6.1, 'n1'));
   const faults = [...faultMarks(1, cut, 'n1 | n2', 2, 9), ...faultMarks(2, kill, 'n1', 20, 21)];
-  const { incidents } = await incidentsOf({ ...failures([one], faults), likelyCause: (told) => JSON.stringify(told) });
+  const { incidents } = await findIncidents({
+    ...failures([one], faults),
+    likelyCause: (violation) => JSON.stringify(violation),
+  });
   expect(incidents.map(({ likelyCause }) => likelyCause)).toEqual([
     '{"model":"linearizable","functions":["write","read"],"faults":["partition"],"failover":false}',
   ]);
 });
 
-it('blames the replaced leader and the fault in which it was replaced, however late it shows', async () => {
+it('blames a deposed leader and the fault that deposed it, even if the violation shows much later', async () => {
   const lost = stale(operation('a', 'write', 2, 30, 30.1, 'n1'), operation('a', 'read', 1, 31, 31.1, 'n2'));
   const again = stale(operation('b', 'write', 2, 35, 35.1, 'n1'), operation('b', 'read', 1, 36, 36.1, 'n2'));
   const faults = [...faultMarks(1, cut, 'n1 | n2', 4, 10), ...faultMarks(2, kill, 'n1', 20, 24)];
@@ -233,10 +237,10 @@ it('blames the replaced leader and the fault in which it was replaced, however l
     ] as const)
       take({ at: instant(at * second), node, text: '[leader, leads]', role: { role: 'leader', leads: true } });
   };
-  const { incidents } = await incidentsOf(failures([lost, again], faults, { readLogs }));
+  const { incidents } = await findIncidents(failures([lost, again], faults, { readLogs }));
   expect(incidents).toMatchObject([
     {
-      sentence: 'After n1 had been cut off from n2, process 1 read the past.',
+      sentence: 'After n1 had been cut off from n2, process 1 read a stale value.',
       nodes: ['n1'],
       keys: ['a', 'b'],
       deposed: { node: 'n1', successor: 'n2', since: 6 * second },
@@ -244,4 +248,44 @@ it('blames the replaced leader and the fault in which it was replaced, however l
       faults: [{ id: 1 }, { id: 2 }],
     },
   ]);
+});
+
+const symptom = (key: string, from: number, to: number): Symptom => ({
+  sentence: key,
+  models: ['linearizable'],
+  promised: true,
+  window: { from, to },
+  keys: [key],
+  nodes: ['n1'],
+  evidence: { kind: 'progress', text: '' },
+  at: to,
+});
+
+it('groups symptoms into as few causes as possible, including a key that was read much later', () => {
+  const groups = groupByOverlap([
+    symptom('late', 5, 60),
+    symptom('second', 8, 15),
+    symptom('other', 30, 40),
+    symptom('first', 2, 10),
+  ]);
+  expect(groups.map((group) => [group.map(({ sentence }) => sentence), commonWindow(group)])).toEqual([
+    [['first', 'second', 'late'], { from: 8, to: 10 }],
+    [['other'], { from: 30, to: 40 }],
+  ]);
+});
+
+const moment = (at: number) => ({ from: at, to: at });
+
+it('skips long idle intervals, but keeps a margin around events', () => {
+  const busy = [{ from: 0, to: 10 }, moment(12), moment(90)];
+  expect(findIdleIntervals({ from: 0, to: 100 }, busy)).toEqual([{ from: 19.8, to: 82.2 }]);
+});
+
+it('skips nothing if events are frequent', () => {
+  const busy = [0, 10, 20, 30, 40, 50, 60, 70, 80, 90].map(moment);
+  expect(findIdleIntervals({ from: 0, to: 100 }, busy)).toEqual([]);
+});
+
+it('ignores events outside the window', () => {
+  expect(findIdleIntervals({ from: 100, to: 110 }, [moment(50), { from: 100, to: 200 }])).toEqual([]);
 });

@@ -1,12 +1,15 @@
-/** What the node logs say about a run: the roles of the nodes, and the lines that belong to each incident. */
-import type { LogLine, RoleChange, Stretch } from '../../../report/incident.ts';
+/** Reads role changes, and an excerpt for each incident, from the node logs. */
+import type { LogLine, RoleChange, Interval } from '../../../report/incident.ts';
 import type { MarkEvent } from '../../results/marks.ts';
 import type { ReadLogs } from '../../results/node-logs.ts';
 
-/** More lines than this say nothing more about an incident. */
-const mostLines = 200;
+/** The maximum number of log lines per incident. */
+const maxLines = 200;
 
-/** The report of a crash names the line that matters; the rest would hide what the node did before. */
+/**
+ * Stack frames are dropped. The crash report already names the relevant frame, and the rest would bury the node's
+ * earlier output.
+ */
 const stackFrame = /^\s+at .+:\d+/;
 
 export interface Excerpt {
@@ -14,13 +17,13 @@ export interface Excerpt {
   readonly leftOut: number;
 }
 
-export interface Wanted {
-  readonly window: Stretch;
-  /** Whether a line is about something else, such as another key. */
-  readonly isForeign: (text: string) => boolean;
+export interface ExcerptRequest {
+  readonly window: Interval;
+  /** Whether a line is unrelated to the incident, for example because it concerns another key. */
+  readonly isUnrelated: (text: string) => boolean;
 }
 
-/** By time. */
+/** Returns the role changes of all nodes, sorted by time. */
 export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> {
   const roles: RoleChange[] = [];
   await read(({ at, node, role }) => {
@@ -31,19 +34,22 @@ export async function readRoles(read: ReadLogs): Promise<readonly RoleChange[]> 
   return byTime(roles);
 }
 
-/** One pass over the logs for all incidents together. */
-export async function readExcerpts(read: ReadLogs, wanted: readonly Wanted[]): Promise<readonly Excerpt[]> {
-  const excerpts = wanted.map((): Tail => new Tail());
+/** Reads the excerpts for all incidents in a single pass over the logs. */
+export async function readExcerpts(read: ReadLogs, requests: readonly ExcerptRequest[]): Promise<readonly Excerpt[]> {
+  const excerpts = requests.map((): Tail => new Tail());
   await read(({ at, node, text }) => {
     if (stackFrame.test(text)) return;
-    for (const [index, { window, isForeign }] of wanted.entries()) {
-      if (at >= window.from && at <= window.to && !isForeign(text)) excerpts[index]?.add({ at, node, text });
+    for (const [index, { window, isUnrelated: isUnrelated }] of requests.entries()) {
+      if (at >= window.from && at <= window.to && !isUnrelated(text)) excerpts[index]?.add({ at, node, text });
     }
   });
   return excerpts.map((tail) => tail.excerpt());
 }
 
-/** Keeps the last lines of each node, because logs may be long and are read one after the other. */
+/**
+ * Keeps the last lines of each node. The buffers are per node because the logs are read one after another, not in time
+ * order.
+ */
 class Tail {
   readonly #nodes = new Map<string, LogLine[]>();
   #count = 0;
@@ -52,21 +58,21 @@ class Tail {
     this.#count++;
     const lines = this.#nodes.get(line.node);
     if (lines === undefined) this.#nodes.set(line.node, [line]);
-    else if (lines.push(line) > 2 * mostLines) lines.splice(0, mostLines);
+    else if (lines.push(line) > 2 * maxLines) lines.splice(0, maxLines);
   }
 
   excerpt(): Excerpt {
-    const lines = byTime([...this.#nodes.values()].flat()).slice(-mostLines);
+    const lines = byTime([...this.#nodes.values()].flat()).slice(-maxLines);
     return { lines, leftOut: this.#count - lines.length };
   }
 }
 
-/** Stable, so that the lines of a node keep their order. */
-const byTime = <One extends { readonly at: number }>(all: readonly One[]): readonly One[] =>
+/** Sorts by time. The sort is stable, so the lines of each node keep their order. */
+const byTime = <Item extends { readonly at: number }>(all: readonly Item[]): readonly Item[] =>
   all.toSorted((one, other) => one.at - other.at);
 
-/** What the history knows without logs: who led, as regular inspections saw it. */
-export const leadersIn = (marks: readonly MarkEvent[]): readonly RoleChange[] =>
+/** Returns the leaders that the periodic inspections recorded in the history. Used when the logs name no leader. */
+export const leadersFromHistory = (marks: readonly MarkEvent[]): readonly RoleChange[] =>
   marks.flatMap(({ at, mark }) =>
     mark.mark === 'leader' ? [{ at, node: mark.node, role: 'leader', term: mark.term, leads: true }] : [],
   );

@@ -1,6 +1,6 @@
-/** The colours of the page and of the plots, each for a light and for a dark background. */
+/** The color palette of the HTML pages and plots, with a light and a dark variant of each color. */
 
-export type Colour =
+export type Color =
   | 'page'
   | 'card'
   | 'sunk'
@@ -27,7 +27,7 @@ export type Colour =
   | 'clock'
   | 'focus';
 
-export const colours: { readonly [name in Colour]: readonly [light: string, dark: string] } = {
+export const colors: { readonly [name in Color]: readonly [light: string, dark: string] } = {
   page: ['#fbfbfa', '#0d0e10'],
   card: ['#ffffff', '#141618'],
   sunk: ['#f5f5f3', '#1b1d20'],

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
 import type { Fault } from '../../environments/faults.ts';
 import type { Mark, MarkEvent } from '../results/marks.ts';
-import { failoverRemark } from './failover.ts';
+import { failoverRemark } from './fault-coverage.ts';
 import { faultLog } from './fault-log.ts';
 
 const nodes = nodeNames(3);
@@ -11,7 +11,7 @@ const pause: Fault = { kind: 'pause', nodes: [n1] };
 
 const leader = (node: string): Mark => ({ mark: 'leader', node, term: null });
 
-/** `marks`: with the second at which each came. */
+/** Returns the remark for a list of marks, each paired with its time in seconds. */
 function remark(...marks: readonly (readonly [second: number, mark: Mark])[]): string | null {
   const events = marks.map(([second, mark], index): MarkEvent => ({ index, at: second * 1e9, mark }));
   return failoverRemark(faultLog(events), events, nodes);
@@ -27,23 +27,23 @@ function during(fault: Fault, from: number, to: number): readonly (readonly [num
   ];
 }
 
-it('says that failover was not tested if no other node led while the leader was paused', () => {
+it('reports that failover was not tested if no node took over from a paused leader', () => {
   expect(remark([0, leader('n1')], ...during(pause, 1, 5), ...during(pause, 7, 10))).toMatchInlineSnapshot(
     `"Failover was not tested: 2 faults hit the leader for up to 4.0 s, but no other node took over. If you expect a failover, make the faults longer (--nemesis-interval, or endAt in a schedule)."`,
   );
 });
 
-it('counts a partition that separates the leader from a majority, and no other', () => {
+it('counts only partitions that separate the leader from a majority', () => {
   const cut = (...links: (readonly [typeof n1, typeof n1])[]): Fault => ({ kind: 'partition', cut: links });
   expect(remark([0, leader('n1')], ...during(cut([n1, n2], [n3, n1]), 1, 5))).toContain('a fault hit the leader');
   expect(remark([0, leader('n1')], ...during(cut([n1, n2], [n2, n1]), 1, 5))).toBeNull();
 });
 
-it('says nothing if another node led in one of these faults, even if that was only noticed after it', () => {
+it('reports nothing if another node took over, even if that was detected after the fault', () => {
   expect(remark([0, leader('n1')], ...during(pause, 1, 5), [6, leader('n2')])).toBeNull();
 });
 
-it('says nothing of short faults, of faults on other nodes, and of systems that report no leader', () => {
+it('ignores short faults, faults on followers, and systems that report no leader', () => {
   expect(remark([0, leader('n1')], ...during(pause, 1, 1.5))).toBeNull();
   expect(remark([0, leader('n2')], ...during(pause, 1, 5))).toBeNull();
   expect(remark(...during(pause, 1, 5))).toBeNull();

@@ -1,0 +1,30 @@
+/** Describes how a run differs from earlier runs of its plan. */
+import { formatPercent } from '../../src/core/format.ts';
+import type { Change, VerdictChange } from '../../src/report/changes.ts';
+import type { Drift } from '../../src/report/drift.ts';
+import { formatDate, formatDuration } from '../wording.ts';
+
+/** Returns `new`, `3 times in a row since 20 Nov`, `recovered`, or an empty string if the verdict is unremarkable. */
+export function describeVerdictChange(change: VerdictChange): string {
+  if (change.kind === 'still') return `${change.times} times in a row since ${formatShortDate(change.since)}`;
+  return change.kind === 'new' || change.kind === 'recovered' ? change.kind : '';
+}
+
+/** Formats a date as `20 Nov`. */
+const formatShortDate = (iso: string): string => formatDate(iso).replace(/ \d{4}, .*$/, '');
+
+/** Formats a drift as `throughput 163/s, usually 199/s`. */
+export function describeDrift({ figure, value, usual }: Drift): string {
+  const format = figureFormatters[figure];
+  return `${figure} ${format(value)}, usually ${format(usual)}`;
+}
+
+export const figureFormatters: { readonly [figure in Drift['figure']]: (value: number) => string } = {
+  throughput: (rate) => `${rate >= 99.95 ? Math.round(rate) : rate.toFixed(1)}/s`,
+  availability: (fraction) => formatPercent(fraction, 1),
+  recovery: formatDuration,
+};
+
+/** Describes the notable changes of a row, starting with its verdict. */
+export const describeChanges = ({ verdict, drifts }: Change): readonly string[] =>
+  [describeVerdictChange(verdict), ...drifts.map(describeDrift)].filter((text) => text !== '');

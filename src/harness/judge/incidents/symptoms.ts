@@ -1,0 +1,285 @@
+/**
+ * Extracts symptoms from the results of a run. A symptom is a failure as seen on one key, on one node or in one model.
+ * Symptoms with a common cause are later grouped into an incident.
+ */
+import type { Operation, Counterexample, Value, Peek } from 'knossos-ts';
+import { type Incident, keyEvidence } from '../../../report/incident.ts';
+import type { ModelReport, Refutation, FindingReport } from '../../../report/run-report.ts';
+import type { MarkEvent } from '../../results/marks.ts';
+import { seenBy, writtenBy } from '../observed.ts';
+import { explainCycle } from './cycle-reasons.ts';
+
+export interface Symptom extends Pick<
+  Incident,
+  'models' | 'promised' | 'window' | 'keys' | 'nodes' | 'evidence' | 'sentence'
+> {
+  /** The operation that revealed the failure, or the time of the failure in nanoseconds. */
+  readonly at: Operation | number;
+}
+
+export const symptomTime = ({ at }: Pick<Symptom, 'at'>): number => (typeof at === 'number' ? at : at.completedAt);
+
+/**
+ * Returns one symptom per counterexample of a model that is checked key by key. Each window starts at the last time the
+ * state was known to be correct, so it contains the cause. `promised` is true if the model was claimed and enforced.
+ */
+export function keySymptoms(
+  { model, counterexamples }: ModelReport,
+  promised: boolean,
+  operationsOn: (key: Value) => readonly Operation[],
+): readonly Symptom[] {
+  return counterexamples.flatMap((counterexample): Symptom[] => {
+    const { key, impossible, operations, sentence } = counterexample;
+    const at = operations.find(({ id }) => id === impossible);
+    if (at === undefined) return [];
+    return [
+      {
+        sentence,
+        models: [model],
+        promised,
+        window: { from: lastCorrectTime(counterexample, at, operationsOn(key)), to: at.completedAt },
+        keys: [key],
+        nodes: at.node === undefined ? [] : [at.node],
+        evidence: keyEvidence(counterexample),
+        at,
+      },
+    ];
+  });
+}
+
+/**
+ * Returns the last time the state was known to be correct, in nanoseconds. If later operations still see the newer
+ * values, only the responding node was stale, so this is the time of its previous response. Otherwise the newer values
+ * were lost, and this is the last time an operation wrote or read them.
+ */
+function lastCorrectTime({ operations }: Counterexample, offending: Operation, all: readonly Operation[]): number {
+  const seen = new Set(seenBy(offending).map(keyedValueId));
+  const earlier = operations.filter(({ type, returned }) => type === 'ok' && returned < offending.called);
+  const newer = new Set(earlier.flatMap(valueIds).filter((value) => !seen.has(value)));
+  const hasNewerValue = (operation: Operation): boolean => valueIds(operation).some((value) => newer.has(value));
+  const done = all.filter(({ type }) => type === 'ok');
+  const isNodeStale =
+    offending.node !== undefined && done.some((one) => one.called > offending.returned && hasNewerValue(one));
+  const before = done.filter(({ returned }) => returned < offending.called);
+  const witnesses = isNodeStale ? before.filter(({ node }) => node === offending.node) : before.filter(hasNewerValue);
+  const last = witnesses.reduce((latest, { completedAt }) => Math.max(latest, completedAt), -Infinity);
+  return last === -Infinity ? Math.min(...operations.map(({ invokedAt }) => invokedAt)) : last;
+}
+
+const valueIds = (operation: Operation): readonly string[] =>
+  [...writtenBy(operation), ...seenBy(operation)].map(keyedValueId);
+
+const keyedValueId = ({ value }: { readonly value: Value }): string => valueId(value);
+
+/**
+ * Returns the symptom of a model that is checked over the whole history, or null if its refutation has no operations.
+ */
+export function cycleSymptom(
+  { model, refutation }: ModelReport,
+  promised: boolean,
+  all: readonly Operation[],
+): Symptom | null {
+  const at = refutation === undefined ? undefined : findOffendingOperation(refutation);
+  if (refutation === undefined || at === undefined) return null;
+  const { operations, verified, sentence } = refutation;
+  const keys = operationKeys(at);
+  const names = new Set(keys.map(valueId));
+  return {
+    sentence,
+    models: [model],
+    promised,
+    window: { from: lastSuccess(at, names, all), to: at.completedAt },
+    keys,
+    nodes: at.node === undefined ? [] : [at.node],
+    evidence: {
+      kind: 'cycle',
+      operations,
+      impossible: at.id,
+      alsoImpossible: [],
+      reasons: explainCycle(refutation),
+      verified,
+    },
+    at,
+  };
+}
+
+/**
+ * Returns the offending operation. If the checker did not name one, picks the operation that completed last, since the
+ * contradiction depends on its result.
+ */
+const findOffendingOperation = ({ impossible, operations }: Refutation): Operation | undefined =>
+  operations.find(({ id }) => id === impossible) ??
+  operations.filter(({ type }) => type === 'ok').toSorted((one, other) => other.returned - one.returned)[0];
+
+/**
+ * Returns when the last successful operation on any of `keys` completed before `offending` was invoked, in nanoseconds.
+ */
+function lastSuccess(offending: Operation, keys: ReadonlySet<string>, all: readonly Operation[]): number {
+  let latest: number | null = null;
+  for (const operation of all) {
+    if (operation.called >= offending.called) break;
+    const { type, returned, completedAt } = operation;
+    if (type === 'ok' && returned < offending.called && operationKeys(operation).some((key) => keys.has(valueId(key))))
+      latest = Math.max(latest ?? 0, completedAt);
+  }
+  return latest ?? offending.invokedAt;
+}
+
+interface DivergenceInput {
+  readonly findings: readonly FindingReport[];
+  /** The last value that each node reported for the divergent key. Empty if the replicas agree. */
+  readonly peeks: readonly Peek[];
+  readonly operations: readonly Operation[];
+}
+
+export const isDivergence = ({ kind }: FindingReport): boolean => kind === 'divergence';
+
+/** Returns the symptom of divergent replicas, or null if neither the `violated` models nor the findings report any. */
+export function replicaSymptom(
+  violated: readonly ModelReport[],
+  isClaimed: boolean,
+  { findings, peeks, operations }: DivergenceInput,
+): Symptom | null {
+  const model = violated.find((one) => one.model === 'eventual');
+  const finding = findings.find(isDivergence);
+  const sentence = finding?.text ?? model?.refutation?.sentence;
+  const [first] = peeks;
+  if (sentence === undefined || first === undefined) return null;
+  const { key } = first;
+  const name = valueId(key);
+  let last: Operation | undefined;
+  for (const one of operations)
+    if (one.type === 'ok' && one.returned > (last?.returned ?? -Infinity))
+      if (writtenBy(one).some((written) => valueId(written.key) === name)) last = one;
+  const to = Math.max(...peeks.map(({ time }) => time));
+  return {
+    sentence,
+    models: model === undefined ? [] : [model.model],
+    promised: isClaimed || finding !== undefined,
+    window: { from: last?.completedAt ?? to, to },
+    keys: [key],
+    nodes: dissentingNodes(peeks),
+    evidence: {
+      kind: 'replicas',
+      key,
+      held: peeks.map(({ replica, value, time }) => ({ node: replica, value, at: time })),
+      lost: null,
+    },
+    at: to,
+  };
+}
+
+/** Returns the nodes that disagree with the most common value, or all nodes if there is a tie. */
+function dissentingNodes(peeks: readonly Peek[]): readonly string[] {
+  const groups = new Map<string, string[]>();
+  for (const { replica, value } of peeks) {
+    const group = groups.get(valueId(value));
+    if (group === undefined) groups.set(valueId(value), [replica]);
+    else group.push(replica);
+  }
+  const [largest = [], second = []] = [...groups.values()].toSorted((one, other) => other.length - one.length);
+  const few = peeks.map(({ replica }) => replica).filter((node) => !largest.includes(node));
+  return largest.length === second.length ? peeks.map(({ replica }) => replica) : few;
+}
+
+/** How long before a crash its window starts, in nanoseconds. */
+const leadTime = 1e9;
+
+/** Identical failures within this many nanoseconds count as one symptom. */
+const mergeWindow = 1e9;
+
+/**
+ * Returns the symptoms of crashes, unexpected exits and lack of progress. Nodes that failed in the same way at about
+ * the same time share one symptom.
+ */
+export function findingSymptoms(
+  findings: readonly FindingReport[],
+  marks: readonly MarkEvent[],
+  all: readonly string[],
+): readonly Symptom[] {
+  const groups: [FindingReport, ...FindingReport[]][] = [];
+  for (const finding of findings.toSorted((one, other) => one.at - other.at)) {
+    const group = groups.find(
+      ([first]) => findingSignature(first) === findingSignature(finding) && finding.at - first.at < mergeWindow,
+    );
+    if (group === undefined) groups.push([finding]);
+    else group.push(finding);
+  }
+  return groups.map((group): Symptom => {
+    const [first] = group;
+    const { kind, at, text } = first;
+    const isProgress = kind === 'liveness';
+    const failed = [...new Set(group.flatMap(({ node }) => (node === '' ? [] : [node])))];
+    const nodes = isProgress ? stalledNodes(text, all) : failed;
+    const from = isProgress ? phaseStartBefore(marks, at) : Math.max(0, at - leadTime);
+    return {
+      sentence: isProgress ? firstLine(text) : describeFinding(first),
+      models: [],
+      promised: true,
+      window: { from, to: at },
+      keys: [],
+      nodes,
+      evidence: isProgress ? { kind: 'progress', text } : { kind: 'crash', text, line: findSourceLocation(text) },
+      at,
+    };
+  });
+}
+
+/** Returns the nodes that a liveness error names, except those that it only lists as healthy. */
+function stalledNodes(text: string, all: readonly string[]): readonly string[] {
+  const words = new Set(
+    firstLine(text)
+      .replace(/^With only .*? healthy/, '')
+      .split(/[^\w.:-]+|[.,:]+(?=\s|$)/),
+  );
+  return all.filter((node) => words.has(node));
+}
+
+const findingSignature = ({ kind, text }: FindingReport): string =>
+  `${kind} ${findSourceLocation(text) ?? firstLine(text)}`;
+
+const verbs: { readonly [kind: string]: string } = { crash: 'crashed', exit: 'exited', client: 'The client failed' };
+
+function describeFinding({ kind, node, text }: FindingReport): string {
+  if (node !== '' && text.startsWith(`${node} `)) return firstLine(text);
+  const verb = verbs[kind] ?? 'failed';
+  return `${node === '' ? verb : `${node} ${verb}`}: ${firstLine(text)}`;
+}
+
+const firstLine = (text: string): string => text.split('\n', 1)[0] ?? '';
+
+/** Returns the first source location in the text, such as `systems/raft/node.ts:120:7`. */
+const findSourceLocation = (text: string): string | null => /[\w./-]+\.[cm]?[jt]s:\d+(?::\d+)?/.exec(text)?.[0] ?? null;
+
+/** Returns the start time of the last phase that started before `time`. */
+const phaseStartBefore = (marks: readonly MarkEvent[], time: number): number =>
+  marks.findLast(({ at, mark }) => mark.mark === 'phase' && at < time)?.at ?? 0;
+
+/** Returns the keys of an operation. Only transactions have more than one. */
+const operationKeys = (operation: Operation): readonly Value[] =>
+  operation.f === 'txn'
+    ? [...new Map([...writtenBy(operation), ...seenBy(operation)].map(({ key }) => [valueId(key), key])).values()]
+    : [operation.key];
+
+/** Returns a string that is equal for equal values, for use as a map key. */
+export const valueId = (value: Value): string =>
+  JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}n` : part));
+
+/**
+ * Builds a filter that detects log lines which mention only keys outside an incident. Such lines would bury the
+ * relevant ones.
+ */
+export function unrelatedLineFilter(
+  operations: readonly Operation[],
+): (keys: readonly Value[]) => (text: string) => boolean {
+  const all = new Set<string>();
+  for (const { key } of operations) if (typeof key === 'string') all.add(key);
+  return (keys) => {
+    const own = new Set(keys.map(String));
+    if (own.size === 0) return () => false;
+    return (text) => {
+      const named = text.split(/[^\w-]+/).filter((word) => all.has(word));
+      return named.length > 0 && !named.some((word) => own.has(word));
+    };
+  };
+}

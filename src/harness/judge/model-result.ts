@@ -1,0 +1,37 @@
+/** The result of checking one consistency model, and the memory guard that the checks share. */
+import { getHeapStatistics } from 'node:v8';
+import type { HistoryEvent } from 'knossos-ts';
+import type { ModelReport } from '../../report/run-report.ts';
+
+export type ModelResult = Pick<
+  ModelReport,
+  'valid' | 'summary' | 'keys' | 'counterexamples' | 'refutation' | 'impliedBy'
+>;
+
+export const noKeys: ModelReport['keys'] = { proven: 0, violated: 0, undecided: 0 };
+
+export const undecided = (reason: string): ModelResult => ({
+  valid: 'unknown',
+  summary: reason,
+  keys: noKeys,
+  counterexamples: [],
+});
+
+/** The estimated heap usage per operation in a whole-history check. */
+const bytesPerOperation = 1_000;
+
+/**
+ * Returns an error message if a whole-history check would not fit in the heap, and null otherwise. Such a check holds
+ * every operation as an object, and running out of memory would kill the process without a verdict. `memory` is the
+ * heap limit in bytes.
+ */
+export function checkMemory(
+  events: readonly HistoryEvent[],
+  memory: number = getHeapStatistics().heap_size_limit,
+): string | null {
+  const operations = Math.floor(events.length / 2);
+  const bytes = operations * bytesPerOperation;
+  if (bytes <= memory) return null;
+  const megabytes = Math.ceil(bytes / 2 ** 30) * 1024;
+  return `${operations.toLocaleString('en')} operations do not fit in memory at once. Raise the heap limit with NODE_OPTIONS=--max-old-space-size=${megabytes}`;
+}
