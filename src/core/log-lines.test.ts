@@ -83,8 +83,8 @@ describe('the log parser', () => {
   });
 
   it('aligns timestamps with the start of the incarnation if the log records it', () => {
-    const life = formatExternalStart(1, 'etcd', '2026-11-20T13:45:01.000Z');
-    const lines = [formatLogLine(instant(400_000_000), n4, life), '2026-11-20T13:45:01.250Z ready'];
+    const start = formatExternalStart(1, 'etcd', '2026-11-20T13:45:01.000Z');
+    const lines = [formatLogLine(instant(400_000_000), n4, start), '2026-11-20T13:45:01.250Z ready'];
     expect(read(...lines).map(({ at }) => at)).toEqual([400_000_000, 650_000_000]);
   });
 

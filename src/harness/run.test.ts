@@ -10,19 +10,19 @@ import { type FinishedRun, finish, run, writeReports } from './run.ts';
 import { type FakeBehaviour, fakeEnvironment, serve } from './testing/fake-cluster.ts';
 import { fakeCatalogue, fakeTest, ledger } from './testing/fake-test.ts';
 
-let store = '';
+let resultsFolder = '';
 beforeEach(() => {
-  store = mkdtempSync(join(tmpdir(), 'run-'));
+  resultsFolder = mkdtempSync(join(tmpdir(), 'run-'));
 });
-afterEach(() => rmSync(store, { recursive: true }));
+afterEach(() => rmSync(resultsFolder, { recursive: true }));
 
 const limits = { milliseconds: 10_000, bytes: 2 ** 28, workers: 0 };
 
-const ran = (behaviour: FakeBehaviour = {}, request: Partial<PlanRequest> = {}): Promise<FinishedRun> =>
+const runFake = (behaviour: FakeBehaviour = {}, request: Partial<PlanRequest> = {}): Promise<FinishedRun> =>
   run({
     test: fakeTest({ nemesis: 'cut', nemesisInterval: 1, ...request }),
     environment: fakeEnvironment(behaviour),
-    resultsFolder: store,
+    resultsFolder,
     version: '9.9.9',
     program: 'harness',
     limits,
@@ -30,11 +30,11 @@ const ran = (behaviour: FakeBehaviour = {}, request: Partial<PlanRequest> = {}):
   });
 
 /** Strips the parts of a report that depend on wall-clock time. */
-const steady = ({ durations: { run: length }, ...report }: RunReport): object => ({ ...report, length });
+const withoutTimings = ({ durations: { run: length }, ...report }: RunReport): object => ({ ...report, length });
 
 describe('a run of a correct store', () => {
   it('is valid, and its folder contains the expected files', async () => {
-    const { report, folder } = await ran();
+    const { report, folder } = await runFake();
     expect(report.outcome).toMatchObject({
       kind: 'valid',
       exitCode: 0,
@@ -62,7 +62,7 @@ describe('a run of a correct store', () => {
       test: { ...test, plan: { ...test.plan, workload: 'register' } },
       completed: () => test,
       environment: fakeEnvironment({}),
-      resultsFolder: store,
+      resultsFolder,
       version: '9.9.9',
       program: 'harness',
       limits,
@@ -70,12 +70,12 @@ describe('a run of a correct store', () => {
     });
     expect(folder?.name).toMatch(/^ledger-scribble-cut\//);
     expect(report.name).toBe(folder?.name);
-    expect(readdirSync(store).toSorted()).toEqual(['latest', 'ledger-scribble-cut']);
+    expect(readdirSync(resultsFolder).toSorted()).toEqual(['latest', 'ledger-scribble-cut']);
     expect(readFileSync(join(folder?.path ?? '', 'harness.log'), 'utf8')).toContain(report.outcome.headline);
   });
 
   it('reports the requested faults that were never injected', async () => {
-    const { report } = await ran({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
+    const { report } = await runFake({}, { nemesis: 'cut:first,cut:seventh', nodeCount: 7 });
     expect(report.outcome.reasons).toMatchInlineSnapshot(`
       [
         "No cut:seventh fault was injected. Run longer, or select fewer nemeses.",
@@ -84,17 +84,21 @@ describe('a run of a correct store', () => {
   });
 
   it('gets the same verdict when analyzed again from its folder', async () => {
-    const { report, folder } = await ran();
+    const { report, folder } = await runFake();
     const again = readRecording(folder?.path ?? '', fakeCatalogue, 'harness');
     const second = await finish(again.recording, limits, again.folder);
-    expect(steady(second.report)).toEqual({ ...steady(report), durations: undefined, length: report.durations.run });
+    expect(withoutTimings(second.report)).toEqual({
+      ...withoutTimings(report),
+      durations: undefined,
+      length: report.durations.run,
+    });
   });
 });
 
 describe('a run with problems', () => {
   it('is a violation when the store loses a write', async () => {
     let writes = 0;
-    const { report } = await ran({
+    const { report } = await runFake({
       serve: (body, state) => (body.type === 'write' && ++writes === 20 ? [body.value ?? null] : serve(body, state)),
     });
     expect(report.outcome).toMatchObject({ kind: 'violated', exitCode: 1 });
@@ -102,25 +106,27 @@ describe('a run with problems', () => {
   });
 
   it('is inconclusive when no fault took effect, even if every read was correct', async () => {
-    const { report } = await ran({ begin: () => ({ ok: false, error: 'the link still delivers' }) });
+    const { report } = await runFake({ inject: () => ({ ok: false, error: 'the link still delivers' }) });
     expect(report.models[0]?.valid).toBe(true);
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
     expect(report.outcome.reasons[0]).toMatchInlineSnapshot(`"No cut fault was confirmed."`);
   });
 
   it('is inconclusive when a fault did not heal', async () => {
-    const { report } = await ran({ end: () => ({ ok: false, error: 'still cut' }) });
+    const { report } = await runFake({ heal: () => ({ ok: false, error: 'still cut' }) });
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
   });
 
   it('is a finding when a node threw, even if every read was correct', async () => {
-    const { report } = await ran({ findings: [{ kind: 'crash', node: 'n1' as never, at: 1 as never, text: 'boom' }] });
+    const { report } = await runFake({
+      findings: [{ kind: 'crash', node: 'n1' as never, at: 1 as never, text: 'boom' }],
+    });
     expect(report.outcome).toMatchObject({ kind: 'finding', exitCode: 1, reasons: ['crash on n1: boom'] });
   });
 
   it('ends early and is inconclusive when the environment fails', async () => {
     const troubles = (now: number): readonly string[] => (now > 1.5e9 ? ['The engine does not answer any more.'] : []);
-    const { report, history } = await ran({ troubles });
+    const { report, history } = await runFake({ failures: troubles });
     expect(report.outcome).toMatchObject({ kind: 'inconclusive', exitCode: 2 });
     expect(report.outcome.reasons).toContain('The environment failed: The engine does not answer any more.');
     expect(report.findings).toEqual([]);
@@ -196,15 +202,15 @@ describe('a run with problems', () => {
     const serveBadly = (): never => {
       throw new Error('the fake broke');
     };
-    await expect(ran({ serve: serveBadly })).rejects.toThrow('the fake broke');
-    const [name = ''] = readdirSync(store).filter((file) => file !== 'latest');
-    expect(readFileSync(join(store, name, 'latest/harness.log'), 'utf8')).toContain('run.test.ts');
+    await expect(runFake({ serve: serveBadly })).rejects.toThrow('the fake broke');
+    const [name = ''] = readdirSync(resultsFolder).filter((file) => file !== 'latest');
+    expect(readFileSync(join(resultsFolder, name, 'latest/harness.log'), 'utf8')).toContain('run.test.ts');
   });
 });
 
 describe('a history that was cut short', () => {
   const cutShort = async (change: (text: string) => string) => {
-    const { folder } = await ran();
+    const { folder } = await runFake();
     const path = join(folder?.path ?? '', 'history.jsonl');
     writeFileSync(path, change(readFileSync(path, 'utf8')));
     const { recording, folder: again } = readRecording(folder?.path ?? '', fakeCatalogue, 'harness');
@@ -235,7 +241,7 @@ describe('a history that was cut short', () => {
 
 describe('the reports of a run', () => {
   it('are all written even if one reporter throws, and the failure is printed', async () => {
-    const finished = await ran();
+    const finished = await runFake();
     const printed: string[] = [];
     const reporter = (name: string, write: () => Promise<void>) => ({ name, summary: '', write });
     await writeReports(
@@ -257,7 +263,7 @@ describe('the reports of a run', () => {
   });
 
   it('list the files of earlier reporters that have a summary', async () => {
-    const finished = await ran();
+    const finished = await runFake();
     const listed: unknown[] = [];
     const report = await writeReports(
       finished,

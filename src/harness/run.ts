@@ -137,7 +137,7 @@ export async function finish(
   const report = await analyze(recording, limits, logs);
   const saved = saveError === null ? folder : null;
   return {
-    report: { ...report, files: saved === null ? [] : [...files, ...listLogFiles(saved.path, nodes)] },
+    report: { ...report, files: saved === null ? [] : [...runFiles, ...listLogFiles(saved.path, nodes)] },
     history: events,
     folder: saved,
     saveError,
@@ -146,7 +146,7 @@ export async function finish(
   };
 }
 
-const files: RunReport['files'] = [
+const runFiles: RunReport['files'] = [
   { path: 'test.json', summary: 'the plan: versions, seed, options, environment' },
   { path: 'history.jsonl', summary: 'every event, in order' },
   { path: 'history.edn', summary: "the history in Jepsen's format" },

@@ -109,7 +109,7 @@ describe('bad arguments', () => {
     ],
     [
       test('--system raft --nemesis kill --nemesis-interval 1m --time-limit 30s'),
-      'With --nemesis-interval 60 and --time-limit 30, few faults or none would be injected. Shorten the interval or raise the time limit.',
+      'With --nemesis-interval 60 and --time-limit 30, few or no faults would be injected. Shorten the interval or raise the time limit.',
     ],
     [
       test('--system raft --attempt-timeout 1m --operation-timeout 500ms'),

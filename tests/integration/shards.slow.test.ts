@@ -68,7 +68,7 @@ it.each([
   [['explore', '--system', 'raft', '--shard', '1/2'], '--shard needs a --seed that is the same for all shards'],
   [
     ['explore', '--system', 'raft', '--seeds', '3', '--shard', '1/4', '--seed', '1'],
-    'There are 3 seeds, so use at most 3 shards.',
+    'Cannot split 3 seeds into 4 shards. Use at most 3 shards.',
   ],
 ])('refuses %j', async (words, message) => {
   const { code, out, err } = await place.harness(...words);

@@ -12,7 +12,7 @@ import type { Progress } from './phases.ts';
 
 const never = new AbortController().signal;
 
-async function driven(test: Test, behaviour: FakeBehaviour = {}, signal = never) {
+async function driveTest(test: Test, behaviour: FakeBehaviour = {}, signal = never) {
   const journal = new Journal(null);
   const cluster = new FakeCluster(behaviour);
   await drive({ test, cluster, journal, signal });
@@ -29,15 +29,15 @@ const phases = (marks: readonly Mark[]): readonly string[] =>
 
 const during = (events: readonly HistoryEvent[], phase: string): readonly HistoryEvent[] => {
   const starts = marksOf(events).filter(({ mark }) => mark.mark === 'phase');
-  const place = starts.findIndex(({ mark }) => mark.mark === 'phase' && mark.phase === phase);
-  const from = starts[place]?.index ?? Infinity;
-  const to = starts[place + 1]?.index ?? Infinity;
+  const position = starts.findIndex(({ mark }) => mark.mark === 'phase' && mark.phase === phase);
+  const from = starts[position]?.index ?? Infinity;
+  const to = starts[position + 1]?.index ?? Infinity;
   return events.filter(({ index, process }) => process !== 'nemesis' && index > from && index < to);
 };
 
 describe('a run', () => {
   it('goes through its phases in order, with operations in the main and final phases', async () => {
-    const { events, marks, cluster } = await driven(fakeTest());
+    const { events, marks, cluster } = await driveTest(fakeTest());
     // A leftover timer would keep a real process alive and fire after the run.
     expect(cluster.waiting).toBe(0);
     expect(phases(marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
@@ -54,7 +54,7 @@ describe('a run', () => {
   });
 
   it('reads every replica after the final reads until all agree twice, if the workload requests it', async () => {
-    const { marks, cluster } = await driven(peeking());
+    const { marks, cluster } = await driveTest(peeking());
     expect(phases(marks)).toEqual(['main', 'heal', 'quiesce', 'final', 'converge', 'end']);
     const peeks = marks.flatMap((mark) => (mark.mark === 'peek' ? [`${mark.round} ${mark.node}`] : []));
     expect(peeks).toEqual(['1 n1', '1 n2', '1 n3', '2 n1', '2 n2', '2 n3']);
@@ -62,7 +62,7 @@ describe('a run', () => {
   });
 
   it('stops polling at the deadline if the nodes never agree', async () => {
-    const { events, marks, cluster } = await driven(peeking(), {
+    const { events, marks, cluster } = await driveTest(peeking(), {
       peek: (node) => ({ ok: true, value: node === 'n2' ? 1 : 2 }),
     });
     const from = events.find(({ f, value }) => f === 'phase' && (value as { phase: string }).phase === 'converge');
@@ -80,9 +80,9 @@ describe('a run', () => {
       return { serve: (body, state) => (++requests > 60 && body.type === 'read' ? [null] : serve(body, state)) };
     };
     const runs = await Promise.all([
-      driven(fakeTest({ stopsEarly: true, timeLimit: 60 }), wrong()),
-      driven(fakeTest({ timeLimit: 10 }), wrong()),
-      driven(fakeTest({ stopsEarly: true, timeLimit: 10 })),
+      driveTest(fakeTest({ stopsEarly: true, timeLimit: 60 }), wrong()),
+      driveTest(fakeTest({ timeLimit: 10 }), wrong()),
+      driveTest(fakeTest({ stopsEarly: true, timeLimit: 10 })),
     ]);
     const healed = runs.map(({ events }) =>
       marksOf(events).find(({ mark }) => 'phase' in mark && mark.phase === 'heal'),
@@ -102,7 +102,7 @@ describe('a run', () => {
   });
 
   it('never reports a negative remaining time, even after a stall', async () => {
-    const cluster = new FakeCluster({ standstill: { from: instant(3e9), to: instant(9e9) } });
+    const cluster = new FakeCluster({ stall: { from: instant(3e9), to: instant(9e9) } });
     const left: number[] = [];
     const onProgress = (progress: Progress): void => void left.push(progress.left);
     await drive({ test: fakeTest(), cluster, journal: new Journal(null), signal: never, onProgress });
@@ -112,15 +112,15 @@ describe('a run', () => {
 
   it('produces the same history for the same seed, and a different one for another seed', async () => {
     const test = fakeTest({ nemesis: 'cut', nemesisInterval: 1 });
-    const text = JSON.stringify((await driven(test)).events);
-    expect(JSON.stringify((await driven(test)).events)).toBe(text);
-    expect(JSON.stringify((await driven(fakeTest({ nemesis: 'cut', nemesisInterval: 1, seed: 8 }))).events)).not.toBe(
-      text,
-    );
+    const text = JSON.stringify((await driveTest(test)).events);
+    expect(JSON.stringify((await driveTest(test)).events)).toBe(text);
+    expect(
+      JSON.stringify((await driveTest(fakeTest({ nemesis: 'cut', nemesisInterval: 1, seed: 8 }))).events),
+    ).not.toBe(text);
   });
 
   it('records four marks for each fault and heals every fault', async () => {
-    const { marks, cluster } = await driven(fakeTest({ nemesis: 'cut', nemesisInterval: 1 }));
+    const { marks, cluster } = await driveTest(fakeTest({ nemesis: 'cut', nemesisInterval: 1 }));
     const ids = marks.flatMap((mark) => (mark.mark === 'begin' ? [mark.id] : []));
     expect(ids.length).toBeGreaterThan(1);
     for (const id of ids) {
@@ -134,7 +134,7 @@ describe('a run', () => {
 
   it('completes the operation of a hung client as info, retires the process, and records a finding', async () => {
     let stuck = false;
-    const { events, marks, cluster } = await driven(fakeTest({ timeLimit: 12, concurrency: '2' }), {
+    const { events, marks, cluster } = await driveTest(fakeTest({ timeLimit: 12, concurrency: '2' }), {
       serve: (body, state) => {
         if (stuck || body.type !== 'write') return serve(body, state);
         stuck = true;
@@ -149,12 +149,12 @@ describe('a run', () => {
     const successor = Number(info?.process) + 2;
     expect(events.some(({ process }) => process === successor)).toBe(true);
     expect(events.filter(({ process }) => process === info?.process).at(-1)).toBe(info);
-    expect(cluster.mostConnected).toBe(2);
+    expect(cluster.maxConnected).toBe(2);
     expect(marks.filter(({ mark }) => mark === 'finding')).toMatchObject([{ kind: 'client', text: info?.error?.text }]);
   });
 
   it('waits for an agreed leader, and starts without one at the deadline, with a note', async () => {
-    const { marks, events } = await driven(fakeTest({ timeLimit: 1 }), {
+    const { marks, events } = await driveTest(fakeTest({ timeLimit: 1 }), {
       inspect: (node) => ({ ok: true, value: { role: 'follower', term: node === 'n2' ? 3 : 2 } }),
     });
     const notes = marks.flatMap((mark) => (mark.mark === 'note' ? [mark.text] : []));
@@ -172,8 +172,8 @@ describe('a run', () => {
     const test = fakeTest({ timeLimit: 3, nemesis: 'cut', nemesisInterval: 1 });
     const claims = (...given: Parameters<typeof test.system.claims>): readonly Claim[] =>
       test.system.claims(...given).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
-    const promising = { ...test, system: { ...test.system, claims } };
-    const away: FakeBehaviour = {
+    const claiming = { ...test, system: { ...test.system, claims } };
+    const leaderless: FakeBehaviour = {
       trace: { events: 0, hash: '' },
       inspect: (node, now) => ({
         ok: true,
@@ -181,20 +181,20 @@ describe('a run', () => {
       }),
     };
     const findings = async (behaviour: FakeBehaviour): Promise<readonly Mark[]> =>
-      (await driven(promising, behaviour)).marks.filter(({ mark }) => mark === 'finding');
-    expect(await findings(away)).toMatchObject([{ kind: 'liveness' }]);
-    expect(await findings({ ...away, end: () => ({ ok: false, error: 'still cut' }) })).toEqual([]);
+      (await driveTest(claiming, behaviour)).marks.filter(({ mark }) => mark === 'finding');
+    expect(await findings(leaderless)).toMatchObject([{ kind: 'liveness' }]);
+    expect(await findings({ ...leaderless, heal: () => ({ ok: false, error: 'still cut' }) })).toEqual([]);
   });
 
   it('starts as soon as all nodes respond if the system has no terms', async () => {
-    const { marks } = await driven(fakeTest({ timeLimit: 1 }), {
+    const { marks } = await driveTest(fakeTest({ timeLimit: 1 }), {
       inspect: () => ({ ok: true, value: { role: 'replica' } }),
     });
     expect(marks.filter(({ mark }) => mark === 'note')).toEqual([]);
   });
 
   it('delays the final reads until inspections made after healing show that the cluster has recovered', async () => {
-    const { events } = await driven(fakeTest({ timeLimit: 5 }), {
+    const { events } = await driveTest(fakeTest({ timeLimit: 5 }), {
       inspect: (node, now) => ({
         ok: true,
         value: { role: node === 'n1' && (now < 5.1e9 || now > 9e9) ? 'leader' : 'follower', term: 1 },
@@ -207,7 +207,7 @@ describe('a run', () => {
   });
 
   it('records each leader of a higher term once', async () => {
-    const { marks } = await driven(fakeTest({ timeLimit: 3 }), {
+    const { marks } = await driveTest(fakeTest({ timeLimit: 3 }), {
       inspect: (node, now) => {
         const term = now < 2e9 ? 1 : 2;
         return { ok: true, value: { role: node === `n${term}` ? 'leader' : 'follower', term } };
@@ -221,10 +221,10 @@ describe('a run', () => {
 
   it('heals, skips the final reads and records the interruption when it is aborted', async () => {
     const controller = new AbortController();
-    const { marks, cluster } = await driven(
+    const { marks, cluster } = await driveTest(
       fakeTest({ nemesis: 'cut', nemesisInterval: 1, timeLimit: 60 }),
       {
-        begin: () => {
+        inject: () => {
           controller.abort();
           return { ok: true, value: 'it is broken' };
         },
@@ -240,7 +240,7 @@ describe('a run', () => {
 
   it('records each finding of the cluster once', async () => {
     const finding = { kind: 'crash', node: 'n2', at: 5, text: 'boom' } as const;
-    const { marks } = await driven(fakeTest({ timeLimit: 1 }), { findings: [finding as never] });
+    const { marks } = await driveTest(fakeTest({ timeLimit: 1 }), { findings: [finding as never] });
     expect(marks.filter(({ mark }) => mark === 'finding')).toEqual([{ mark: 'finding', ...finding }]);
   });
 
@@ -272,7 +272,7 @@ describe('a run', () => {
         }),
       },
     };
-    await expect(driven(broken)).rejects.toThrow('no idea');
+    await expect(driveTest(broken)).rejects.toThrow('no idea');
   });
 });
 

@@ -68,7 +68,7 @@ export async function drive(options: DriveOptions): Promise<void> {
 }
 
 /** The state machine of one run. `drive` starts it, and closes it after the cluster has stopped. */
-export class Driver {
+class Driver {
   readonly #test: Test;
   readonly #cluster: Cluster;
   readonly #world: World;
@@ -201,11 +201,11 @@ export class Driver {
 
   /** Extends the deadlines by the time for which the harness was stalled. The main phase is not extended. */
   #extendDeadlines(): void {
-    const lost = this.#stalls.measure(this.#world.now());
-    if (lost === 0 || this.#phase === 'main') return;
-    this.#deadline = plus(this.#deadline, lost);
-    this.#convergence?.extend(lost);
-    this.#liveness?.extend(lost);
+    const stall = this.#stalls.measure(this.#world.now());
+    if (stall === 0 || this.#phase === 'main') return;
+    this.#deadline = plus(this.#deadline, stall);
+    this.#convergence?.extend(stall);
+    this.#liveness?.extend(stall);
   }
 
   #addFinding(kind: string, node: string, at: Instant, text: string): void {
@@ -329,7 +329,7 @@ export class Driver {
     const [test, world, faults, { keys }] = [this.#test, this.#world, this.#faults, this.#operations];
     this.#enter('converge', agreementLimit(test, keys.length));
     const [nodes, mustAgree] = [this.#cluster.nodes, this.#mustRecover];
-    const [mark, done] = [(text: Mark) => this.#mark(text), () => this.#end()];
+    const [mark, done] = [(entry: Mark) => this.#mark(entry), () => this.#end()];
     this.#convergence = new ConvergenceCheck({ test, nodes, keys, world, faults, mustAgree, mark, done });
   }
 
@@ -369,11 +369,11 @@ export class Driver {
 }
 
 /** Records events from outside the driver in the journal: findings, environment failures and interruptions. */
-export class EventRecorder {
+class EventRecorder {
   readonly #cluster: Pick<Cluster, 'findings' | 'failures'>;
   readonly #mark: (mark: Mark) => void;
   #findings = 0;
-  #troubles = 0;
+  #failures = 0;
 
   constructor(cluster: Pick<Cluster, 'findings' | 'failures'>, mark: (mark: Mark) => void) {
     this.#cluster = cluster;
@@ -382,7 +382,7 @@ export class EventRecorder {
 
   /** Whether the environment has failed. From then on, errors cannot be attributed to the system. */
   get environmentFailed(): boolean {
-    return this.#troubles > 0;
+    return this.#failures > 0;
   }
 
   /** Returns whether the run was interrupted, and records the reason unless it was Ctrl-C. */
@@ -396,9 +396,9 @@ export class EventRecorder {
     for (const { kind, node, at, text } of this.#cluster.findings().slice(this.#findings))
       this.#mark({ mark: 'finding', kind, node, at, text });
     this.#findings = this.#cluster.findings().length;
-    const troubles = (this.#cluster.failures?.() ?? []).slice(this.#troubles);
-    if (troubles.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${troubles.join(' ')}` });
-    this.#troubles += troubles.length;
+    const failures = (this.#cluster.failures?.() ?? []).slice(this.#failures);
+    if (failures.length > 0) this.#mark({ mark: 'note', text: `The environment failed: ${failures.join(' ')}` });
+    this.#failures += failures.length;
   }
 }
 

@@ -152,23 +152,23 @@ export const createSchedule = (test: Test, nodes: readonly NodeId[]): Schedule =
     assumes: strictestAssumptions(claimsOf(test)),
     stopsRemoved: test.system.kind === 'service',
     awaitsLeader: primaryTargets(test),
-    shortFaults: strikesOf(test),
+    shortFaults: shortFaultOptions(test),
     script: test.plan.schedule && ((start) => injectedFaults(test.plan, start)),
   });
 
-/** The fault-free time at the end of the main phase, in which operations can succeed. In multiples of the pace. */
-const quiet = 4;
+/** The fault-free time at the end of the main phase, in which operations can succeed, as a multiple of `pace`. */
+const quietFactor = 4;
 
-function strikesOf({ plan, system, workload }: Test): ShortFaultOptions | undefined {
-  const { strikes: pace, shifts: moves, timeLimit, workloadOptions } = plan;
+function shortFaultOptions({ plan, system, workload }: Test): ShortFaultOptions | undefined {
+  const { strikes: pace, shifts: transitions, timeLimit, workloadOptions } = plan;
   if (pace === undefined) return undefined;
   // Quorum churn has its fault-free time at the start instead.
-  const shifts = { functions: workload.functions(workloadOptions), membership: membershipOf(system, plan.nodes) };
-  if (moves !== undefined) return { pace, within: timeLimit, churn: { transitions: moves, ...shifts } };
-  return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quiet * pace)) };
+  const churn = { functions: workload.functions(workloadOptions), membership: churnMembership(system, plan.nodes) };
+  if (transitions !== undefined) return { pace, within: timeLimit, churn: { transitions, ...churn } };
+  return { pace, within: nanoseconds(Math.max(timeLimit / 2, timeLimit - quietFactor * pace)) };
 }
 
-function membershipOf(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {
+function churnMembership(system: Test['system'], nodes: readonly NodeId[]): ChurnOptions['membership'] {
   const membership = system.kind === 'protocol' ? system.membership : undefined;
   return (
     membership && {

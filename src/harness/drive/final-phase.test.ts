@@ -13,14 +13,14 @@ import { FinalPhase, type FinalPhaseOptions } from './final-phase.ts';
 const simulated = { events: 1, hash: 'x' };
 const within = seconds(9);
 
-const promising = (more: Partial<Claim>): Test => {
+const withClaim = (more: Partial<Claim>): Test => {
   const test = fakeTest();
   const claims: Test['system']['claims'] = (...given) =>
     test.system.claims(...given).map((claim) => ({ ...claim, ...more }));
   return { ...test, system: { ...test.system, claims } };
 };
 
-async function findingsOf(test: Test, behaviour: FakeBehaviour): Promise<readonly string[]> {
+async function runForFindings(test: Test, behaviour: FakeBehaviour): Promise<readonly string[]> {
   const journal = new Journal(null);
   const cluster = new FakeCluster({ trace: simulated, ...behaviour });
   await drive({ test, cluster, journal, signal: new AbortController().signal });
@@ -37,35 +37,35 @@ const locked = (): FakeBehaviour => {
 };
 
 it('a key that stays unreadable is a finding if recovery is guaranteed', async () => {
-  const [finding, ...others] = await findingsOf(promising({ recoversWithin: within }), locked());
+  const [finding, ...others] = await runForFindings(withClaim({ recoversWithin: within }), locked());
   expect(finding).toMatch(/^liveness: For \d+ s after all faults had healed, no read of k succeeded\. Last error: /);
   expect(others).toEqual([]);
-  expect(await findingsOf(promising({}), locked())).toEqual([]);
+  expect(await runForFindings(withClaim({}), locked())).toEqual([]);
 });
 
-const apart: FakeBehaviour = { peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }) };
+const divergent: FakeBehaviour = { peek: (node) => ({ ok: true, value: node === 'n3' ? 1 : 2 }) };
 
 it('divergent replicas are a finding only if agreement is guaranteed', async () => {
-  const test = promising({ recoversWithin: within, agreesWithin: () => within });
-  expect(await findingsOf(test, apart)).toMatchInlineSnapshot(`
+  const test = withClaim({ recoversWithin: within, agreesWithin: () => within });
+  expect(await runForFindings(test, divergent)).toMatchInlineSnapshot(`
     [
       "divergence: 9 s after the last operation, the nodes still differ: for k, n1 holds 2 but n3 holds 1.",
     ]
   `);
-  expect(await findingsOf(promising({ recoversWithin: within }), apart)).toEqual([]);
+  expect(await runForFindings(withClaim({ recoversWithin: within }), divergent)).toEqual([]);
 });
 
 it('nodes that agree late or do not respond are not a finding', async () => {
-  const test = promising({ recoversWithin: within, agreesWithin: () => within });
-  let begun = instant(0);
+  const test = withClaim({ recoversWithin: within, agreesWithin: () => within });
+  let startedAt = instant(0);
   const late: FakeBehaviour['peek'] = (node, now) => {
-    if (begun === 0) begun = now;
-    return { ok: true, value: node === 'n3' && now < begun + seconds(5) ? 1 : 2 };
+    if (startedAt === 0) startedAt = now;
+    return { ok: true, value: node === 'n3' && now < startedAt + seconds(5) ? 1 : 2 };
   };
-  expect(await findingsOf(test, { peek: late })).toEqual([]);
+  expect(await runForFindings(test, { peek: late })).toEqual([]);
   const silent: FakeBehaviour['peek'] = (node) =>
     node === 'n3' ? { ok: false, error: 'it is down' } : { ok: true, value: node };
-  expect(await findingsOf(test, { peek: silent })).toEqual([]);
+  expect(await runForFindings(test, { peek: silent })).toEqual([]);
 });
 
 it('a run with many keys has more time to read them all', () => {

@@ -4,6 +4,7 @@
  * finding. The check is per key because, for example, a lock that is never released blocks one key while all others
  * work.
  */
+import { pluralize } from '../../core/format.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { type Cancel, type Duration, inSeconds, milliseconds, seconds } from '../../core/time.ts';
 import type { Cluster, World } from '../../environments/environment.ts';
@@ -87,7 +88,7 @@ export class FinalPhase {
     const [first, ...others] = this.#options.requirement === null ? [] : this.#failedKeys;
     if (first === undefined) return null;
     const [key, error] = first;
-    const names = others.length === 0 ? key : `${key} and ${others.length} more`;
+    const names = others.length === 0 ? key : `${key} and ${pluralize(others.length, 'other key')}`;
     const after =
       this.#options.requirement === 'healed'
         ? 'all faults had healed'

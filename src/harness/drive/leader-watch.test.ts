@@ -76,24 +76,24 @@ describe('a leader', () => {
 
 const [n1, n2] = nodeNames(2) as [NodeId, NodeId];
 
-it('sums the counters of all nodes without counting repeated reports twice', () => {
-  const counting = new CounterTotals();
-  expect(counting.sums).toBeNull();
+it('sums the counters of all nodes without totals repeated reports twice', () => {
+  const totals = new CounterTotals();
+  expect(totals.sums).toBeNull();
 
-  counting.observe(n1, { role: 'scribe', counters: { lines: 3 } });
-  counting.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 1 } });
-  counting.observe(n2, { role: 'scribe', counters: { lines: 10 } });
-  counting.observe(n2, { role: 'scribe' });
+  totals.observe(n1, { role: 'scribe', counters: { lines: 3 } });
+  totals.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 1 } });
+  totals.observe(n2, { role: 'scribe', counters: { lines: 10 } });
+  totals.observe(n2, { role: 'scribe' });
 
-  expect(counting.sums).toEqual({ lines: 15, blots: 1 });
+  expect(totals.sums).toEqual({ lines: 15, blots: 1 });
 });
 
 it('keeps counting when nodes restart from zero', () => {
-  const counting = new CounterTotals();
+  const totals = new CounterTotals();
 
-  counting.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 2 } });
-  counting.observe(n1, { role: 'scribe', counters: { lines: 2, blots: 2 } });
-  counting.observe(n1, { role: 'scribe', counters: { lines: 4, blots: 2 } });
+  totals.observe(n1, { role: 'scribe', counters: { lines: 5, blots: 2 } });
+  totals.observe(n1, { role: 'scribe', counters: { lines: 2, blots: 2 } });
+  totals.observe(n1, { role: 'scribe', counters: { lines: 4, blots: 2 } });
 
-  expect(counting.sums).toEqual({ lines: 9, blots: 4 });
+  expect(totals.sums).toEqual({ lines: 9, blots: 4 });
 });

@@ -1,6 +1,6 @@
 /**
- * Inspects all nodes periodically, to detect when the cluster is ready, to record leader changes and periods with a
- * stable majority, and to collect the nodes' counters.
+ * Inspects all nodes periodically to detect readiness, leader changes and periods with a stable majority, and to
+ * collect the nodes' counters.
  */
 import type { NodeId } from '../../core/ids.ts';
 import { isLeading, type Inspection } from '../../core/inspection.ts';

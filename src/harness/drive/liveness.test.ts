@@ -79,9 +79,9 @@ describe('the nodes outside the healthy set', () => {
     for (const seed of seeds) {
       const [one] = pickFaults(candidates({ kinds: new Set(['partition']) }), healthy, seeded(seed));
       const cut = one?.fault.kind === 'partition' ? one.fault.cut.map(([from, to]) => `${from}>${to}`) : [];
-      for (const well of healthy)
+      for (const up of healthy)
         for (const lost of nodes.slice(3))
-          expect(cut).toEqual(expect.arrayContaining([`${well}>${lost}`, `${lost}>${well}`]));
+          expect(cut).toEqual(expect.arrayContaining([`${up}>${lost}`, `${lost}>${up}`]));
     }
   });
 });
@@ -91,7 +91,7 @@ const live = (request: Partial<PlanRequest> = {}): Test => {
   return { ...test, system: { ...test.system, claims: () => [majority] } };
 };
 
-async function driven(test: Test, behaviour: FakeBehaviour = {}) {
+async function driveTest(test: Test, behaviour: FakeBehaviour = {}) {
   const journal = new Journal(null);
   const cluster = new FakeCluster(behaviour);
   await drive({ test, cluster, journal, signal: new AbortController().signal });
@@ -99,7 +99,7 @@ async function driven(test: Test, behaviour: FakeBehaviour = {}) {
 }
 
 /** Starts only the liveness phase, at 10 ns, with one of three nodes disabled. */
-function begun(test: Test) {
+function startPhase(test: Test) {
   const marks: Mark[] = [];
   const clock = { now: instant(10) };
   const world = { now: () => clock.now, after: () => () => {} };
@@ -133,7 +133,7 @@ function begun(test: Test) {
   return {
     phase,
     lost,
-    well: names.filter((node) => node !== lost),
+    healthyNodes: names.filter((node) => node !== lost),
     answer,
     wait: (count: number) => void (clock.now = plus(clock.now, seconds(count))),
     findings: () => marks.flatMap((mark) => (mark.mark === 'finding' ? [mark.text] : [])),
@@ -143,13 +143,13 @@ function begun(test: Test) {
 const at = (marks: readonly MarkEvent[], phase: string): number =>
   marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === phase)?.at ?? Number.NaN;
 
-const brief = { operationTimeout: 1, attemptTimeout: 1 };
+const shortTimeouts = { operationTimeout: 1, attemptTimeout: 1 };
 
 /** Writes get no response once the liveness faults are injected. */
 function withoutWrites(): FakeBehaviour {
   const state = { main: true };
   return {
-    begin: (fault: Fault) => {
+    inject: (fault: Fault) => {
       if (fault.kind === 'partition' && fault.cut.length > 1) state.main = false;
       return { ok: true, value: 'it is broken' };
     },
@@ -159,7 +159,7 @@ function withoutWrites(): FakeBehaviour {
 
 describe('the liveness phase', () => {
   it('disables the other nodes, heals earlier faults, and ends when every requirement is met', async () => {
-    const { marks, cluster, events } = await driven(live());
+    const { marks, cluster, events } = await driveTest(live());
     const phases = marks.flatMap(({ mark }) => (mark.mark === 'phase' ? [mark.phase] : []));
     expect(phases).toEqual(['main', 'liveness', 'heal', 'quiesce', 'final', 'converge', 'end']);
     expect(at(marks, 'heal') - at(marks, 'liveness')).toBeLessThan(10e9);
@@ -172,7 +172,7 @@ describe('the liveness phase', () => {
   });
 
   it('records a finding if a function does not succeed within the claimed time', async () => {
-    const { marks, events } = await driven(live(brief), withoutWrites());
+    const { marks, events } = await driveTest(live(shortTimeouts), withoutWrites());
     const findings = marks.flatMap(({ mark }) =>
       mark.mark === 'finding' && mark.kind === 'liveness' ? [mark.text] : [],
     );
@@ -185,23 +185,23 @@ describe('the liveness phase', () => {
   });
 
   it('does not count a stall of the harness against the system', async () => {
-    const test = live(brief);
+    const test = live(shortTimeouts);
     const frozen = { from: instant(12e9), to: instant(112e9) };
-    const { begin, serve: refusing } = withoutWrites();
+    const { inject: begin, serve: refusing } = withoutWrites();
     const cluster = (until: number): FakeBehaviour => {
       const clock = { now: instant(0) };
       return {
-        begin: begin as NonNullable<FakeBehaviour['begin']>,
+        inject: begin as NonNullable<FakeBehaviour['inject']>,
         inspect: (node, now) => {
           clock.now = now;
           return { ok: true, value: { role: node === 'n1' ? 'leader' : 'follower', term: 1 } };
         },
         serve: (body, map) => (clock.now < until ? (refusing?.(body, map) ?? null) : serve(body, map)),
-        standstill: frozen,
+        stall: frozen,
       };
     };
     const found = async (until: number) =>
-      (await driven(test, cluster(until))).marks.filter(
+      (await driveTest(test, cluster(until))).marks.filter(
         ({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness',
       ).length;
     expect(await found(120e9)).toBe(0);
@@ -209,20 +209,20 @@ describe('the liveness phase', () => {
   });
 
   it('waits for the full claimed recovery time', async () => {
-    const test = live(brief);
+    const test = live(shortTimeouts);
     const claims = (): readonly Claim[] => [{ ...majority, recoversWithin: seconds(300) }];
-    const { marks } = await driven({ ...test, system: { ...test.system, claims } }, withoutWrites());
+    const { marks } = await driveTest({ ...test, system: { ...test.system, claims } }, withoutWrites());
     expect(at(marks, 'heal') - at(marks, 'liveness')).toBeGreaterThan(312e9);
   });
 
   it('records no finding if no recovery time is claimed or the network is too unreliable', async () => {
-    const stormy = live({ ...brief, weather: 'loss=0.9' });
-    const silent = live(brief);
-    const { recoversWithin: _time, ...timeless } = majority;
-    const claims = (): readonly Claim[] => [timeless];
+    const lossy = live({ ...shortTimeouts, weather: 'loss=0.9' });
+    const silent = live(shortTimeouts);
+    const { recoversWithin: _time, ...withoutRecovery } = majority;
+    const claims = (): readonly Claim[] => [withoutRecovery];
     const notes: string[] = [];
-    for (const test of [stormy, { ...silent, system: { ...silent.system, claims } }]) {
-      const { marks } = await driven(test, withoutWrites());
+    for (const test of [lossy, { ...silent, system: { ...silent.system, claims } }]) {
+      const { marks } = await driveTest(test, withoutWrites());
       expect(marks.filter(({ mark }) => mark.mark === 'finding' && mark.kind === 'liveness')).toEqual([]);
       // A note makes the run inconclusive.
       notes.push(...marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : [])));
@@ -251,15 +251,15 @@ describe('the liveness phase', () => {
         }),
       },
     };
-    const { marks } = await driven(reading);
+    const { marks } = await driveTest(reading);
     const notes = marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []));
     expect(notes.join(' ')).toMatch(/healthy for 90 s, no client tried these operations: .*write at n\d/);
     expect(marks.filter(({ mark }) => mark.mark === 'finding')).toEqual([]);
   });
 
   it('requires no progress if a fault did not heal, because it may affect a healthy node', async () => {
-    const { marks } = await driven(live({ operationTimeout: 1, attemptTimeout: 1 }), {
-      end: (id) => (id < 1_000_000 ? { ok: false, error: 'it is stuck' } : { ok: true, value: 'it is whole again' }),
+    const { marks } = await driveTest(live({ operationTimeout: 1, attemptTimeout: 1 }), {
+      heal: (id) => (id < 1_000_000 ? { ok: false, error: 'it is stuck' } : { ok: true, value: 'it is whole again' }),
       serve: () => null,
     });
     expect(marks.flatMap(({ mark }) => (mark.mark === 'finding' && mark.kind === 'liveness' ? [mark] : []))).toEqual(
@@ -272,7 +272,7 @@ describe('the liveness phase', () => {
   });
 
   it('lets clients run for a quiet period after healing', async () => {
-    const { marks, events } = await driven(live());
+    const { marks, events } = await driveTest(live());
     const healed = marks.findLast(({ mark }) => mark.mark === 'ended')?.at ?? Number.NaN;
     const quiet = events.filter(({ time, type, process }) => process !== 'nemesis' && type === 'ok' && time > healed);
     const before = quiet.filter(({ time }) => time < at(marks, 'quiesce'));
@@ -282,24 +282,24 @@ describe('the liveness phase', () => {
 
   it('counts only operations at healthy nodes that started after the other nodes were disabled', () => {
     // Clients move between nodes, so any healthy node may serve.
-    const { phase, well, lost, answer } = begun(live({ concurrency: '5' }));
+    const { phase, healthyNodes, lost, answer } = startPhase(live({ concurrency: '5' }));
     answer(lost, 11);
-    answer(well[0], 9);
+    answer(healthyNodes[0], 9);
     expect(phase.state(false)).toBe('running');
-    answer(well[1], 10);
+    answer(healthyNodes[1], 10);
     expect(phase.state(false)).toBe('done');
   });
 
   it('does not count failed or indeterminate operations as progress', () => {
-    const { phase, well, answer, findings, wait } = begun(live({ concurrency: '5' }));
-    answer(well[0], 11, 'fail');
-    answer(well[1], 11, 'info');
+    const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '5' }));
+    answer(healthyNodes[0], 11, 'fail');
+    answer(healthyNodes[1], 11, 'info');
     expect(phase.state(false)).toBe('running');
     expect(findings()).toEqual([]);
     wait(90);
     expect(phase.state(false)).toBe('done');
     expect(findings()).toEqual([
-      `With only ${well.join(', ')} healthy for 90 s, these operations never succeeded: read, write, cas. Last error: No.`,
+      `With only ${healthyNodes.join(', ')} healthy for 90 s, these operations never succeeded: read, write, cas. Last error: No.`,
     ]);
   });
 
@@ -307,10 +307,15 @@ describe('the liveness phase', () => {
     const test = live({ concurrency: '5' });
     const claims = (): readonly Claim[] => [{ ...majority, operations: ['txn'], live: () => ['txn'] }];
     const workload = { ...test.workload, functions: () => ['txn'] };
-    const { phase, well } = begun({ ...test, workload, system: { ...test.system, claims } });
+    const { phase, healthyNodes } = startPhase({ ...test, workload, system: { ...test.system, claims } });
     const answer = (parts: Json, value: Json): void => {
       const call = { f: 'txn', key: noKey, value: parts };
-      phase.ended({ home: well[0] ?? nodeId('n1'), call, invokedAt: instant(11), outcome: { type: 'ok', value } });
+      phase.ended({
+        home: healthyNodes[0] ?? nodeId('n1'),
+        call,
+        invokedAt: instant(11),
+        outcome: { type: 'ok', value },
+      });
     };
     const transfer: Json = [
       ['c', 'a', 1],
@@ -324,40 +329,40 @@ describe('the liveness phase', () => {
   });
 
   it('requires every healthy node to serve its own clients', () => {
-    const { phase, well, answer, findings, wait } = begun(live({ concurrency: '2n' }));
-    answer(well[0], 11);
-    answer(well[1], 11, 'fail');
+    const { phase, healthyNodes, answer, findings, wait } = startPhase(live({ concurrency: '2n' }));
+    answer(healthyNodes[0], 11);
+    answer(healthyNodes[1], 11, 'fail');
     expect(phase.state(false)).toBe('running');
     wait(90);
     expect(phase.state(false)).toBe('done');
-    const places = functions.map((f) => `${f} at ${well[1]}`).join(', ');
+    const operations = functions.map((f) => `${f} at ${healthyNodes[1]}`).join(', ');
     expect(findings()).toEqual([
-      `With only ${well.join(', ')} healthy for 90 s, these operations never succeeded: ${places}. Last error: No.`,
+      `With only ${healthyNodes.join(', ')} healthy for 90 s, these operations never succeeded: ${operations}. Last error: No.`,
     ]);
   });
 
   it('heals earlier faults first if a claim limits how many nodes are down', async () => {
     const order = async (test: Test): Promise<readonly string[]> => {
-      const { marks } = await driven(test);
+      const { marks } = await driveTest(test);
       const from = marks.findIndex(({ mark }) => mark.mark === 'phase' && mark.phase === 'liveness');
       return marks.slice(from).flatMap(({ mark }) => {
-        if (mark.mark === 'begin') return ['break the rest'];
-        return mark.mark === 'end' && mark.id < 1_000_000 ? ['end a fault'] : [];
+        if (mark.mark === 'begin') return ['inject'];
+        return mark.mark === 'end' && mark.id < 1_000_000 ? ['heal earlier fault'] : [];
       });
     };
     // A fault is active when the main phase ends.
     const request = { timeLimit: 2, nemesisInterval: 1.9 };
-    expect(await order(live(request))).toEqual(['break the rest', 'end a fault']);
+    expect(await order(live(request))).toEqual(['inject', 'heal earlier fault']);
     const limited = live(request);
     const claims = (): readonly Claim[] => [{ ...majority, assumes: { maxDown: 1 } }];
     expect(await order({ ...limited, system: { ...limited.system, claims } })).toEqual([
-      'end a fault',
-      'break the rest',
+      'heal earlier fault',
+      'inject',
     ]);
   });
 
   it('is skipped with a note if no claim guarantees progress', async () => {
-    const { marks } = await driven(fakeTest({ liveness: true }));
+    const { marks } = await driveTest(fakeTest({ liveness: true }));
     expect(marks.flatMap(({ mark }) => (mark.mark === 'note' ? [mark.text] : []))).toMatchInlineSnapshot(`
       [
         "The liveness phase was skipped because no claim guarantees progress.",

@@ -172,6 +172,7 @@ export class Liveness {
     const { faults, mark } = this.#options;
     const answered = countdown(this.#faults.length, done);
     for (const { id, fault, nodes } of this.#faults) {
+      // "for good" is stored in histories, and the reports match on it.
       const targets = `${nodes.join(' ')} for good`;
       mark({ mark: 'begin', id, nemesis: 'liveness', variant: fault.kind, targets, nodes, fault });
       faults.inject(id, fault, (answer) => {
@@ -296,13 +297,13 @@ export function pickFaults(
 ): readonly LivenessFault[] {
   const possible = faultKinds.filter((kind) => kinds.has(kind));
   if (possible.length === 0) return [];
-  const drawn = others(nodes, healthy).map((node) => ({ node, way: random.pick(possible) }));
+  const drawn = others(nodes, healthy).map((node) => ({ node, kind: random.pick(possible) }));
   const together = random.chance(0.5);
   return possible.flatMap((kind): LivenessFault[] => {
-    const targets = drawn.filter((one) => one.way === kind).map(({ node }) => node);
+    const targets = drawn.filter((one) => one.kind === kind).map(({ node }) => node);
     if (targets.length === 0) return [];
-    if (kind !== 'partition') return [{ fault: { kind: kind, nodes: targets }, nodes: targets }];
-    return [{ fault: { kind: kind, cut: cutOff(nodes, targets, together) }, nodes: targets }];
+    if (kind !== 'partition') return [{ fault: { kind, nodes: targets }, nodes: targets }];
+    return [{ fault: { kind, cut: cutOff(nodes, targets, together) }, nodes: targets }];
   });
 }
 

@@ -8,7 +8,7 @@ import { fakeTest } from '../testing/fake-test.ts';
 import { createOperations, ClientProcess } from './operations.ts';
 
 /** A world that never responds, and whose clock only the test advances. */
-function standing() {
+function manualWorld() {
   const state = { now: 0 };
   const timers: { readonly at: number; readonly fire: () => void }[] = [];
   const world: World = {
@@ -26,12 +26,12 @@ function standing() {
       timers.push(...all.filter(({ at }) => at > state.now));
       for (const { fire } of all.filter(({ at }) => at <= state.now)) fire();
     },
-    goOnTo: (at: number) => (state.now = at),
+    advanceTo: (at: number) => (state.now = at),
   };
 }
 
 test('a client counts as hung after repeated late sweeps, not after one stall of the harness', () => {
-  const { world, fireDue, goOnTo } = standing();
+  const { world, fireDue, advanceTo } = manualWorld();
   const ended: string[] = [];
   const findings: string[] = [];
   const operations = createOperations(fakeTest({ concurrency: '1' }), nodeNames(3), {
@@ -41,13 +41,13 @@ test('a client counts as hung after repeated late sweeps, not after one stall of
     ended: ({ outcome }) => void ended.push(outcome.type),
   });
   operations.start(() => {});
-  for (let begun = 0; begun < 20 && operations.keys.length === 0; begun++) {
-    goOnTo(begun * 1e9);
+  for (let second = 0; second < 20 && operations.keys.length === 0; second++) {
+    advanceTo(second * 1e9);
     fireDue();
   }
 
   // The whole process was frozen for over a minute. The sweep runs before the client's overdue timers.
-  goOnTo(seconds(90));
+  advanceTo(seconds(90));
   operations.sweep();
   expect([findings, ended]).toEqual([[], []]);
 
@@ -62,30 +62,30 @@ const call = { f: 'read', key: 'k', value: null };
 const ok = { type: 'ok', value: 1 } as const;
 
 /** Runs a client process with this step function, and returns what its listener received. */
-async function heardOf(
+async function runProcess(
   step: ClientMachine['step'],
   act: (process: ClientProcess) => void = () => {},
 ): Promise<readonly string[]> {
   const cluster = new FakeCluster();
-  const heard: string[] = [];
+  const received: string[] = [];
   await cluster.run((finish) => {
     const process = new ClientProcess(processId(3), { step }, cluster.world, {
-      completed: (outcome) => void heard.push(outcome.type),
-      misbehaved: (text) => void heard.push(text),
+      completed: (outcome) => void received.push(outcome.type),
+      misbehaved: (text) => void received.push(text),
     });
     process.invoke(call);
     act(process);
     cluster.world.after(milliseconds(100), finish);
   });
-  return heard;
+  return received;
 }
 
 describe('a client process', () => {
   it('completes as info and reports the error when its state machine throws', async () => {
-    const heard = await heardOf(() => {
+    const received = await runProcess(() => {
       throw new Error('oops');
     });
-    expect(heard).toMatchInlineSnapshot(`
+    expect(received).toMatchInlineSnapshot(`
       [
         "The client threw an exception while handling the invoke event: oops",
         "info",
@@ -94,11 +94,11 @@ describe('a client process', () => {
   });
 
   it('reports a second completion of the same operation', async () => {
-    const heard = await heardOf((_now, _input, effects) => {
+    const received = await runProcess((_now, _input, effects) => {
       effects.complete(ok);
       effects.complete(ok);
     });
-    expect(heard).toMatchInlineSnapshot(`
+    expect(received).toMatchInlineSnapshot(`
       [
         "ok",
         "The client completed an operation that was not in progress.",
@@ -107,19 +107,19 @@ describe('a client process', () => {
   });
 
   it('has named timers that can be reset and cleared', async () => {
-    const heard = await heardOf((_now, input, effects) => {
+    const received = await runProcess((_now, input, effects) => {
       if (input.kind === 'timer') return effects.complete({ ...ok, value: input.timer });
       effects.setTimer('a', milliseconds(5));
       effects.setTimer('a', milliseconds(20));
       effects.setTimer('b', milliseconds(10));
       effects.clearTimer('b');
     });
-    expect(heard).toEqual(['ok']);
+    expect(received).toEqual(['ok']);
   });
 
   it('receives neither replies nor timers after it is closed', async () => {
     const inputs: string[] = [];
-    const heard = await heardOf(
+    const received = await runProcess(
       (_now, input, effects) => {
         inputs.push(input.kind);
         effects.request(1, nodeId('n1'), { type: 'read', key: 'k', value: null });
@@ -127,7 +127,7 @@ describe('a client process', () => {
       },
       (process) => process.close(),
     );
-    expect({ inputs, heard }).toEqual({ inputs: ['invoke'], heard: [] });
+    expect({ inputs, received }).toEqual({ inputs: ['invoke'], received: [] });
   });
 });
 

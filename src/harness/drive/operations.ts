@@ -223,14 +223,13 @@ export class Operations {
   }
 }
 
-/** Hosts the state machine of one client process, with its connections to the nodes and its timers. */
-
 export interface ProcessListener {
   completed(outcome: Outcome, node: string | undefined): void;
   /** Reports a bug in the client: its state machine threw, or completed an operation that was not in progress. */
   misbehaved(text: string): void;
 }
 
+/** Hosts the state machine of one client process, with its connections to the nodes and its timers. */
 export class ClientProcess {
   readonly #machine: ClientMachine;
   readonly #world: World;

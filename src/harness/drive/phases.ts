@@ -1,8 +1,7 @@
+/** The phases of a run, and the limits on their time and steps. */
 import { type Duration, milliseconds, seconds, type Instant, nanoseconds, since } from '../../core/time.ts';
 import type { Cluster } from '../../environments/environment.ts';
 import type { RunPlan } from '../plan/plan.ts';
-
-/** The phases of a run, and the limits on their time and steps. */
 
 export type Phase = 'setup' | 'main' | 'liveness' | 'heal' | 'quiesce' | 'final' | 'converge' | 'end';
 
@@ -32,8 +31,8 @@ export const minRecoveryLimit: Duration = milliseconds(500);
 export const quiesceLimit: Duration = seconds(15);
 export const finalLimit: Duration = seconds(30);
 
-/** A typical run takes about 100 steps per move for every three nodes, including operations. */
-const steps = { base: 100_000, perMove: 1000, perOperation: 50 };
+/** A typical run takes about 100 steps per quorum change for every three nodes, including operations. */
+const steps = { base: 100_000, perTransition: 1000, perOperation: 50 };
 
 /**
  * Returns the reason to end a run with quorum churn that has exceeded its step budget, or null.
@@ -50,12 +49,12 @@ export function checkStepBudget(
 ): string | null {
   // Replicas get their full time to converge. Stopping early could report a false divergence.
   if (shifts === undefined || phase === 'converge') return null;
-  const budget = steps.base + nodes.length * (steps.perMove * shifts + steps.perOperation * (ok + fail + info));
+  const budget = steps.base + nodes.length * (steps.perTransition * shifts + steps.perOperation * (ok + fail + info));
   if ((cluster.trace()?.events ?? 0) <= budget) return null;
   return `The run was stopped after more than ${budget.toLocaleString('en')} steps, far more than its quorum changes and operations should need. If this many messages are expected, raise --quorum-churn`;
 }
 
-/** A tick that is less late than this is not a stall. */
+/** The minimum delay of a tick that counts as a stall. */
 const minStall = milliseconds(500);
 
 /** Measures how long the harness itself was stalled, so that deadlines can be extended by that time. */

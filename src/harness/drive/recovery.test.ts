@@ -7,20 +7,20 @@ const simulated = { trace: () => ({ events: 0, hash: '' }) };
 const real = { trace: () => null };
 
 test('a claimed recovery time applies only in simulation, and only if the network allows progress', () => {
-  const silent = fakeTest({});
-  const claims = (): ReturnType<typeof silent.system.claims> =>
-    silent.system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
-  const promising = { ...silent, system: { ...silent.system, claims } };
-  const stormy = { ...promising, plan: { ...promising.plan, weather: { loss: 0.5 } } };
-  const breezy = { ...promising, plan: { ...promising.plan, weather: { loss: 0.05, slowest: milliseconds(300) } } };
+  const unclaimed = fakeTest({});
+  const claims = (): ReturnType<typeof unclaimed.system.claims> =>
+    unclaimed.system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(9) }));
+  const claiming = { ...unclaimed, system: { ...unclaimed.system, claims } };
+  const lossy = { ...claiming, plan: { ...claiming.plan, weather: { loss: 0.5 } } };
+  const tolerable = { ...claiming, plan: { ...claiming.plan, weather: { loss: 0.05, slowest: milliseconds(300) } } };
 
-  expect(recoversWithin(promising, simulated)).toBe(seconds(9));
-  expect(recoversWithin(breezy, simulated)).toBe(seconds(9));
-  expect(recoversWithin(promising, real)).toBeNull();
-  expect(recoversWithin(stormy, simulated)).toBeNull();
-  expect(recoversWithin(silent, simulated)).toBeNull();
-  expect(recoveryGuarantee(promising)).toEqual({ kind: 'guaranteed', within: seconds(9) });
-  expect([stormy, silent].map(recoveryGuarantee)).toMatchInlineSnapshot(`
+  expect(recoversWithin(claiming, simulated)).toBe(seconds(9));
+  expect(recoversWithin(tolerable, simulated)).toBe(seconds(9));
+  expect(recoversWithin(claiming, real)).toBeNull();
+  expect(recoversWithin(lossy, simulated)).toBeNull();
+  expect(recoversWithin(unclaimed, simulated)).toBeNull();
+  expect(recoveryGuarantee(claiming)).toEqual({ kind: 'guaranteed', within: seconds(9) });
+  expect([lossy, unclaimed].map(recoveryGuarantee)).toMatchInlineSnapshot(`
     [
       {
         "kind": "none",
@@ -35,7 +35,7 @@ test('a claimed recovery time applies only in simulation, and only if the networ
 });
 
 test('a system that fails to restore its membership must still serve if it had twice its claimed recovery time', () => {
-  const dutyOf = (within: number, isHealed: boolean, isHealedButForMembers: boolean) => {
+  const requirementFor = (within: number, isHealed: boolean, isHealedButForMembers: boolean) => {
     const { system, ...rest } = fakeTest({});
     const claims = (): ReturnType<typeof system.claims> =>
       system.claims({ bug: null, values: {} }, []).map((claim) => ({ ...claim, recoversWithin: seconds(within) }));
@@ -44,8 +44,8 @@ test('a system that fails to restore its membership must still serve if it had t
       isHealedExceptMembership: isHealedButForMembers,
     });
   };
-  expect(dutyOf(30, true, true)).toBe('healed');
-  expect(dutyOf(10, false, true)).toBe('members');
-  expect(dutyOf(11, false, true)).toBeNull();
-  expect(dutyOf(10, false, false)).toBeNull();
+  expect(requirementFor(30, true, true)).toBe('healed');
+  expect(requirementFor(10, false, true)).toBe('members');
+  expect(requirementFor(11, false, true)).toBeNull();
+  expect(requirementFor(10, false, false)).toBeNull();
 });

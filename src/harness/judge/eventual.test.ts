@@ -107,8 +107,8 @@ test('keeps waiting while a node makes progress, and is unknown if the node neve
 
 test('does not count the time during which the harness was suspended', async () => {
   const standstill = { from: instant(8e9), to: instant(68e9) };
-  expect((await reportOf({ ...agreeingAfter(10), standstill })).outcome.exitCode).toBe(0);
-  expect((await reportOf({ ...agreeingAfter(1e6), standstill })).outcome.exitCode).toBe(1);
+  expect((await reportOf({ ...agreeingAfter(10), stall: standstill })).outcome.exitCode).toBe(0);
+  expect((await reportOf({ ...agreeingAfter(1e6), stall: standstill })).outcome.exitCode).toBe(1);
 });
 
 test('is violated by a node that keeps changing to values that were never written', async () => {

@@ -133,7 +133,7 @@ describe('bad input', () => {
     [{ nemesis: 'cut', nodeCount: 1 }, 'The nemesis cut needs at least 2 nodes, but the cluster has 1.'],
     [
       { nemesis: 'cut', nemesisInterval: 5 },
-      'With --nemesis-interval 5 and --time-limit 5, few faults or none would be injected. Shorten the interval or raise the time limit.',
+      'With --nemesis-interval 5 and --time-limit 5, few or no faults would be injected. Shorten the interval or raise the time limit.',
     ],
     [{ bug: 'blob' }, 'Unknown bug of ledger "blob". Did you mean blot? Known: blot, smear.'],
     [{ system: 'pre-ledger', bug: 'blot' }, 'The system pre-ledger has no planted bugs. Remove --bug.'],

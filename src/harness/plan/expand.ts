@@ -51,6 +51,7 @@ export interface PlanRequest {
   readonly nemesisInterval?: number | undefined;
   /** The value of `--fault-bursts`, in seconds. */
   readonly strikes?: number | undefined;
+  /** The value of `--quorum-churn`. */
   readonly shifts?: number | undefined;
   readonly schedule?: PlannedSchedule | undefined;
   /** In seconds. */
@@ -297,7 +298,7 @@ function validate(test: Test, environment: EnvironmentChoice): void {
   )
     throw new UsageError(
       `With --nemesis-interval ${inSeconds(plan.nemesisInterval)} and --time-limit ${inSeconds(plan.timeLimit)}, few ` +
-        'faults or none would be injected. Shorten the interval or raise the time limit.',
+        'or no faults would be injected. Shorten the interval or raise the time limit.',
     );
 }
 

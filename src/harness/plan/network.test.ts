@@ -6,8 +6,8 @@ describe('a network profile', () => {
   it('round-trips through parsing and formatting', () => {
     const text =
       'delay=0.5-20,slow=0.05,slow-max=80,loss=0.01,duplicate=0.02,late-duplicate=0.1,late-duplicate-max=900,late-request=0.2,late-request-max=700';
-    const weather = parseNetwork(text);
-    expect(weather).toEqual({
+    const network = parseNetwork(text);
+    expect(network).toEqual({
       delay: [microseconds(500), milliseconds(20)],
       slowShare: 0.05,
       slowest: milliseconds(80),
@@ -18,7 +18,7 @@ describe('a network profile', () => {
       lateShare: 0.2,
       latest: milliseconds(700),
     });
-    expect(formatNetwork(weather)).toBe(text);
+    expect(formatNetwork(network)).toBe(text);
   });
 
   it('contains only the settings that were given', () => {

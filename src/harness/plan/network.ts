@@ -91,7 +91,10 @@ export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: Plan
   slowShare <= 0.12 &&
   loss <= 0.1;
 
-/** The round-trip time if both the request and the response have the maximum delay, capped at `slowExchange`. */
+/**
+ * The round-trip time, with a margin, if both the request and the response have the maximum delay. Capped at
+ * `slowExchange`.
+ */
 export const maxRoundTrip = ({ slowest }: PlannedNetwork): Duration =>
   slowest === undefined ? slowExchange : (Math.min(slowExchange, 2.5 * slowest) as Duration);
 
@@ -99,19 +102,19 @@ export const maxRoundTrip = ({ slowest }: PlannedNetwork): Duration =>
 export function formatNetwork(network: PlannedNetwork): string {
   const { delay, slowShare, slowest, loss, duplication, oldShare, oldest, lateShare, latest, echoShare, echoWithin } =
     network;
-  const args: string[] = [];
-  if (delay !== undefined) args.push(`delay=${inMilliseconds(delay[0])}-${inMilliseconds(delay[1])}`);
-  if (slowShare !== undefined) args.push(`slow=${slowShare}`);
-  if (slowest !== undefined) args.push(`slow-max=${inMilliseconds(slowest)}`);
-  if (loss !== undefined) args.push(`loss=${loss}`);
-  if (duplication !== undefined) args.push(`duplicate=${duplication}`);
-  if (oldShare !== undefined) args.push(`late-duplicate=${oldShare}`);
-  if (oldest !== undefined) args.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
-  if (lateShare !== undefined) args.push(`late-request=${lateShare}`);
-  if (latest !== undefined) args.push(`late-request-max=${inMilliseconds(latest)}`);
-  if (echoShare !== undefined) args.push(`replay=${echoShare}`);
-  if (echoWithin !== undefined) args.push(`replay-max-age=${inMilliseconds(echoWithin)}`);
-  return args.join(',');
+  const settings: string[] = [];
+  if (delay !== undefined) settings.push(`delay=${inMilliseconds(delay[0])}-${inMilliseconds(delay[1])}`);
+  if (slowShare !== undefined) settings.push(`slow=${slowShare}`);
+  if (slowest !== undefined) settings.push(`slow-max=${inMilliseconds(slowest)}`);
+  if (loss !== undefined) settings.push(`loss=${loss}`);
+  if (duplication !== undefined) settings.push(`duplicate=${duplication}`);
+  if (oldShare !== undefined) settings.push(`late-duplicate=${oldShare}`);
+  if (oldest !== undefined) settings.push(`late-duplicate-max=${inMilliseconds(oldest)}`);
+  if (lateShare !== undefined) settings.push(`late-request=${lateShare}`);
+  if (latest !== undefined) settings.push(`late-request-max=${inMilliseconds(latest)}`);
+  if (echoShare !== undefined) settings.push(`replay=${echoShare}`);
+  if (echoWithin !== undefined) settings.push(`replay-max-age=${inMilliseconds(echoWithin)}`);
+  return settings.join(',');
 }
 
 function parseRange(name: string, value: string): readonly [Duration, Duration] {

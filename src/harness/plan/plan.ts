@@ -23,6 +23,7 @@ export interface Source {
   readonly defaults: readonly string[];
 }
 
+/** The field names are part of the test.json format, which is why some differ from their flags. */
 export interface RunPlan {
   readonly system: string;
   /** Null if the run uses only built-in parts. */
@@ -54,7 +55,7 @@ export interface RunPlan {
   readonly strikes?: Duration | undefined;
   /**
    * `--quorum-churn`: if set, the short faults do not come in bursts, but leave a bare majority running and keep
-   * changing its members. The main phase ends after this many moves, or at its time limit.
+   * changing its members. The main phase ends after this many changes, or at its time limit.
    */
   readonly shifts?: number | undefined;
   /** If set, exactly these faults are injected. */

@@ -16,19 +16,23 @@ it.each(['rejects %j', '1', '1/0', '-1/5', '1.5/5', '', '1/5/5', '1/10001'])('re
 });
 
 it('assigns every item to exactly one shard, evenly', () => {
-  const places = Array.from({ length: 13 }, (_, place) => place);
-  const shares = [1, 2, 3, 4, 5].map((index) => places.filter((place) => belongsToShard({ index, count: 5 }, place)));
-  expect(shares.flat().toSorted((one, other) => one - other)).toEqual(places);
-  expect(shares.map((share) => share.length)).toEqual([3, 3, 3, 2, 2]);
+  const positions = Array.from({ length: 13 }, (_, position) => position);
+  const parts = [1, 2, 3, 4, 5].map((index) =>
+    positions.filter((position) => belongsToShard({ index, count: 5 }, position)),
+  );
+  expect(parts.flat().toSorted((one, other) => one - other)).toEqual(positions);
+  expect(parts.map((part) => part.length)).toEqual([3, 3, 3, 2, 2]);
 });
 
 it('splits the seeds into contiguous ranges that cover all of them', () => {
   for (const seeds of [5, 7, 1000, 10_000_000]) {
-    const shares = [1, 2, 3, 4, 5].map((index) => seedRange({ index, count: 5 }, seeds));
-    expect(shares.map(({ skipped }) => skipped)).toEqual(
-      shares.map((_, at) => shares.slice(0, at).reduce((sum, { count }) => sum + count, 0)),
+    const parts = [1, 2, 3, 4, 5].map((index) => seedRange({ index, count: 5 }, seeds));
+    expect(parts.map(({ skipped }) => skipped)).toEqual(
+      parts.map((_, at) => parts.slice(0, at).reduce((sum, { count }) => sum + count, 0)),
     );
-    expect(shares.reduce((sum, { count }) => sum + count, 0)).toBe(seeds);
+    expect(parts.reduce((sum, { count }) => sum + count, 0)).toBe(seeds);
   }
-  expect(() => seedRange({ index: 1, count: 5 }, 4)).toThrow('There are 4 seeds, so use at most 4 shards.');
+  expect(() => seedRange({ index: 1, count: 5 }, 4)).toThrow(
+    'Cannot split 4 seeds into 5 shards. Use at most 4 shards.',
+  );
 });

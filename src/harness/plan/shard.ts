@@ -1,5 +1,6 @@
 /** `--shard 2/5`: splits work among several machines. */
 import { UsageError } from '../../core/errors.ts';
+import { pluralize } from '../../core/format.ts';
 import type { Shard } from '../../report/run-summary.ts';
 
 export const maxShards = 10_000;
@@ -35,7 +36,7 @@ export function seedRange(
 ): { readonly skipped: number; readonly count: number } {
   if (count > seeds)
     throw new UsageError(
-      `There ${seeds === 1 ? 'is 1 seed' : `are ${seeds} seeds`}, so use at most ${seeds} ${seeds === 1 ? 'shard' : 'shards'}.`,
+      `Cannot split ${pluralize(seeds, 'seed')} into ${count} shards. Use at most ${pluralize(seeds, 'shard')}.`,
     );
   const start = (shard: number): number => Math.floor((seeds * (shard - 1)) / count);
   return { skipped: start(index), count: start(index + 1) - start(index) };

@@ -84,7 +84,7 @@ const skew = v.variant('type', [
   v.object({ type: v.literal('drift'), rate: number }),
 ]);
 const only = v.optional(v.object({ share: probability, draw: number, frames: v.optional(probability) }));
-const weather = v.variant('type', [
+const packetEffect = v.variant('type', [
   v.object({ type: v.literal('delay'), delay: number, jitter: number, only }),
   v.object({ type: v.literal('loss'), share: probability }),
   v.object({ type: v.literal('duplicate'), share: probability }),
@@ -92,7 +92,7 @@ const weather = v.variant('type', [
   v.object({ type: v.literal('hold'), only }),
   v.object({ type: v.literal('rate'), bytesPerSecond: number }),
 ]);
-const trouble = v.variant('type', [
+const diskFault = v.variant('type', [
   v.object({ type: v.picklist(['torn', 'sync-error', 'full']) }),
   v.object({ type: v.literal('slow'), sync: number }),
 ]);
@@ -102,8 +102,8 @@ const faultSchema = v.variant('kind', [
   v.object({ kind: v.literal('kill'), nodes: nodeNames, power: flag }),
   v.object({ kind: v.literal('pause'), nodes: nodeNames, shuffles: flag }),
   v.object({ kind: v.literal('clock'), nodes: nodeNames, skew }),
-  v.object({ kind: v.literal('packets'), links, weather }),
-  v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble }),
+  v.object({ kind: v.literal('packets'), links, weather: packetEffect }),
+  v.object({ kind: v.literal('disk'), nodes: nodeNames, trouble: diskFault }),
   v.object({ kind: v.literal('membership'), node: text, leads: flag, hasty: flag, adds: flag }),
 ]);
 

@@ -8,23 +8,23 @@ import { copyResults } from './merge.ts';
 import { readRecords, writeRecord } from './records.ts';
 import { createRunFolder, linkRuns } from './run-folders.ts';
 
-let place = '';
+let root = '';
 beforeEach(() => {
-  place = mkdtempSync(join(tmpdir(), 'harness-join-'));
+  root = mkdtempSync(join(tmpdir(), 'harness-join-'));
 });
-afterEach(() => rmSync(place, { recursive: true, force: true }));
+afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const at = new Date('2026-12-01T23:59:59.999Z');
 const time = '20261201T235959.999Z';
-const store = (name: string): string => join(place, name);
+const resultsFolder = (name: string): string => join(root, name);
 
 const idOf = (name: string): string => `${time}-${Buffer.from(name).toString('hex').slice(0, 4)}`;
 
 /** Creates a results folder with one run and its record. */
-function storeWith(name: string, history: string, more: Partial<CommandRecord> = {}): string {
-  const run = createRunFolder(store(name), 'raft-kill', at, '{}');
+function folderWithRun(name: string, history: string, more: Partial<CommandRecord> = {}): string {
+  const run = createRunFolder(resultsFolder(name), 'raft-kill', at, '{}');
   run.write('history.jsonl', history);
-  writeRecord(store(name), {
+  writeRecord(resultsFolder(name), {
     schema: 1,
     id: idOf(name),
     command: 'test',
@@ -35,16 +35,16 @@ function storeWith(name: string, history: string, more: Partial<CommandRecord> =
     skipped: [],
     ...more,
   });
-  return store(name);
+  return resultsFolder(name);
 }
 
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' }).toSorted();
 
 test('runs that started in the same millisecond on two machines are both kept, and their records point to them', () => {
-  const [one, two] = [storeWith('one', 'first'), storeWith('two', 'second')];
+  const [one, two] = [folderWithRun('one', 'first'), folderWithRun('two', 'second')];
   const before = filesIn(two);
-  const all = store('all');
+  const all = resultsFolder('all');
   expect(copyResults(one, all)).toEqual(new Map());
   expect(copyResults(two, all)).toEqual(new Map([[`raft-kill/${time}`, 'raft-kill/20261202T000000.000Z']]));
   linkRuns(all);
@@ -58,9 +58,9 @@ test('runs that started in the same millisecond on two machines are both kept, a
 });
 
 test('merging a folder again adds nothing, and records of shards are skipped', () => {
-  const one = storeWith('one', 'first');
-  const part = storeWith('part', 'other', { shard: { index: 1, count: 2 } });
-  const all = store('all');
+  const one = folderWithRun('one', 'first');
+  const part = folderWithRun('part', 'other', { shard: { index: 1, count: 2 } });
+  const all = resultsFolder('all');
   for (const from of [one, part]) copyResults(from, all);
   const before = filesIn(all);
   for (const from of [one, part]) copyResults(from, all);
@@ -71,13 +71,13 @@ test('merging a folder again adds nothing, and records of shards are skipped', (
 test('the record of a resumed matrix replaces the earlier one, in either merge order', () => {
   const matrix = { asked: {}, cells: ['a'], rows: [], skipped: [] };
   const id = idOf('same');
-  const before = storeWith('before', 'same', { id, matrix: { ...matrix, left: [0] } });
-  const after = storeWith('after', 'same', { id, matrix: { ...matrix, left: [] } });
+  const before = folderWithRun('before', 'same', { id, matrix: { ...matrix, left: [0] } });
+  const after = folderWithRun('after', 'same', { id, matrix: { ...matrix, left: [] } });
   for (const order of [
     [before, after],
     [after, before],
   ]) {
-    const all = mkdtempSync(join(place, 'all-'));
+    const all = mkdtempSync(join(root, 'all-'));
     for (const from of order) copyResults(from, all);
     expect(readRecords(all)).toMatchObject([{ id, matrix: { left: [] } }]);
   }

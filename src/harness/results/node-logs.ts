@@ -11,7 +11,7 @@ import type { RunReport } from '../../report/run-report.ts';
 export type ReadLogs = (onLine: (line: LogLine) => void) => Promise<void>;
 
 /** Longer logs are truncated, because reading them would delay the verdict. */
-const maxBytes = 2 ** 27;
+const maxLogBytes = 2 ** 27;
 
 const logPath = (node: string): string => `nodes/${node}/node.log`;
 
@@ -22,8 +22,8 @@ export const listLogFiles = (folder: string, nodes: readonly string[]): RunRepor
     .map((node) => ({ path: logPath(node), summary: `the log of ${node}` }));
 
 /**
- * Returns a reader for the logs in a run's folder, which is null if the run is not saved. `startedAt` is in ISO 8601.
- * `warn` is called once for each log that is unreadable or truncated. The verdict does not depend on logs.
+ * Returns a reader for the logs in a run's folder. `folder` is null if the run is not saved, and `startedAt` is in ISO
+ * 8601. `warn` is called once for each log that is unreadable or truncated. The verdict does not depend on logs.
  */
 export function createLogReader(
   folder: string | null,
@@ -43,8 +43,9 @@ export function createLogReader(
       if (!existsSync(path)) continue;
       const read = logReader(nodeId(node), Date.parse(startedAt));
       try {
-        const isComplete = readLines(path, maxBytes, (line) => onLine(read(line)));
-        if (!isComplete) warnOnce(`${logPath(node)} is very long: only its first ${maxBytes / 2 ** 20} MB were read.`);
+        const isComplete = readLines(path, maxLogBytes, (line) => onLine(read(line)));
+        if (!isComplete)
+          warnOnce(`${logPath(node)} is too long. Only its first ${maxLogBytes / 2 ** 20} MB were read.`);
       } catch (error) {
         warnOnce(`${logPath(node)} could not be read: ${messageOf(error)}`);
       }

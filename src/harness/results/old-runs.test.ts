@@ -15,20 +15,20 @@ import { beforeEach, expect, test } from 'vitest';
 import { type OldRunCriteria, findOldRuns, removeRun, runSize } from './old-runs.ts';
 import { createRunFolder } from './run-folders.ts';
 
-let store: string;
+let resultsFolder: string;
 beforeEach(() => {
-  store = mkdtempSync(join(tmpdir(), 'harness-old-'));
-  return () => rmSync(store, { recursive: true, force: true });
+  resultsFolder = mkdtempSync(join(tmpdir(), 'harness-old-'));
+  return () => rmSync(resultsFolder, { recursive: true, force: true });
 });
 
 const day = (date: number): Date => new Date(Date.UTC(2027, 0, date));
 const planOf = (system: string, seed: number): string => JSON.stringify({ schema: 1, plan: { system, seed } });
 const keep = (name: string, date: number, system = name): string =>
-  createRunFolder(store, name, day(date), planOf(system, date)).name;
+  createRunFolder(resultsFolder, name, day(date), planOf(system, date)).name;
 
 const old = (more: Partial<OldRunCriteria> = {}): readonly string[] =>
   findOldRuns({
-    resultsFolder: store,
+    resultsFolder,
     before: day(10).getTime(),
     includeNewest: false,
     isRunning: () => false,
@@ -51,43 +51,46 @@ test('unrelated folders, symlinks and folders without a plan are not treated as 
   const time = '20270102T000000.000Z';
   mkdirSync(join(elsewhere, time));
   writeFileSync(join(elsewhere, time, 'test.json'), planOf('a', 1));
-  symlinkSync(elsewhere, join(store, 'linked'));
-  symlinkSync(join(elsewhere, time), join(store, 'a', time));
+  symlinkSync(elsewhere, join(resultsFolder, 'linked'));
+  symlinkSync(join(elsewhere, time), join(resultsFolder, 'a', time));
   for (const [folder, plan] of Object.entries({ mine: null, broken: '{', other: '{"schema":1}', array: '[]' })) {
-    mkdirSync(join(store, folder, time), { recursive: true });
-    if (plan !== null) writeFileSync(join(store, folder, time, 'test.json'), plan);
+    mkdirSync(join(resultsFolder, folder, time), { recursive: true });
+    if (plan !== null) writeFileSync(join(resultsFolder, folder, time, 'test.json'), plan);
   }
-  mkdirSync(join(store, 'linked-plan', time), { recursive: true });
-  symlinkSync(join(elsewhere, time, 'test.json'), join(store, 'linked-plan', time, 'test.json'));
-  mkdirSync(join(store, 'notes', '2027'), { recursive: true });
+  mkdirSync(join(resultsFolder, 'linked-plan', time), { recursive: true });
+  symlinkSync(join(elsewhere, time, 'test.json'), join(resultsFolder, 'linked-plan', time, 'test.json'));
+  mkdirSync(join(resultsFolder, 'notes', '2027'), { recursive: true });
   expect(old({ includeNewest: true })).toEqual([run]);
   rmSync(elsewhere, { recursive: true });
 });
 
 test('deleting a run repairs the latest links and does not follow symlinks', () => {
-  const outside = join(store, 'outside.txt');
+  const outside = join(resultsFolder, 'outside.txt');
   writeFileSync(outside, 'mine');
   const [first, second] = [keep('a', 1), keep('b', 2)];
   const latest = keep('b', 3);
-  symlinkSync(outside, join(store, latest, 'link'));
-  mkdirSync(join(store, latest, 'nodes'));
-  writeFileSync(join(store, latest, 'nodes', 'log'), 'x'.repeat(1000));
+  symlinkSync(outside, join(resultsFolder, latest, 'link'));
+  mkdirSync(join(resultsFolder, latest, 'nodes'));
+  writeFileSync(join(resultsFolder, latest, 'nodes', 'log'), 'x'.repeat(1000));
   const all = findOldRuns({
-    resultsFolder: store,
+    resultsFolder,
     before: day(10).getTime(),
     includeNewest: true,
     isRunning: () => false,
     shown: new Set(),
   });
-  expect(runSize(store, all[2]!)).toBe(1000 + planOf('b', 3).length + outside.length);
-  removeRun(store, all[2]!);
-  expect([existsSync(join(store, latest)), readFileSync(outside, 'utf8')]).toEqual([false, 'mine']);
-  expect([readlinkSync(join(store, 'latest')), readlinkSync(join(store, 'b', 'latest'))]).toEqual([
+  expect(runSize(resultsFolder, all[2]!)).toBe(1000 + planOf('b', 3).length + outside.length);
+  removeRun(resultsFolder, all[2]!);
+  expect([existsSync(join(resultsFolder, latest)), readFileSync(outside, 'utf8')]).toEqual([false, 'mine']);
+  expect([readlinkSync(join(resultsFolder, 'latest')), readlinkSync(join(resultsFolder, 'b', 'latest'))]).toEqual([
     second,
     second.slice(2),
   ]);
-  removeRun(store, all[1]!);
-  expect([readlinkSync(join(store, 'latest')), readdirSync(store)]).toEqual([first, ['a', 'latest', 'outside.txt']]);
-  removeRun(store, all[0]!);
-  expect(readdirSync(store)).toEqual(['outside.txt']);
+  removeRun(resultsFolder, all[1]!);
+  expect([readlinkSync(join(resultsFolder, 'latest')), readdirSync(resultsFolder)]).toEqual([
+    first,
+    ['a', 'latest', 'outside.txt'],
+  ]);
+  removeRun(resultsFolder, all[0]!);
+  expect(readdirSync(resultsFolder)).toEqual(['outside.txt']);
 });

@@ -6,8 +6,8 @@ import type { CommandRecord } from '../../report/run-summary.ts';
 import { recordOf } from '../../report/testing/rows.ts';
 import { newRecordId, readRecords, writeRecord, addPastResult, readRecordsIn } from './records.ts';
 
-const store = mkdtempSync(join(tmpdir(), 'harness-records-'));
-afterEach(() => rmSync(store, { recursive: true, force: true }));
+const resultsFolder = mkdtempSync(join(tmpdir(), 'harness-records-'));
+afterEach(() => rmSync(resultsFolder, { recursive: true, force: true }));
 
 const record = (time: string): CommandRecord => ({
   schema: 1,
@@ -21,12 +21,12 @@ const record = (time: string): CommandRecord => ({
 });
 
 test('records are read oldest first, and invalid files are skipped', () => {
-  expect(readRecords(store)).toEqual([]);
+  expect(readRecords(resultsFolder)).toEqual([]);
   const [late, early] = [record('2026-11-21T02:00:00.000Z'), record('2026-11-20T02:00:00.000Z')];
-  for (const one of [late, early]) writeRecord(store, one);
-  writeFileSync(join(store, 'records', '0.json'), '{"schema":1,');
-  writeFileSync(join(store, 'records', '1.json'), '{"schema":2,"rows":[]}');
-  expect(readRecords(store)).toEqual([early, late]);
+  for (const one of [late, early]) writeRecord(resultsFolder, one);
+  writeFileSync(join(resultsFolder, 'records', '0.json'), '{"schema":1,');
+  writeFileSync(join(resultsFolder, 'records', '1.json'), '{"schema":2,"rows":[]}');
+  expect(readRecords(resultsFolder)).toEqual([early, late]);
 });
 
 const folder = mkdtempSync(join(tmpdir(), 'harness-history-'));

@@ -5,6 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
 import { upgradeCommand, upgradeFlags, upgradeSettings } from '../plan/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
@@ -90,8 +91,6 @@ export function addPastResult(folder: string, record: CommandRecord, max: number
     if (size > max && index > 0) rmSync(path, { force: true });
   }
 }
-
-import * as v from 'valibot';
 
 const number = v.pipe(v.number(), v.finite());
 const ratio = v.object({ ok: number, all: number });

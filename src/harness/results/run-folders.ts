@@ -211,9 +211,9 @@ export const runFolders = (resultsFolder: string): readonly StoredRun[] =>
  * the link if there is no run.
  */
 export function latestRun(resultsFolder: string): string {
-  const link = join(resultsFolder, 'latest');
-  return existsSync(link) && isLink(link)
-    ? link
+  const latest = join(resultsFolder, 'latest');
+  return existsSync(latest) && isLink(latest)
+    ? latest
     : join(resultsFolder, runFolders(resultsFolder).at(-1)?.name ?? 'latest');
 }
 

@@ -1,6 +1,7 @@
 /** Reads and writes test.json, which holds the complete plan of a run so that it can be analyzed or repeated later. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { join, basename, dirname, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import * as v from 'valibot';
 import { UsageError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
@@ -9,7 +10,6 @@ import type { RunReport } from '../../report/run-report.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import { plannedSchedule } from './schedule-file.ts';
-import * as v from 'valibot';
 
 export interface StoredPlan {
   readonly schema: 1;
@@ -36,7 +36,7 @@ const duration = v.custom<Duration>((value) => typeof value === 'number' && valu
 const node = v.custom<NodeId>((value) => typeof value === 'string', 'expected a node name');
 
 /** The network profile. Like `nodeLimits` and `liveness`, it is missing from the plans of older versions. */
-const weather = v.pipe(
+const network = v.pipe(
   notArray,
   v.partial(
     v.object({
@@ -55,7 +55,7 @@ const weather = v.pipe(
   ),
   v.transform((given) => given as PlannedNetwork),
 );
-const source = v.object({
+const sourceSchema = v.object({
   flag: v.picklist(['system', 'config']),
   path: v.string(),
   startedIn: v.optional(v.string()),
@@ -71,7 +71,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
   command: v.string(),
   plan: v.object({
     system: v.string(),
-    source: v.optional(v.nullable(source), null),
+    source: v.optional(v.nullable(sourceSchema), null),
     bug: v.nullable(v.string()),
     systemOptions: values,
     workload: v.string(),
@@ -91,7 +91,7 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
     seed: count(0),
     attemptTimeout: duration,
     operationTimeout: duration,
-    weather: v.optional(weather, {}),
+    weather: v.optional(network, {}),
     nodeLimits: v.optional(nodeLimits, { memory: null, cpus: null }),
     liveness: v.optional(v.boolean(), false),
     stopsEarly: v.optional(v.boolean()),

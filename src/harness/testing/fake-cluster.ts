@@ -18,14 +18,14 @@ export interface FakeBehaviour {
   readonly inspect?: (node: NodeId, now: Instant) => Result<Inspection>;
   /** Returns a node's local value. Defaults to the value in the shared map. */
   readonly peek?: (node: NodeId, now: Instant) => Result<Json>;
-  readonly begin?: (fault: Fault) => Result<string>;
-  readonly end?: (id: FaultId) => Result<string>;
+  readonly inject?: (fault: Fault) => Result<string>;
+  readonly heal?: (id: FaultId) => Result<string>;
   readonly findings?: readonly Finding[];
   /** The trace of a simulation. Defaults to none, as on real machines. */
   readonly trace?: NonNullable<ReturnType<Cluster['trace']>>;
-  readonly troubles?: (now: Instant) => readonly string[];
+  readonly failures?: (now: Instant) => readonly string[];
   /** Simulates a stall: every event that is due in this interval fires at its end. */
-  readonly standstill?: { readonly from: Instant; readonly to: Instant };
+  readonly stall?: { readonly from: Instant; readonly to: Instant };
 }
 
 const latency = milliseconds(1);
@@ -41,7 +41,7 @@ export class FakeCluster implements Cluster {
   readonly #heap = new Heap<{ fire: (() => void) | null }>();
   readonly #state = new Map<string, Json>();
   /** The maximum number of clients that were connected at once. */
-  mostConnected = 0;
+  maxConnected = 0;
   readonly #connected = new Set<string>();
   readonly #timers = new Set<object>();
   #now: Instant = instant(0);
@@ -65,7 +65,7 @@ export class FakeCluster implements Cluster {
       },
       connect: (client, receiver) => {
         this.#connected.add(client);
-        this.mostConnected = Math.max(this.mostConnected, this.#connected.size);
+        this.maxConnected = Math.max(this.maxConnected, this.#connected.size);
         return {
           request: (attempt, node, body) => this.#request(receiver, attempt, node, body),
           close: () => void this.#connected.delete(client),
@@ -76,18 +76,18 @@ export class FakeCluster implements Cluster {
       kinds,
       inject: (id, fault, done) => {
         this.active.set(id, fault);
-        this.#after(latency, () => done(behaviour.begin?.(fault) ?? { ok: true, value: 'it is broken' }));
+        this.#after(latency, () => done(behaviour.inject?.(fault) ?? { ok: true, value: 'it is broken' }));
       },
       heal: (id, done) => {
         this.active.delete(id);
-        this.#after(latency, () => done(behaviour.end?.(id) ?? { ok: true, value: 'it is whole again' }));
+        this.#after(latency, () => done(behaviour.heal?.(id) ?? { ok: true, value: 'it is whole again' }));
       },
       inspect: (node, done) =>
-        void this.#after(latency, () => done(behaviour.inspect?.(node, this.#now) ?? well(node))),
+        void this.#after(latency, () => done(behaviour.inspect?.(node, this.#now) ?? healthyInspection(node))),
       peek: (node, key, done) =>
         void this.#after(latency, () => {
-          const held: Result<Json> = { ok: true, value: this.#state.get(JSON.stringify(key)) ?? null };
-          done(behaviour.peek?.(node, this.#now) ?? held);
+          const stored: Result<Json> = { ok: true, value: this.#state.get(JSON.stringify(key)) ?? null };
+          done(behaviour.peek?.(node, this.#now) ?? stored);
         }),
     };
   }
@@ -99,14 +99,14 @@ export class FakeCluster implements Cluster {
       const entry = this.#heap.nextAt;
       const next = this.#heap.pop();
       if (next === undefined || events > 2_000_000) throw new Error('The fake cluster never finished.');
-      this.#now = this.#behind(instant(entry));
+      this.#now = this.#afterStall(instant(entry));
       next.fire?.();
     }
   }
 
-  #behind(at: Instant): Instant {
-    const { standstill } = this.#behaviour;
-    return standstill !== undefined && at >= standstill.from && at < standstill.to ? standstill.to : at;
+  #afterStall(at: Instant): Instant {
+    const { stall } = this.#behaviour;
+    return stall !== undefined && at >= stall.from && at < stall.to ? stall.to : at;
   }
 
   /** The number of harness timers that have neither fired nor been canceled. */
@@ -119,7 +119,7 @@ export class FakeCluster implements Cluster {
   }
 
   failures(): readonly string[] {
-    return this.#behaviour.troubles?.(this.#now) ?? [];
+    return this.#behaviour.failures?.(this.#now) ?? [];
   }
 
   trace(): ReturnType<Cluster['trace']> {
@@ -144,7 +144,7 @@ export class FakeCluster implements Cluster {
   }
 }
 
-const well = (node: NodeId): Result<Inspection> => ({
+const healthyInspection = (node: NodeId): Result<Inspection> => ({
   ok: true,
   value: { role: node === 'n1' ? 'leader' : 'follower', term: 1 },
 });
