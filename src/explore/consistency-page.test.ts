@@ -51,14 +51,14 @@ test('lists systems by whether they were consistent and whether they were availa
   const list = formatCapSection(all).filter((line) => line.startsWith('- ') || line.startsWith('  - '));
   expect(list).toMatchInlineSnapshot(`
     [
-      "- **Consistent, and not available**:",
+      "- **Consistent but not available**:",
       "  - strict \`defaults\`: 0% served",
       "  - reader \`defaults\`: 47% served",
-      "- **Available, and not consistent**:",
+      "- **Available but not consistent**:",
       "  - lax \`defaults\`: held pram, eventual",
       "- **Neither**:",
       "  - lucky \`defaults\`: 75% served",
-      "- **Both**: none, as the theorem has it.",
+      "- **Both**: none, as the theorem predicts.",
     ]
   `);
 });
@@ -82,7 +82,7 @@ test('a result that contradicts the theorem is flagged', () => {
 test('names the systems that block with one node down, serve in a minority, or converge', () => {
   const text = render(all);
   expect(text).toContain('failed for reader `defaults`. Service resumed within 0.7 s after the node returned.');
-  expect(text).toContain('do not promise fresh results: reader `defaults`.');
+  expect(text).toContain('do not guarantee fresh results: reader `defaults`.');
   expect(text).toContain('converged in every run, at most 0.3 s after healing: lax `defaults`.');
   expect(render([strict])).toContain('after healing: none.');
 });
@@ -95,6 +95,6 @@ test('availability is listed per operation type if it differs, and is rounded do
 
 test('recovery shows the median and the maximum', () => {
   expect(formatRecovery({ recoveries: [0.9, 0.1, 0.3].map(seconds) })).toBe('0.3, 0.9');
-  expect(formatRecovery({ recoveries: [seconds(0.1), null] })).toMatchInlineSnapshot(`"0.1, not before the next"`);
+  expect(formatRecovery({ recoveries: [seconds(0.1), null] })).toMatchInlineSnapshot(`"0.1, not recovered"`);
   expect(formatRecovery({ recoveries: [] })).toBe('-');
 });

@@ -146,18 +146,15 @@ export function formatRecovery({ recoveries }: Pick<Availability, 'recoveries'>)
 const formatSeconds = (nanoseconds: number): string =>
   nanoseconds === Infinity ? 'not recovered' : (nanoseconds / 1e9).toFixed(1);
 
-/**
- * The section of the consistency page about the CAP theorem. Its lists are derived from the measurements, so the page
- * makes no unmeasured claims.
- */
-
 /** The models that count as consistent. */
 const strong: ReadonlySet<string> = new Set(['strict-serializable', 'linearizable', 'sequential']);
 
 /** The theorem requires every operation to be served; the measurement requires 99%. */
 const minAvailable = 0.99;
+/** Below this fraction of served operations, a system counts as stopped. */
 const minWorking = 0.5;
 
+/** Formats the section on the CAP theorem. Its lists are derived from the measurements, so it makes no unmeasured claims. */
 export function formatCapSection(all: readonly Measurement[]): readonly string[] {
   const consistent = all.filter(isConsistent);
   const available = all.filter(isAvailable);
@@ -201,7 +198,7 @@ function formatMinorityService(all: readonly Measurement[]): readonly string[] {
   const readers = all.filter((one) => isConsistent(one) && !isAvailable(one) && servesSome(minorityAvailability(one)));
   return [
     'Some consistent systems still served operations without a majority, because they could verify the result locally or',
-    `do not promise fresh results: ${formatNames(readers)}.`,
+    `do not guarantee fresh results: ${formatNames(readers)}.`,
   ];
 }
 
@@ -209,13 +206,13 @@ function formatOneNodeDown(all: readonly Measurement[]): readonly string[] {
   const stopped = all.filter((one) => anyBelow(one.situations.oneDown.majority, minWorking));
   const recoveries = stopped.flatMap(({ situations }) => situations.oneDown.recoveries.map((one) => one ?? Infinity));
   const worst = Math.max(0, ...recoveries);
-  const again =
+  const recovery =
     worst === Infinity
       ? 'did not always resume before the next fault'
       : `resumed within ${(worst / 1e9).toFixed(1)} s after the node returned`;
   return [
     'Protocols that need every replica, such as two-phase commit, stop when one node is down. In that situation, more than',
-    `half of the operations of some type failed for ${formatNames(stopped)}. Service ${again}.`,
+    `half of the operations of some type failed for ${formatNames(stopped)}. Service ${recovery}.`,
     'The other systems kept working.',
   ];
 }

@@ -47,7 +47,7 @@ describe('runTwice', () => {
     const violated = { kind: 'violated' as const, headline: 'Broken.', reasons: ['k1'], ...hash('x') };
     const found = await runTwice(thread(violated, common), thread(hash('y'), [step(1e6, 'c')]))(5);
     expect(found).toMatchObject({ kind: 'violated', headline: 'Broken.' });
-    expect(found.reasons[0]).toMatchInlineSnapshot(`"It took different steps when it was run again: trace x, then y."`);
+    expect(found.reasons[0]).toMatchInlineSnapshot(`"The run is not deterministic: it produced the traces x and y."`);
     expect(found.reasons.at(-1)).toBe('k1');
   });
 
@@ -56,7 +56,7 @@ describe('runTwice', () => {
     expect(found.kind).toBe('finding');
     expect(found.reasons).toMatchInlineSnapshot(`
       [
-        "Two more runs took the same steps, so the difference comes from outside, and only sometimes.",
+        "Two more runs produced identical steps, so the cause is intermittent and outside the simulation.",
       ]
     `);
   });

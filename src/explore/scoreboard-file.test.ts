@@ -20,7 +20,7 @@ const request = (more: Partial<ResumeRequest> = {}): ResumeRequest => ({
   seed: undefined,
   newSeed: () => 77,
   fresh: false,
-  contenders: [blot],
+  targets: [blot],
   path: 'scoreboard.json',
   ...more,
 });
@@ -45,10 +45,10 @@ describe('resuming a scoreboard', () => {
   });
 
   it.each([
-    ['seed', { seed: 10 }],
-    ['campaignSeconds', { campaignSeconds: 5 }],
-    ['twinRuns', { twinRuns: 10 }],
-    ['nemesis', { nemesis: 'none' }],
+    ['--seed', { seed: 10 }],
+    ['--campaign-seconds', { campaignSeconds: 5 }],
+    ['--control-runs', { twinRuns: 10 }],
+    ['--nemesis', { nemesis: 'none' }],
   ])('refuses a different %s', (name, other) => {
     expect(() => resume(ours, request(other))).toThrow(
       new RegExp(`^scoreboard\\.json has different settings: its ${name} is .* Start over with --fresh for all bugs`),
@@ -61,8 +61,8 @@ describe('resuming a scoreboard', () => {
     expect(one.settings).toEqual(settings);
     expect(one.note).toBeNull();
     // The remaining entries were measured with the stored seed.
-    expect(() => resume(ours, request({ fresh: true, seed: 10 }))).toThrow('its seed is 9, not 10');
-    const all = resume(ours, request({ fresh: true, contenders: [blot, { system: 'ledger', bug: 'smear' }] }));
+    expect(() => resume(ours, request({ fresh: true, seed: 10 }))).toThrow('its --seed is 9, not 10');
+    const all = resume(ours, request({ fresh: true, targets: [blot, { system: 'ledger', bug: 'smear' }] }));
     expect(all).toEqual({ settings: { ...settings, seed: 77 }, entries: [], note: null });
   });
 

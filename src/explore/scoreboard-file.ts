@@ -1,10 +1,13 @@
-/** Stores the scoreboard, so that an interrupted one can be resumed. */
+/**
+ * Saves the scoreboard, and decides whether a saved one can be resumed. Results from different code or settings are
+ * never mixed.
+ */
 import { existsSync, readFileSync } from 'node:fs';
+import * as v from 'valibot';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { writeAtomically } from '../harness/results/atomic-write.ts';
 import { type Entry, detections, type BugTarget } from './scoreboard.ts';
 import { shortCode } from './track-record.ts';
-import * as v from 'valibot';
 
 /** A scoreboard can be resumed only with the same settings. */
 export interface ScoreboardSettings {
@@ -30,7 +33,7 @@ const campaign = v.object({
   seconds: number,
   found: v.nullable(v.object({ seed: number, kind: v.picklist(detections), headline: v.string() })),
 });
-const twin = v.object({
+const controlRuns = v.object({
   first: number,
   runs: number,
   accused: v.array(number),
@@ -52,7 +55,7 @@ const schema: v.GenericSchema<unknown, StoredScoreboard> = v.object({
       bug: v.string(),
       campaigns: v.array(campaign),
       blind: v.optional(v.array(campaign), []),
-      twins: v.array(twin),
+      twins: v.array(controlRuns),
     }),
   ),
 });
@@ -91,15 +94,13 @@ export function writeScoreboard(path: string, scoreboard: StoredScoreboard): voi
   writeAtomically(path, `${JSON.stringify(scoreboard, null, 2)}\n`);
 }
 
-/** Decides whether to resume a stored scoreboard. Results from different code or settings are never mixed. */
-
 export interface ResumeRequest extends Omit<ScoreboardSettings, 'seed'> {
   /** Defaults to the seed of the resumed scoreboard, or else a new seed. */
   readonly seed: number | undefined;
   readonly newSeed: () => number;
   /** Whether to discard the stored results of the selected bugs. Results of other bugs are kept. */
   readonly fresh: boolean;
-  readonly contenders: readonly Pick<BugTarget, 'system' | 'bug'>[];
+  readonly targets: readonly Pick<BugTarget, 'system' | 'bug'>[];
   /** The path of the stored scoreboard, for messages. */
   readonly path: string;
 }
@@ -116,9 +117,9 @@ export interface Resumption {
  * replaced.
  */
 export function resume(found: FoundScoreboard, request: ResumeRequest): Resumption {
-  const { seed, newSeed, fresh, contenders, path, ...rest } = request;
+  const { seed, newSeed, fresh, targets, path, ...rest } = request;
   const board = found.kind === 'ours' ? found.board : null;
-  const entries = (board?.entries ?? []).filter((entry) => !fresh || !contenders.some(matches(entry)));
+  const entries = (board?.entries ?? []).filter((entry) => !fresh || !targets.some(matches(entry)));
   const isResumed = board !== null && (entries.length > 0 || !fresh);
   const settings = { ...rest, seed: seed ?? (isResumed ? board.settings.seed : newSeed()) };
   if (isResumed) requireSameSettings(board, settings, path);
@@ -132,25 +133,31 @@ const matches =
 
 function describeResumption(
   found: FoundScoreboard,
-  { path, code, contenders }: ResumeRequest,
+  { path, code, targets }: ResumeRequest,
   entries: readonly Entry[],
 ): string | null {
   if (found.kind === 'foreign') {
     const theirs = found.code === null ? 'unknown' : shortCode(found.code);
     return `${path} was made by different code (${theirs}; this is ${shortCode(code)}). Starting over.`;
   }
-  const mine = entries.filter((entry) => contenders.some(matches(entry)));
+  const mine = entries.filter((entry) => targets.some(matches(entry)));
   const done = mine.reduce((sum, { campaigns }) => sum + campaigns.length, 0);
   return done === 0
     ? null
     : `Resuming ${path} after ${done === 1 ? 'one campaign' : `${done} campaigns`}. Use --fresh to start over.`;
 }
 
+const settingFlags = [
+  ['seed', '--seed'],
+  ['campaignSeconds', '--campaign-seconds'],
+  ['twinRuns', '--control-runs'],
+  ['nemesis', '--nemesis'],
+] as const;
 function requireSameSettings({ settings }: StoredScoreboard, wanted: ScoreboardSettings, path: string): void {
-  for (const name of ['seed', 'campaignSeconds', 'twinRuns', 'nemesis'] as const) {
+  for (const [name, flag] of settingFlags) {
     if (settings[name] === wanted[name]) continue;
     throw new UsageError(
-      `${path} has different settings: its ${name} is ${settings[name]}, not ${wanted[name]}. ` +
+      `${path} has different settings: its ${flag} is ${settings[name] ?? 'unset'}, not ${wanted[name] ?? 'unset'}. ` +
         'Start over with --fresh for all bugs, or choose another --store.',
     );
   }

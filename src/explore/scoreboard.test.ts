@@ -107,7 +107,7 @@ describe('the scoreboard', () => {
       { first: 1, runs: 300, accused: [50, 100, 150, 200, 250, 300], conclusiveShare: 1 },
     ]);
     expect(notes[1]).toMatchInlineSnapshot(`
-      "ledger blot, campaign 1 of 1: the correct twin was ACCUSED in 6 of 300 runs: seeds 50, 100, 150, 200, 250, 300
+      "ledger blot, campaign 1 of 1: FALSE POSITIVES in 6 of 300 control runs: seeds 50, 100, 150, 200, 250, 300
         correct --seed 50
         correct --seed 100
         correct --seed 150"

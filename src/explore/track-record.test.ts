@@ -78,15 +78,15 @@ describe('a score', () => {
     expect(scoreboardExitCode([good, inconclusive], wanted(2, 200))).toBe(2);
     expect(scoreboardExitCode([good], wanted(5, 300))).toBe(2);
     expect(scoreboardExitCode([inconclusive, never], wanted(1, 100))).toBe(1);
-    expect([good, missed, falsePositive, inconclusive].map((standing) => describeProblem(standing, wanted(2, 200))))
+    expect([good, missed, falsePositive, inconclusive].map((score) => describeProblem(score, wanted(2, 200))))
       .toMatchInlineSnapshot(`
-      [
-        null,
-        "ledger blot: not found in 1 of 2 campaigns.",
-        "ledger blot: its correct twin was accused once in 200 runs: seeds 17.",
-        "ledger blot: only 72.5% of the runs of its twin were conclusive.",
-      ]
-    `);
+        [
+          null,
+          "ledger blot: not found in 1 of 2 campaigns.",
+          "ledger blot: 1 false positive in 200 control runs (seed 17).",
+          "ledger blot: only 72.5% of the control runs were conclusive.",
+        ]
+      `);
   });
 
   it('does not pass until all control runs have finished', () => {
@@ -98,9 +98,7 @@ describe('a score', () => {
       entry([campaign(4), campaign(5)], [control()]),
       entry([campaign(4), campaign(5)], [control(), control({ runs: 90 })]),
     ].map(computeScore);
-    expect(
-      interrupted.map((standing) => [scoreboardExitCode([standing], wanted), describeProblem(standing, wanted)]),
-    ).toEqual([
+    expect(interrupted.map((score) => [scoreboardExitCode([score], wanted), describeProblem(score, wanted)])).toEqual([
       [2, 'ledger blot: only 0 of 2 campaigns were run.'],
       [2, 'ledger blot: only 1 of 2 campaigns were run.'],
       [2, 'ledger blot: only 1 of 2 campaigns were run.'],
@@ -131,13 +129,13 @@ describe('the track record', () => {
       [
         "## ledger",
         "",
-        "| system | bug    | found  | as                    | median runs | median seconds | without assertions | twin accused  | twin conclusive |",
-        "| ------ | ------ | ------ | --------------------- | ----------- | -------------- | ------------------ | ------------- | --------------- |",
-        "| ledger | \`blot\` | 3 of 3 | violation             | 5           | 0.5            | 3 of 3, 0.5 s      | 0 in 300 runs | 95.0%           |",
-        "| ledger | \`blot\` | 3 of 3 | 2 finding, 1 liveness | 5           | 0.5            | 3 of 3, 0.5 s      | 0 in 300 runs | 95.0%           |",
-        "| ledger | \`blot\` | 0 of 1 | -                     | -           | -              | 0 of 1             | 0 in 100 runs | 95.0%           |",
+        "| system | bug    | found  | detected as           | median runs | median seconds | without assertions | false positives | controls conclusive |",
+        "| ------ | ------ | ------ | --------------------- | ----------- | -------------- | ------------------ | --------------- | ------------------- |",
+        "| ledger | \`blot\` | 3 of 3 | violation             | 5           | 0.5            | 3 of 3, 0.5 s      | 0 in 300 runs   | 95.0%               |",
+        "| ledger | \`blot\` | 3 of 3 | 2 finding, 1 liveness | 5           | 0.5            | 3 of 3, 0.5 s      | 0 in 300 runs   | 95.0%               |",
+        "| ledger | \`blot\` | 0 of 1 | -                     | -           | -              | 0 of 1             | 0 in 100 runs   | 95.0%               |",
         "",
-        "Campaigns of at most 120 s, first seed 9; code 0123456789ab; Node 20, 2 processors. Repeat it with:",
+        "Time limit 120 s per campaign, first seed 9; code 0123456789ab; Node 20, 2 processors. To reproduce:",
         "",
         "    ./bin/harness bugs --seed 9",
         "",

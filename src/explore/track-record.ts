@@ -1,4 +1,8 @@
-/** Computes the score of each planted bug, the overall verdict, and the table that shows them. */
+/**
+ * Scores each planted bug, and generates docs/generated/track-record.md from the scores. Each system has its own
+ * section with the hash of the measured code. A scoreboard replaces only the sections of its systems, so changing one
+ * system does not require hours of measuring all of them.
+ */
 import { formatPercentFloor, pluralize } from '../core/format.ts';
 import { markdownTable } from './markdown-table.ts';
 import { type Entry, type Detection, detections } from './scoreboard.ts';
@@ -88,7 +92,7 @@ export function scoreboardExitCode(
   wanted: Pick<Effort, 'campaigns' | 'twinRuns'>,
 ): 0 | 1 | 2 {
   if (scores.some(({ found, campaigns, accused }) => found < campaigns || accused.length > 0)) return 1;
-  return scores.some((standing) => describeProblem(standing, wanted) !== null) ? 2 : 0;
+  return scores.some((score) => describeProblem(score, wanted) !== null) ? 2 : 0;
 }
 
 /**
@@ -156,12 +160,6 @@ function finiteMedian(numbers: readonly number[]): number | null {
   return (low + high) / 2;
 }
 
-/**
- * Generates docs/generated/track-record.md, which shows how quickly planted bugs are found. Each system has its own
- * section with the hash of the measured code. A scoreboard replaces only the sections of its systems, so changing one
- * system does not require hours of measuring all of them.
- */
-
 export interface Provenance {
   /** The command that reruns the scoreboard. */
   readonly command: string;
@@ -181,11 +179,11 @@ export interface RecordSection {
 
 export function recordSection(
   system: string,
-  standings: readonly Score[],
+  scores: readonly Score[],
   { command, seed, campaignSeconds, code, machine }: Provenance,
 ): RecordSection {
   const lines = [
-    ...scoreTable(standings, (bug) => `\`${bug}\``),
+    ...scoreTable(scores, (bug) => `\`${bug}\``),
     '',
     `Time limit ${campaignSeconds} s per campaign, first seed ${seed}; code ${shortCode(code)}; ${machine}. To reproduce:`,
     '',

@@ -101,10 +101,10 @@ describe('batchReport', () => {
     expect(batchReport(addUp(some(3)), 10, []).outcome).toMatchInlineSnapshot(`
       {
         "exitCode": 2,
-        "headline": "The batch proved too little.",
+        "headline": "The batch was inconclusive.",
         "kind": "inconclusive",
         "reasons": [
-          "Only 70.0% of the seeds were conclusive; at least 80.0% must be.",
+          "Only 70.0% of the seeds were conclusive; the minimum is 80.0%.",
           "Seed 1: No cas ever swapped.",
         ],
       }
@@ -120,8 +120,8 @@ describe('batchReport', () => {
     }));
     expect(batchReport(addUp(idle), 10, ['kill', 'pause']).outcome.reasons).toMatchInlineSnapshot(`
       [
-        "No fault of pause was proven in any seed.",
-        "No seed met: cas swapped.",
+        "No pause fault was confirmed in any seed.",
+        "No seed met the coverage goal "cas swapped".",
       ]
     `);
   });
@@ -144,11 +144,11 @@ describe('checkRerun', () => {
     expect(checkRerun(report, result(1), other).outcome).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
-        "headline": "Seed 1 gave two different runs: trace x, then y.",
+        "headline": "Seed 1 is not deterministic: two runs produced the traces x and y.",
         "kind": "finding",
         "reasons": [
-          "Something in the system or in the harness does not depend on the seed alone.",
-          "All 2 seeds kept the promise.",
+          "The system or the harness depends on something besides the seed, such as the real clock.",
+          "All 2 seeds passed.",
         ],
       }
     `);

@@ -11,7 +11,8 @@ export interface Counts {
   readonly [name: string]: number;
 }
 
-/** A reason why seeds were inconclusive. */ export interface InconclusiveReason {
+/** A reason why seeds were inconclusive. */
+export interface InconclusiveReason {
   /** The text from the first affected seed. The numbers in it may differ for other seeds. */
   readonly reason: string;
   readonly seeds: number;

@@ -7,7 +7,7 @@ it('reserves two processors per run on real nodes, and explains a reduced job co
   expect(limitJobs('local', 8, 7)).toMatchInlineSnapshot(`
     {
       "count": 3,
-      "reason": "3 runs at a time instead of 8: each needs 2 processors, or its faults cannot be proven in time. There are 7.",
+      "reason": "Using 3 jobs instead of 8: each run needs 2 processors to confirm its faults in time, and this machine has 7.",
     }
   `);
   expect(limitJobs('docker', 2, 2).reason).toMatch(/^Using 1 job instead of 2: /);
@@ -17,7 +17,7 @@ it('runs one cell at a time on an attached cluster', () => {
   expect(limitJobs('attached', 4, 64)).toMatchInlineSnapshot(`
     {
       "count": 1,
-      "reason": "One run at a time, because all of them use the same cluster.",
+      "reason": "Using 1 job, because all runs share the same cluster.",
     }
   `);
 });

@@ -92,8 +92,6 @@ export class Progress {
 const inOrder = <T>(cells: ReadonlyMap<number, T>): readonly (readonly [number, T])[] =>
   [...cells].toSorted(([one], [other]) => one - other);
 
-/** Finds an interrupted matrix, and checks that it can be resumed with the current flags. */
-
 export type MatrixRecord = CommandRecord & { readonly matrix: MatrixProgress };
 
 const isUnfinished = (record: CommandRecord): record is MatrixRecord =>

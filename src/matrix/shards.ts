@@ -14,7 +14,8 @@ export interface StoredShard {
   readonly left: string | null;
 }
 
-/** The shards of one command. */ export interface ShardGroup {
+/** The shards of one command. */
+export interface ShardGroup {
   /** Sorted by shard number. */
   readonly shards: readonly StoredShard[];
   /** The numbers of the shards that no results folder contains. */
@@ -51,8 +52,6 @@ function distinct(all: readonly StoredShard[]): readonly StoredShard[] {
   }
   return [...shards.values()].toSorted((one, other) => one.record.shard.index - other.record.shard.index);
 }
-
-/** Describes the shards that a merged result lacks because they are missing or unfinished. */
 
 /** Returns one message per gap, or none if all shards are complete. */
 export const describeGaps = (group: ShardGroup): readonly string[] => [

@@ -4,7 +4,7 @@ import { fakeRow } from './testing/rows.ts';
 
 const sentence =
   'While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1, 108 ms after ' +
-  'process 9 had been told that 7 was written.';
+  'process 9 had its write of 7 acknowledged.';
 
 const rows = [
   fakeRow('raft × kill'),
@@ -49,7 +49,7 @@ it('shows every cell, each failure with its command, and the cells that did not 
 
     ✗ raft (bug stale-read) × partition   linearizability violated
       While n1 (primary) was cut off from n2, n3, n4 and n5, process 0 read 6 from key k2 at node n1,
-      108 ms after process 9 had been told that 7 was written. (first of 13 failures; 7 of 20 seeds run)
+      108 ms after process 9 had its write of 7 acknowledged. (first of 13 failures; 7 of 20 seeds run)
       harness test --plan raft (bug stale-read) × partition --seed 1
 
     ? craq × pause   could not be run

@@ -134,10 +134,10 @@ describe('harness bugs', () => {
     expect(again.out).toBe(out);
     expect(again.code).toBe(0);
     const other = await bugs('--bug stale-read --seed 2 --control-runs 10 --store score');
-    expect(other.err).toContain('score/bugs/scoreboard.json has different settings: its seed is 1, not 2.');
+    expect(other.err).toContain('score/bugs/scoreboard.json has different settings: its --seed is 1, not 2.');
     expect(other.code).toBe(254);
     const fewer = await bugs('--bug stale-read --seed 1 --control-runs 5 --store score');
-    expect(fewer.err).toContain('its twinRuns is 10, not 5.');
+    expect(fewer.err).toContain('its --control-runs is 10, not 5.');
   });
 
   it('is inconclusive if interrupted, even if every campaign so far found its bug', async () => {

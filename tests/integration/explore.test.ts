@@ -15,7 +15,16 @@ it('prints the verdict once, then the cause and a replay command that reproduces
   using place = new Workplace();
   const words = 'explore --system raft --bug stale-read --nemesis partition --seeds 60 --seed 1 --reporter console';
   const { code, out } = await place.harness(...words.split(' '));
-  expect(mask(out)).toMatchInlineSnapshot();
+  expect(mask(out)).toMatchInlineSnapshot(`
+    "Exploring raft in simulation: 60 seeds, starting at 1.
+
+    ✗ Seed N: Raft with the bug stale-read violated linearizability.
+      cause       CAUSE
+      replay      harness replay store/raft-register-partition/TIME
+      report      store/raft-register-partition/TIME/index.html
+
+    Ran N of 60 seeds in DURATION: 1 violated. Add --verbose for statistics."
+  `);
   expect(code).toBe(1);
   const replayed = await place.harness('replay', /harness replay (\S+)/.exec(out)?.[1] ?? '');
   expect(replayed.out).toMatch(/the same [\d,]+ events/);

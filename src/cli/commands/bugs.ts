@@ -48,7 +48,7 @@ import {
   readString,
 } from '../flag-values.ts';
 import { requireSimulatable } from '../execution/simulation-only.ts';
-import { type Planted, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
+import { type PlantedBugRequest, type BugFilter, createTarget, plantedBugs } from './planted-bugs.ts';
 import { programName } from '../program.ts';
 import { SeedPool, SeedWorker } from '../execution/seed-pool.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
@@ -86,7 +86,7 @@ export async function bugsCommand(flags: FlagValues, terminal: Terminal): Promis
     ...effort,
     nemesis: wanted.nemesis ?? null,
     fresh,
-    contenders: planted,
+    targets: planted,
     path,
   });
   if (note !== null) terminal.note(note);
@@ -151,7 +151,7 @@ function parseSeed(flags: FlagValues, campaigns: number): number | undefined {
 }
 
 interface Publication {
-  readonly planted: readonly Planted[];
+  readonly planted: readonly PlantedBugRequest[];
   readonly wanted: BugFilter;
   readonly campaigns: number;
   readonly entries: readonly Entry[];
@@ -166,12 +166,12 @@ interface Publication {
 function publish({ planted, wanted, campaigns, entries, settings, output }: Publication, { note }: Terminal): void {
   const machine = `Node ${process.versions.node}, ${availableParallelism()} processors`;
   const systems = [...new Set(plantedBugs().map(({ system }) => system))];
-  const known = (bugs: readonly Planted[]) =>
+  const known = (bugs: readonly PlantedBugRequest[]) =>
     bugs
       .map((bug) => findEntry(entries, bug))
       .flatMap((entry) => (entry.campaigns.length === 0 ? [] : [computeScore(entry)]));
-  const section = (system: string, standings: readonly Score[], command: string) =>
-    recordSection(system, standings, { ...settings, command, machine });
+  const section = (system: string, scores: readonly Score[], command: string) =>
+    recordSection(system, scores, { ...settings, command, machine });
   const requested = systems.filter((name) => planted.some(({ system }) => system === name));
   if (output !== undefined) {
     const command = reproduceCommand(wanted, campaigns, settings);
@@ -184,10 +184,10 @@ function publish({ planted, wanted, campaigns, entries, settings, output }: Publ
   if (!existsSync(trackRecordPath)) return;
   const complete = requested.flatMap((system) => {
     const every = plantedBugs({ system });
-    const standings = known(every);
-    if (!isRepresentative(standings, every.length, settings)) return [];
-    const minCampaigns = Math.min(...standings.map((standing) => standing.campaigns));
-    return [section(system, standings, reproduceCommand({ system }, minCampaigns, settings))];
+    const scores = known(every);
+    if (!isRepresentative(scores, every.length, settings)) return [];
+    const minCampaigns = Math.min(...scores.map((score) => score.campaigns));
+    return [section(system, scores, reproduceCommand({ system }, minCampaigns, settings))];
   });
   const rest = requested.filter((name) => complete.every(({ system }) => system !== name));
   if (complete.length > 0) {
@@ -214,7 +214,7 @@ function reproduceCommand({ system, bug }: BugFilter, campaigns: number, setting
   return [programName(), 'bugs', ...filters, numbers, '--fresh'].join(' ');
 }
 
-export interface Board {
+interface Board {
   readonly targets: readonly Pick<BugTarget, 'system' | 'bug' | 'repeat'>[];
   readonly entries: readonly Entry[];
   readonly wanted: Pick<Effort, 'campaigns' | 'twinRuns'>;
@@ -222,16 +222,13 @@ export interface Board {
 
 /** Formats the table, followed by any problems and the commands that repeat each false positive. */
 function formatScoreboard({ targets, entries, wanted }: Board): string {
-  const standings = targets.map((target) => ({
-    contender: target,
-    standing: computeScore(findEntry(entries, target)),
-  }));
-  const problems = standings.flatMap(({ contender: target, standing }) => {
-    const problem = describeProblem(standing, wanted);
-    return problem === null ? [] : [problem + formatCommands(standing.accused, target.repeat.correct)];
+  const problems = targets.flatMap((target) => {
+    const score = computeScore(findEntry(entries, target));
+    const problem = describeProblem(score, wanted);
+    return problem === null ? [] : [problem + formatCommands(score.accused, target.repeat.correct)];
   });
   const verdict = 'Every bug was found in every campaign, with no false positives.';
-  const table = scoreTable(standings.map(({ standing }) => standing));
+  const table = scoreTable(targets.map((target) => computeScore(findEntry(entries, target))));
   return ['', ...table, '', problems.length === 0 ? verdict : problems.join('\n')].join('\n');
 }
 
@@ -243,9 +240,9 @@ function formatScoreboardJson({ targets, entries, wanted }: Board): string {
     const finds = entry.campaigns.flatMap(({ found }) =>
       found === null ? [] : [{ ...found, command: repeat.buggy(found.seed) }],
     );
-    const standing = computeScore(entry);
-    const accusations = standing.accused.map((seed) => ({ seed, command: repeat.correct(seed) }));
-    return { ...standing, finds, accusations, complaint: describeProblem(standing, wanted) };
+    const score = computeScore(entry);
+    const accusations = score.accused.map((seed) => ({ seed, command: repeat.correct(seed) }));
+    return { ...score, finds, accusations, complaint: describeProblem(score, wanted) };
   });
   const complaints = standings.flatMap(({ complaint }) => complaint ?? []);
   return JSON.stringify({ schema: 2, standings, complaints }, null, 2);

@@ -131,7 +131,7 @@ async function explore(command: TestCommand, options: ExploreOptions, signal: Ab
       shortCommand: (seed: number) => singleSeedCommand(workFlags, seed),
     };
     const details = { exploration: report, requested: seeds.count, seconds, checksDeterminism, verbose, saved };
-    rows.print([formatDetails({ ...details, ...commands }), ...summary].join('\n'));
+    rows.print(formatDetails({ ...details, ...commands, summary: summary.join('\n') }));
   }
   for (const warning of result.saved.flatMap(formatSaveWarnings)) terminal.note(warning);
   const unused = faultNemesisNames(planTest(command, request.seed)).filter((name) => !totals.nemeses.includes(name));

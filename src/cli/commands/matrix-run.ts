@@ -1,4 +1,6 @@
+/** Runs the cells of a matrix, saves its record after each cell, and prints the table. */
 import { availableParallelism } from 'node:os';
+import pLimit from 'p-limit';
 import { identifyRun, formatTitle } from '../../../reports/index.ts';
 import { UsageError, UnsupportedError, messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
@@ -22,7 +24,6 @@ import { SeedPool } from '../execution/seed-pool.ts';
 import type { Terminal } from '../terminal.ts';
 import { type RunCommand, customResultsFolder, planTest } from '../execution/run-test.ts';
 import { unlessAborted } from './test.ts';
-import pLimit from 'p-limit';
 
 export interface Matrix {
   readonly cells: readonly Cell[];
@@ -129,9 +130,7 @@ async function runCells(matrix: Matrix, chosen: ChosenEnvironment): Promise<void
   await Promise.all(all.map((index, position) => limit(runOne, index, position)));
 }
 
-/** Runs one cell of a matrix, which is a batch of seeds. An error affects only the row of that cell. */
-
-export type CellResult =
+type CellResult =
   | {
       readonly kind: 'row';
       readonly row: RunSummary;
@@ -144,7 +143,7 @@ export type CellResult =
     }
   | { readonly kind: 'skipped'; readonly reason: string };
 
-export interface CellRun {
+interface CellRun {
   readonly command: RunCommand;
   /** The test as it was planned before the environment was opened. */
   readonly planned: Test;
@@ -154,6 +153,7 @@ export interface CellRun {
   readonly signal: AbortSignal;
 }
 
+/** Runs one cell, which is a batch of seeds. An error affects only the row of that cell. */
 async function runCell({ command, planned, seeds, pool, signal }: CellRun): Promise<CellResult> {
   const startedAt = new Date().toISOString();
   const details: string[] = [];

@@ -60,7 +60,9 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   );
 }
 
-/** Moves the lists to plural keys, as the record stores them. The singular keys hold the defaults of `harness test`. */
+/**
+ * Moves the axis flags to the plural keys that the record uses. The singular keys hold the defaults of `harness test`.
+ */
 const withPluralAxes = ({ system, workload, nemesis, ...others }: FlagValues): FlagValues => ({
   ...others,
   systems: readString({ system }, 'system'),
@@ -100,8 +102,6 @@ async function withMatrixDefaults(given: FlagValues): Promise<Configured> {
   return { ...parts, flags: { ...shared, ...defaultsToFlags(parts.matrix), ...typed, system } };
 }
 
-/** Turns the flags of `matrix` into its axes. */
-
 /** Converts the matrix defaults of the configuration to command-line flags. */
 const defaultsToFlags = ({ systems, nemeses, workloads, ...others }: MatrixDefaults): FlagValues =>
   Object.fromEntries(
@@ -140,10 +140,10 @@ function parseList(flags: FlagValues, flag: string): readonly string[] | undefin
   const name = currentFlagName(flag);
   const given = readString({ [name]: flags[flag] }, name);
   if (given === undefined || given.trim() === 'all') return undefined;
-  const labels = given.split(',').map((word) => word.trim());
-  if (labels.includes(''))
+  const names = given.split(',').map((word) => word.trim());
+  if (names.includes(''))
     throw new UsageError(`--${name} must be a comma-separated list of names; got "${given}". Remove the empty name.`);
-  return requireDistinct(name, labels);
+  return requireDistinct(name, names);
 }
 
 /** Throws a UsageError if a value occurs twice. */
@@ -153,7 +153,7 @@ function requireDistinct(flag: string, values: readonly string[]): readonly stri
   return values;
 }
 
-/** The name of the system may be left out if the matrix has only one. */
+/** Parses `SYSTEM:BUG`. The system may be omitted if the matrix has only one. */
 function parseBug(given: string | undefined, systems: readonly string[]): Axes['bug'] {
   if (given === undefined) return null;
   const [, system, name] = /^([^:]+):(.+)$/.exec(given) ?? [];

@@ -73,9 +73,7 @@ function parseInputs(given: unknown): readonly string[] {
     throw new UsageError('Name the results folders to merge, for example: harness merge one two --store all.');
   const missing = stores.find((store) => !existsSync(store));
   if (missing !== undefined)
-    throw new UsageError(
-      `The results folder ${missing} does not exist. Pass the folders that the shards wrote with --store.`,
-    );
+    throw new UsageError(`The results folder ${missing} does not exist. Pass the --store folder of each shard.`);
   return stores;
 }
 
@@ -234,7 +232,7 @@ async function judgeExplorationShards(
     const shortCommand = (seed: number): string => singleSeedCommand(part.asked, seed);
     const details = { exploration: explored, requested: wanted, seconds, checksDeterminism, verbose, saved };
     rows.print(formatVerdict(explored));
-    rows.print(formatDetails({ ...details, program: programName(), shortCommand, fullCommand }));
+    rows.print(formatDetails({ ...details, summary: '', program: programName(), shortCommand, fullCommand }));
   } else json(formatJson(explored, seconds, fullCommand));
   const left = remainingShards(group, part, totals.count);
   rows.add(campaignRow({ identity: row, startedAt: timing.startedAt, report: explored, totals, kept, folders, left }));

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../catalogue.ts';
 import { simulated } from '../execution/environments.ts';
-import { type Planted, plantedBugs, drawRequests } from './planted-bugs.ts';
+import { type PlantedBugRequest, plantedBugs, drawRequests } from './planted-bugs.ts';
 import { planTest } from '../execution/run-test.ts';
 
 const chosen = simulated();
 const seeds = Array.from({ length: 25 }, (_, index) => index + 1);
-const findBug = ({ system, bug }: Planted) =>
+const findBug = ({ system, bug }: PlantedBugRequest) =>
   Object.values(catalogue.systems)
     .find(({ name }) => name === system)
     ?.bugs.find(({ name }) => name === bug);

@@ -11,7 +11,7 @@ import { programName } from '../program.ts';
 import type { SeedPool } from '../execution/seed-pool.ts';
 import { planTest } from '../execution/run-test.ts';
 
-export interface Planted {
+export interface PlantedBugRequest {
   readonly system: string;
   readonly bug: string;
   /** The request without the bug, but with the options, workload and nodes that the bug needs. */
@@ -26,14 +26,18 @@ export interface BugFilter {
 }
 
 /** Lists the planted bugs that match the filter. Throws a UsageError if none do. */
-export function plantedBugs({ system: systemName, bug: bugName, nemesis }: BugFilter = {}): readonly Planted[] {
+export function plantedBugs({
+  system: systemName,
+  bug: bugName,
+  nemesis,
+}: BugFilter = {}): readonly PlantedBugRequest[] {
   const { systems } = catalogue;
   if (systemName !== undefined && !Object.hasOwn(systems, systemName))
     throw unknownName('system', systemName, Object.keys(systems));
   const all = Object.values(systems)
     .filter(({ name }) => systemName === undefined || name === systemName)
     .flatMap(({ name, bugs }) =>
-      bugs.map((bug): Planted => {
+      bugs.map((bug): PlantedBugRequest => {
         const { nemeses, workload, nodeCount, nemesisInterval } = bug;
         const set = Object.entries(bug.options).map(([option, value]) => `system.${option}=${value}`);
         const broken = nemesis ?? nemeses.join(',');
@@ -63,7 +67,7 @@ export function plantedBugs({ system: systemName, bug: bugName, nemesis }: BugFi
  * Returns functions that draw each seed's request with and without the bug. The two requests are otherwise identical.
  */
 export function drawRequests(
-  { bug, request }: Planted,
+  { bug, request }: PlantedBugRequest,
   chosen: ChosenEnvironment,
 ): Readonly<Record<'buggy' | 'correct', (seed: number) => PlanRequest>> {
   const correct = createSwarm(request, chosen);
@@ -71,7 +75,7 @@ export function drawRequests(
 }
 
 export function createTarget(
-  planted: Planted,
+  planted: PlantedBugRequest,
   chosen: ChosenEnvironment,
   pools: { readonly ordinary: Pick<SeedPool, 'runners'>; readonly blind: Pick<SeedPool, 'runners'> },
 ): BugTarget {

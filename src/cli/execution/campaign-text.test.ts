@@ -14,6 +14,7 @@ function output(results: readonly SeedResult[], overrides: Partial<ExplorationDe
     seconds: 2.5,
     checksDeterminism: false,
     verbose: false,
+    summary: '',
     program: 'harness',
     saved: new Map([[2, { path: 'store/raft/run', cause: 'Process 0 read a stale value from n1.' }]]),
     shortCommand: (seed) => `harness explore --system raft --seed ${seed} --seeds 1`,
@@ -29,19 +30,51 @@ const crashed = fakeSeedResult(3, { kind: 'finding', headline: 'Raft crashed.', 
 
 describe('the output of explore', () => {
   it('is short if all seeds pass', () => {
-    expect(output([passed, fakeSeedResult(2)])).toMatchInlineSnapshot();
+    expect(output([passed, fakeSeedResult(2)])).toMatchInlineSnapshot(`
+      "
+      ✓ All 2 seeds passed.
+
+      Ran 2 seeds in 2.50 s: 2 valid. Add --verbose for statistics."
+    `);
   });
 
   it('shows the verdict, cause, replay command and report of a failure', () => {
-    expect(output([passed, violated], { requested: 1000 })).toMatchInlineSnapshot();
+    expect(output([passed, violated], { requested: 1000 })).toMatchInlineSnapshot(`
+      "
+      ✗ Seed 2: Raft violated linearizability.
+        cause       Process 0 read a stale value from n1.
+        replay      harness replay store/raft/run
+        report      store/raft/run/index.html
+
+      Ran 2 of 1,000 seeds in 2.50 s: 1 valid, 1 violated. Add --verbose for statistics."
+    `);
   });
 
   it('shows a short explore command for a failure that was not saved', () => {
-    expect(output([passed, violated, crashed])).toMatchInlineSnapshot();
+    expect(output([passed, violated, crashed])).toMatchInlineSnapshot(`
+      "
+      ✗ Seed 2: Raft violated linearizability.
+        cause       Process 0 read a stale value from n1.
+        replay      harness replay store/raft/run
+        report      store/raft/run/index.html
+
+      ✗ Seed 3: Raft crashed.
+        cause       n2 crashed:
+                      log gap
+        repeat      harness explore --system raft --seed 3 --seeds 1
+
+      Ran 3 seeds in 2.50 s: 1 valid, 1 violated, 1 finding. Add --verbose for statistics."
+    `);
   });
 
   it('explains an inconclusive result', () => {
-    expect(output([passed], { requested: 5 })).toMatchInlineSnapshot();
+    expect(output([passed], { requested: 5 })).toMatchInlineSnapshot(`
+      "
+      ? The batch was inconclusive.
+        Only 1 of 5 seeds were run.
+
+      Ran 1 of 5 seeds in 2.50 s: 1 valid. Add --verbose for statistics."
+    `);
   });
 
   it('adds full commands and statistics with --verbose', () => {
@@ -50,9 +83,31 @@ describe('the output of explore', () => {
       reasons: ['No cas succeeded.'],
       inputs: { 'vote > leader': 1 },
     });
-    expect(
-      output([passed, violated, crashed, inconclusive], { verbose: true, checksDeterminism: true }),
-    ).toMatchInlineSnapshot();
+    expect(output([passed, violated, crashed, inconclusive], { verbose: true, checksDeterminism: true }))
+      .toMatchInlineSnapshot(`
+      "
+      ✗ Seed 2: Raft violated linearizability.
+        cause       Process 0 read a stale value from n1.
+        replay      harness replay store/raft/run
+        report      store/raft/run/index.html
+        repeat      harness test --system raft --rate 180 --env sim --seed 2
+
+      ✗ Seed 3: Raft crashed.
+        cause       n2 crashed:
+                      log gap
+        repeat      harness test --system raft --rate 180 --env sim --seed 3
+
+        seeds       4 (1 to 4): 1 valid, 1 violated, 1 inconclusive, 1 finding
+        conclusive  75.0% of the seeds
+                    1 inconclusive, such as seed 4: No cas succeeded.
+        run twice   0 seeds, to check determinism
+        operations  40 ok, 0 fail, 0 info
+        faults      confirmed: kill:one 8
+        inputs      2 (input > role) pairs seen; rarest: vote > leader 1, append > follower 15
+        not seen    2 pairs: append > leader, vote > follower
+        leaders     4 changes
+        speed       1.6 seeds/s, 160 events/s, 2.50 s in total"
+    `);
   });
 });
 
@@ -64,5 +119,15 @@ it('warns about a run that was not saved, and about a rerun with a different tra
       { result: violated, run: null, error: 'The disk is full.' },
       { result: crashed, run, error: null },
     ].map(formatSaveWarnings),
-  ).toMatchInlineSnapshot();
+  ).toMatchInlineSnapshot(`
+    [
+      [],
+      [
+        "The run of seed 2 could not be saved: The disk is full.",
+      ],
+      [
+        "Seed 3 produced a different trace when it was rerun. Use --check-determinism to find the first difference.",
+      ],
+    ]
+  `);
 });

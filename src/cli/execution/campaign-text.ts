@@ -56,6 +56,8 @@ export interface ExplorationDetails {
   readonly checksDeterminism: boolean;
   /** Whether to add statistics and full commands. */
   readonly verbose: boolean;
+  /** The console summary of the first failed run, which includes its full command. Empty if there is none. */
+  readonly summary: string;
   /** The name by which the user calls harness. */
   readonly program: string;
   /** The saved runs, by seed. */
@@ -68,7 +70,7 @@ export interface ExplorationDetails {
 
 /** The lines after `formatVerdict`: how to reproduce each failure, then the totals. */
 export function formatDetails(details: ExplorationDetails): string {
-  const { exploration, requested, seconds, verbose } = details;
+  const { exploration, requested, seconds, verbose, summary } = details;
   const { failures } = exploration;
   const hidden = failures.length - maxFailures;
   const ran = countSeeds(exploration);
@@ -78,17 +80,22 @@ export function formatDetails(details: ExplorationDetails): string {
     ...failures.slice(0, maxFailures).flatMap((failure, index) => [
       // The verdict is the headline of the first failure.
       ...(index === 0 ? [] : ['', `${statusMark({ exitCode: 1 })} Seed ${failure.seed}: ${failure.headline}`]),
-      ...formatFailure(failure, details),
+      ...formatFailure(failure, details, index === 0 && summary !== ''),
     ]),
     ...(hidden > 0 ? ['', `${pluralize(hidden, 'more seed')} failed. Add --json to list all failures.`] : []),
     '',
     ...(verbose
       ? formatExplorationStatistics(details)
       : [`Ran ${seeds} in ${formatDuration(seconds * 1e9)}${outcomes}. Add --verbose for statistics.`]),
+    ...(summary === '' ? [] : [summary]),
   ].join('\n');
 }
 
-function formatFailure({ seed, kind, reasons }: SeedResult, details: ExplorationDetails): readonly string[] {
+function formatFailure(
+  { seed, kind, reasons }: SeedResult,
+  details: ExplorationDetails,
+  hasSummary: boolean,
+): readonly string[] {
   const { verbose, program, shortCommand, fullCommand } = details;
   const saved = details.saved.get(seed);
   // The reasons list only findings, so a violation has to be explained by its saved run.
@@ -99,11 +106,8 @@ function formatFailure({ seed, kind, reasons }: SeedResult, details: Exploration
     ...(saved === undefined
       ? []
       : [field('replay', `${program} replay ${quote(saved.path)}`), field('report', `${saved.path}/index.html`)]),
-    ...(verbose
-      ? [field('repeat', fullCommand(seed))]
-      : saved === undefined
-        ? [field('repeat', shortCommand(seed))]
-        : []),
+    ...(verbose && !hasSummary ? [field('repeat', fullCommand(seed))] : []),
+    ...(!verbose && saved === undefined ? [field('repeat', shortCommand(seed))] : []),
   ];
 }
 

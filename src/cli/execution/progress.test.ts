@@ -32,7 +32,7 @@ describe('progress', () => {
     view.show({ ...progress, phase: 'quiesce', active: [] });
     expect(written).toMatchInlineSnapshot(`
       [
-        "93 operations (90 ok, 2 fail, 1 info) · no fault · waiting until the cluster has recovered
+        "93 operations (90 ok, 2 fail, 1 info) · no fault · waiting for the cluster to recover
       ",
       ]
     `);

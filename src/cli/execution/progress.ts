@@ -20,7 +20,8 @@ const phases = {
   end: 'finished',
 } as const;
 
-/** Milliseconds between redraws on a terminal. */ const redrawInterval = 200;
+/** Milliseconds between redraws on a terminal. */
+const redrawInterval = 200;
 
 /**
  * `milliseconds` reads a monotonic clock. `lineInterval` is the time between lines, in milliseconds, if the stream is

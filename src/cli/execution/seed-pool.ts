@@ -1,4 +1,4 @@
-/** A pool of worker threads that run simulated seeds, one at a time per processor. */
+/** A pool of worker threads that run simulated seeds, at most one per processor at a time. */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
@@ -79,10 +79,10 @@ export class SeedWorker {
     return new Promise((resolve, reject) => {
       const fail = (error: Error): void => reject(error);
       this.#worker.once('error', fail);
-      this.#worker.once('message', (answer: WorkerReply) => {
+      this.#worker.once('message', (reply: WorkerReply) => {
         this.#worker.off('error', fail);
-        if (answer.ok) resolve(answer.value);
-        else reject(new HarnessError(`Seed ${job.request.seed}: ${answer.error}`));
+        if (reply.ok) resolve(reply.value);
+        else reject(new HarnessError(`Seed ${job.request.seed}: ${reply.error}`));
       });
       // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a worker thread has no origin
       this.#worker.postMessage(job);
