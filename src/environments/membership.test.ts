@@ -104,7 +104,7 @@ const value = 'n3 was removed: leader n2 reports members n1 n2';
 
 test('sends the request to the leader and confirms it from the reported members', () => {
   const outcome = remove({ answer: () => done, leader: (count) => (count === 0 ? { node: n2, members: nodes } : out) });
-  expect(outcome).toEqual({ asked: ['n2 remove n3'], result: { ok: true, value }, seconds: 0, open: 0 });
+  expect(outcome).toEqual({ requests: ['n2 remove n3'], result: { ok: true, value }, seconds: 0, open: 0 });
 });
 
 test('follows leader hints, but not indefinitely when nodes point at each other', () => {
@@ -150,7 +150,7 @@ const led = (node: NodeId, term: number) => ({ node, members: nodes, term });
 test('requests a transfer from the leader and confirms it from the leader of a later term', () => {
   const outcome = lead({ answer: () => done, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)) });
   const text = 'leadership was transferred from n2 (term 4) to n3 (term 5)';
-  expect(outcome).toEqual({ asked: ['n2 hand over to n3'], result: { ok: true, value: text }, seconds: 0, open: 0 });
+  expect(outcome).toEqual({ requests: ['n2 hand over to n3'], result: { ok: true, value: text }, seconds: 0, open: 0 });
 });
 
 test('retries a failed transfer', () => {
@@ -171,10 +171,10 @@ test('retries a failed transfer', () => {
 test('a transfer is not confirmed if the node already leads or wins an election first', () => {
   expect(lead({ answer: () => done, leader: () => led(n3, 4) })).toMatchInlineSnapshot(`
     {
-      "asked": [],
       "open": 0,
+      "requests": [],
       "result": {
-        "error": "n3 led already, so nobody was asked to hand over to it",
+        "error": "n3 is already the leader, so no transfer was requested",
         "ok": false,
       },
       "seconds": 0,
@@ -185,12 +185,12 @@ test('a transfer is not confirmed if the node already leads or wins an election 
     leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)),
   });
   expect(refused).toMatchObject({
-    asked: ['n2 hand over to n3'],
+    requests: ['n2 hand over to n3'],
     result: { ok: false, error: 'n3 became leader before the transfer started' },
   });
   // A request without a reply may have started the transfer.
   const silent = lead({ answer: () => null, leader: (count) => (count === 0 ? led(n2, 4) : led(n3, 5)) });
-  expect(silent).toMatchObject({ asked: ['n2 hand over to n3'], result: { ok: true } });
+  expect(silent).toMatchObject({ requests: ['n2 hand over to n3'], result: { ok: true } });
 });
 
 test('a transfer is not confirmed if the term or the leader stays the same', () => {
@@ -212,7 +212,7 @@ test('a hasty change completes without a reply or retry once the leader reports 
   let inspections = 0;
   const leader: Script['leader'] = () => (++inspections > 2 * nodes.length ? out : { node: n2, members: nodes });
   expect(runFault({ answer: () => null, leader }, hasty)).toEqual({
-    asked: ['n2 remove n3'],
+    requests: ['n2 remove n3'],
     result: { ok: true, value },
     seconds: 0.001,
     open: 0,
@@ -234,7 +234,7 @@ test('a hasty transfer moves on to the next node if the target wins an election 
     leader: (count) => ({ node: [n2, n3][count] ?? n1, members: nodes, term: 2 + count }),
   };
   expect(runFault(script, { ...hasty, leads: true })).toMatchObject({
-    asked: ['n2 hand over to n3', 'n3 hand over to n1'],
+    requests: ['n2 hand over to n3', 'n3 hand over to n1'],
     result: { ok: true, value: 'leadership was transferred from n3 (term 3) to n1 (term 4)' },
   });
 });

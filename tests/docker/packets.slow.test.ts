@@ -45,8 +45,8 @@ describe.skipIf(engine === null)('packets between containers', () => {
     await play(await deploy(), async (stage) => {
       await stage.connected();
       expect(await reached(stage, 40_000, 200)).toEqual([n2, n3]);
-      const { id, result: answer } = await stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
-      expect(answer).toEqual(
+      const { id, result } = await stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
+      expect(result).toEqual(
         ok(/^a volley of 8000 bytes over n1>n2 took \d{3,4} ms, while the link carried \d{4,5} bytes in \d{3,4} ms$/),
       );
       expect(await reached(stage, 40_001, 200)).toEqual([n3]);
@@ -62,8 +62,8 @@ describe.skipIf(engine === null)('packets between containers', () => {
       await stage.connected();
       const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       for (let length = 40_003; length < 40_015; length++) await reached(stage, length, 50);
-      const { id, result: answer } = await begun;
-      expect(answer).toMatchObject({ ok: true });
+      const { id, result } = await begun;
+      expect(result).toMatchObject({ ok: true });
       expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
   });
@@ -75,8 +75,8 @@ describe.skipIf(engine === null)('packets between containers', () => {
       const begun = stage.inject(weather({ type: 'rate', bytesPerSecond: 20_000 }));
       await stage.sleep(1_000);
       expect(await stage.heal(cut.id)).toMatchObject({ ok: true });
-      const { id, result: answer } = await begun;
-      expect(answer).toEqual(ok(/over n1>n2 took/));
+      const { id, result } = await begun;
+      expect(result).toEqual(ok(/over n1>n2 took/));
       expect(await stage.heal(id)).toMatchObject({ ok: true });
     });
   });
@@ -87,8 +87,8 @@ describe.skipIf(engine === null)('packets between containers', () => {
       await play(await deploy(), async (stage) => {
         await stage.connected();
         const delay = { type: 'delay', delay: milliseconds(200), jitter: milliseconds(20) } as const;
-        const { id, result: answer } = await stage.inject(weather(delay));
-        expect(answer).toEqual(ok(/^a volley of 5 bytes over n1>n2 took [2-4]\d\d ms$/));
+        const { id, result } = await stage.inject(weather(delay));
+        expect(result).toEqual(ok(/^a volley of 5 bytes over n1>n2 took [2-4]\d\d ms$/));
         expect(await stage.heal(id)).toMatchObject({ ok: true });
       });
     });
@@ -112,8 +112,8 @@ describe.skipIf(engine === null)('packets between containers', () => {
 
   test('what containers cannot show is no fault of theirs', async () => {
     await play(await deploy({ count: 2 }), async (stage) => {
-      const { result: answer } = await stage.inject(weather({ type: 'loss', share: 0.5 }));
-      expect(answer).toEqual(failed(/^containers know slow and narrow links only, for messages of every kind$/));
+      const { result } = await stage.inject(weather({ type: 'loss', share: 0.5 }));
+      expect(result).toEqual(failed(/^containers know slow and narrow links only, for messages of every kind$/));
     });
   });
 });

@@ -24,8 +24,8 @@ async function everythingWorks(stage: TestCluster): Promise<void> {
   expect(await stage.request(n1, { type: 'enter', key: 'k', value: 'x'.repeat(100_000) })).toMatchObject({
     type: 'enter_ok',
   });
-  const { id, result: answer } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
-  expect(answer).toMatchObject({ ok: true });
+  const { id, result } = await stage.inject({ kind: 'partition', cut: [[n1, n2]] });
+  expect(result).toMatchObject({ ok: true });
   expect(await stage.reachedFrom(n1)).toEqual([n3]);
   expect(await stage.heal(id)).toMatchObject({ ok: true });
   const open = stage.request(n1, { type: 'never' });

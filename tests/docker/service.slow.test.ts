@@ -89,8 +89,8 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     const stage = await deploy();
     expect(await stage.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
     expect(await stage.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok', value: 7 });
-    const { id, result: answer } = await stage.inject({ kind: 'kill', nodes: [n1] });
-    expect(answer).toMatchObject({ ok: true });
+    const { id, result } = await stage.inject({ kind: 'kill', nodes: [n1] });
+    expect(result).toMatchObject({ ok: true });
     expect(await stage.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
     expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
     await expect.poll(() => stage.request(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
@@ -151,10 +151,10 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     await expect.poll(copied).toEqual({ ok: true, value: 1 });
     const cut: readonly Link[] = [[n1, n2], [n2, n1]]; // prettier-ignore
     expect(await stage.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
-      answer: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
+      result: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
     });
-    const { id, result: answer } = await stage.inject({ kind: 'partition', cut });
-    expect(answer).toMatchObject({ ok: true });
+    const { id, result } = await stage.inject({ kind: 'partition', cut });
+    expect(result).toMatchObject({ ok: true });
     expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
     await stage.sleep(1_000);
     expect(await copied()).toEqual({ ok: true, value: 1 });

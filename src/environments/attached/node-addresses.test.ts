@@ -35,7 +35,7 @@ it.for(['', '10.0.0.1', 'http://kv:80', 'kv:0', 'kv:65536', 'kv:80,', 'kv:80/x',
 
 it('rejects a duplicate address', () => {
   expect(refused('kv:80,kv:81,kv:80')).toMatchInlineSnapshot(
-    `"--nodes has kv:80 twice. Give each node once, by an address of its own."`,
+    `"--nodes lists kv:80 twice. Give each node its own address."`,
   );
 });
 
@@ -53,7 +53,7 @@ it('reports an unknown host and a closed port', async () => {
 
   expect(await problem(listening)).toBe('none');
   expect(await problem(`${listening},kv:80`)).toMatchInlineSnapshot(
-    `"The host name kv in --nodes is unknown (ENOTFOUND). Correct it, or use the IP address."`,
+    `"Cannot resolve the host name kv in --nodes (ENOTFOUND). Correct it, or use the IP address."`,
   );
   expect(await problem(`${listening},${silent}`)).toBe(
     `Nothing is listening on ${silent}. Start that node, or correct --nodes, which takes the client ports.`,

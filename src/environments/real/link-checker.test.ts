@@ -112,7 +112,7 @@ describe('checkHealed', () => {
     expect(await createChecker({ cut: [[n3, n2]], unhealthy: [n2] }).checkHealed(links)).toMatchInlineSnapshot(`
       {
         "ok": true,
-        "value": "1 of 1 links deliver again; 2 with an end that is down or stopped are open again; 1 are under another fault",
+        "value": "1 of 1 links deliver again; 2 links reopened to or from a node that is down or paused; 1 link still affected by another fault",
       }
     `);
   });

@@ -36,7 +36,7 @@ test('rejects a one-way partition of a service', async () => {
   const { inject } = setUp(false);
   expect(await inject(1, { kind: 'partition', cut: [[n1, n2]] })).toMatchInlineSnapshot(`
     {
-      "error": "a service is cut off both ways or not at all: its connections are its own, and carry data in both directions",
+      "error": "one-way partitions are not supported for stores, whose connections carry data in both directions",
       "ok": false,
     }
   `);

@@ -63,14 +63,14 @@ it('stops a node once it is removed, and restarts it without data once it is add
   expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
       "ok": true,
-      "value": "n1 shows the members n1 n2; n3: is gone",
+      "value": "n1 reports members n1 n2; n3: is gone",
     }
   `);
   expect(roster.placement(n3, '/data').joins).toBe(false);
   expect(await ask('heal', fault)).toMatchInlineSnapshot(`
     {
       "ok": true,
-      "value": "n1 shows the members n1 n2 n3; n3 began again without data, and shows itself among them",
+      "value": "n1 reports members n1 n2 n3; n3 rejoined without data and lists itself as a member",
     }
   `);
   expect(roster.placement(n3, '/data')).toEqual({ self: n3, nodes: names, joins: true, directory: '/data/again-1' });
@@ -99,7 +99,7 @@ it('completes a removal that timed out before discarding the data of the node', 
   const fault = without(n3);
   expect(await ask('inject', fault)).toMatchInlineSnapshot(`
     {
-      "error": "no proof within 0.1 s: there is no majority",
+      "error": "timed out after 0.1 s: there is no majority",
       "ok": false,
     }
   `);
@@ -122,7 +122,7 @@ it('removes no other node until the first has rejoined', async () => {
   const second = without(n2);
   expect(await ask('inject', second)).toMatchInlineSnapshot(`
     {
-      "error": "n3 has not joined the cluster again yet",
+      "error": "n3 has not rejoined the cluster yet",
       "ok": false,
     }
   `);

@@ -102,7 +102,7 @@ describe('a simulated partition', () => {
     expect(settle((done) => links.heal(1, cut, done))).toMatchInlineSnapshot(`
       {
         "ok": true,
-        "value": "1 of 1 links deliver again; 1 are under another fault",
+        "value": "1 of 1 links deliver again; 1 link still affected by another fault",
       }
     `);
     expect(settle((done) => links.heal(2, other, done))).toEqual({ ok: true, value: '1 of 1 links deliver again' });
@@ -118,7 +118,7 @@ describe('a simulated kill or pause', () => {
     getNode(parts, n2).start();
     expect(settle((done) => faults.heal(1, kill, done))).toMatchInlineSnapshot(`
       {
-        "error": "the fault ended early: n2 still answered",
+        "error": "the fault ended early: n2 still responded",
         "ok": false,
       }
     `);
