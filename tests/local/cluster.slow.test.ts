@@ -128,7 +128,7 @@ describe('faults on local processes', () => {
     expect(await end(cluster, 3)).toMatchInlineSnapshot(`
       {
         "ok": true,
-        "value": "4 with an end that is down or stopped are open again",
+        "value": "4 links reopened to or from a node that is down or paused",
       }
     `);
     await end(cluster, 2);

@@ -61,7 +61,7 @@ function stage(habit: Habit, syncMs = 1) {
     },
   });
   const ask = async (step: 'inject' | 'checkActive' | 'heal', trouble: DiskProblem) =>
-    await faults[step](1, { kind: 'disk', nodes: [node], trouble: trouble });
+    await faults[step](1, { kind: 'disk', nodes: [node], trouble });
   return { ask, faults, log, state };
 }
 

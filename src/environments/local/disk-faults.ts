@@ -141,7 +141,7 @@ export class DiskFaults implements FaultHandler {
 
   async #each(fault: Fault, act: (node: NodeId, trouble: DiskProblem) => Promise<string>): Promise<Result<string>> {
     if (fault.kind !== 'disk') return failure(`${fault.kind} is no fault of disks`);
-    const { nodes, trouble: trouble } = fault;
+    const { nodes, trouble } = fault;
     return combineResults(
       await Promise.all(
         nodes.map((node) =>
