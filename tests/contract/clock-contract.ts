@@ -35,11 +35,11 @@ export function clockContract(name: string, environment: () => Environment, drif
   // The precision for `toBeCloseTo`: 5 ms in virtual time, and 16 ms on real machines, which may be busy.
   const precision = environment().name === 'sim' ? -1 : -1.5;
   const fixture = clusterFixture(environment);
-  const { deploy, run: play } = fixture;
+  const { deploy, run } = fixture;
 
   describe(`the clocks of the ${name} environment`, () => {
     test('a bump of any size and sign steps only the wall clock of its node, and healing reverts it', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         for (const by of [100, -250, 5_000, -3_600_000]) {
           const [before, other] = [await readClock(driver, n2), await readClock(driver, n1)];
           const { id, result } = await driver.inject(skew({ type: 'bump', by: milliseconds(by) }));
@@ -55,7 +55,7 @@ export function clockContract(name: string, environment: () => Environment, drif
     });
 
     test('a strobe steps the wall clock back and forth, and healing restores it', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const before = await readClock(driver, n2);
         const strobe = skew({ type: 'strobe', by: milliseconds(500), period: milliseconds(50) });
         const { id, result } = await driver.inject(strobe);
@@ -79,7 +79,7 @@ export function clockContract(name: string, environment: () => Environment, drif
     });
 
     test('a rewind steps the wall clock back repeatedly, and healing restores it', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const before = await readClock(driver, n2);
         const rewind = skew({ type: 'rewind', by: milliseconds(500), period: milliseconds(100) });
         const { id, result } = await driver.inject(rewind);
@@ -108,7 +108,7 @@ export function clockContract(name: string, environment: () => Environment, drif
       { type: 'bump', by: milliseconds(0) },
       { type: 'strobe', by: milliseconds(10), period: milliseconds(0) },
     ])('%j is rejected and changes nothing', async (how) => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const { id, result } = await driver.inject(skew(how));
         expect(result.ok).toBe(false);
         expect(await driver.heal(id)).toMatchObject({ ok: true });
@@ -117,9 +117,9 @@ export function clockContract(name: string, environment: () => Environment, drif
   });
 }
 
-function bothClocksDrift({ deploy, run: play }: ClusterFixture): void {
+function bothClocksDrift({ deploy, run }: ClusterFixture): void {
   test('drift changes the rate of both clocks without a jump, and the gained time remains after healing', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const before = await readClock(driver, n2);
       const { id, result } = await driver.inject(skew({ type: 'drift', rate: 0.5 }));
       expect(result).toEqual(ok(/^n2's clocks gained 125 ms in 250 ms$/));
@@ -136,7 +136,7 @@ function bothClocksDrift({ deploy, run: play }: ClusterFixture): void {
   });
 
   test('timers set before and during a drift follow the drifting clock', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const sent = driver.cluster.world.now();
       const alarm = (after: number): Promise<number> =>
         driver.request(n2, { type: 'alarm', after }, 10_000).then(() => (driver.cluster.world.now() - sent) / 1e6);
@@ -150,7 +150,7 @@ function bothClocksDrift({ deploy, run: play }: ClusterFixture): void {
   });
 
   test('skews overlap, survive a restart, and are healed independently', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const before = await readClock(driver, n2);
       const bump = await driver.inject(skew({ type: 'bump', by: milliseconds(1_000) }));
       const drift = await driver.inject(skew({ type: 'drift', rate: -0.25 }));
@@ -168,9 +168,9 @@ function bothClocksDrift({ deploy, run: play }: ClusterFixture): void {
   });
 }
 
-function wallClockDrifts({ deploy, run: play }: ClusterFixture): void {
+function wallClockDrifts({ deploy, run }: ClusterFixture): void {
   test('drift changes only the rate of the wall clock, without a jump, and the gained time remains after healing', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const before = await readClock(driver, n2);
       const { id, result } = await driver.inject(skew({ type: 'drift', rate: 0.1 }));
       expect(result).toEqual(ok(/^n2's wall clock gained [\d.]+ m?s in [\d.]+ m?s$/));
@@ -187,7 +187,7 @@ function wallClockDrifts({ deploy, run: play }: ClusterFixture): void {
   });
 
   test('skews overlap, survive a restart, and are healed independently', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const before = await readClock(driver, n2);
       const bump = await driver.inject(skew({ type: 'bump', by: milliseconds(5_000) }));
       const drift = await driver.inject(skew({ type: 'drift', rate: -0.25 }));
@@ -206,7 +206,7 @@ function wallClockDrifts({ deploy, run: play }: ClusterFixture): void {
   });
 
   test('a skew injected while a node is down or paused takes effect when it restarts or resumes', async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       const before = await readClock(driver, n2);
       for (const kind of ['kill', 'pause'] as const) {
         const { id } = await driver.inject({ kind, nodes: [n2] });

@@ -10,11 +10,11 @@ import { ok, clusterFixture } from './test-cluster.ts';
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 export function environmentContract(name: string, environment: () => Environment): void {
-  const { deploy, run: play } = clusterFixture(environment);
+  const { deploy, run } = clusterFixture(environment);
 
   describe(`the ${name} environment`, () => {
     test('every node responds, stores values and can be inspected', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         for (const node of [n1, n2, n3]) {
           expect(await driver.inspect(node)).toEqual({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } });
           expect(await driver.request(node, { type: 'enter', key: 'k', value: 7 })).toMatchObject({ type: 'enter_ok' });
@@ -25,7 +25,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('messages reach every other node, and a one-way cut blocks only that direction', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         await driver.connected();
         const { id, result } = await driver.inject({ kind: 'partition', cut: [[n1, n2]] });
         expect(result).toEqual(ok(/^1 of 1 cut links dropped .*; 5 of 5 open links delivered/));
@@ -37,7 +37,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a link stays cut until both of two overlapping partitions are healed', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         await driver.connected();
         const isolate = (node: NodeId, others: readonly NodeId[]): readonly Link[] =>
           others.flatMap((other): Link[] => [
@@ -55,7 +55,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a killed node refuses requests, and restarts with its durable state and a new random stream', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         await driver.request(n2, { type: 'enter', key: 'k', value: 'kept' });
         const before = await driver.request(n2, { type: 'drawn' });
         const { id, result } = await driver.inject({ kind: 'kill', nodes: [n2] });
@@ -72,7 +72,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a request that is in progress when its node is killed has an unknown outcome', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const open = driver.request(n3, { type: 'never' });
         await driver.sleep(50);
         const { id } = await driver.inject({ kind: 'kill', nodes: [n3] });
@@ -82,7 +82,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a node killed by two faults restarts when both are healed', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const first = await driver.inject({ kind: 'kill', nodes: [n1, n2] });
         const second = await driver.inject({ kind: 'kill', nodes: [n2] });
         await driver.heal(first.id);
@@ -94,7 +94,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a paused node is silent, and responds to pending requests when it resumes', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         await driver.request(n1, { type: 'drawn' });
         const { id, result } = await driver.inject({ kind: 'pause', nodes: [n1] });
         expect(result).toEqual(ok(/n1/));
@@ -106,7 +106,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a node that is killed while paused is still paused after its restart', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const pause = await driver.inject({ kind: 'pause', nodes: [n1] });
         const kill = await driver.inject({ kind: 'kill', nodes: [n1] });
         await driver.heal(kill.id);
@@ -117,7 +117,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a timer never fires early', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const sent = driver.cluster.world.now();
         expect(await driver.request(n1, { type: 'alarm', after: 40 })).toMatchObject({ type: 'alarm_ok' });
         expect(driver.cluster.world.now() - sent).toBeGreaterThanOrEqual(milliseconds(40));
@@ -126,7 +126,7 @@ export function environmentContract(name: string, environment: () => Environment
 
     test('an exception in a step is a finding for that node, and the other nodes keep running', async () => {
       const cluster = await deploy();
-      await play(cluster, async (driver) => {
+      await run(cluster, async (driver) => {
         expect(await driver.request(n2, { type: 'break' })).toBe('undeliverable after');
         expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
       });
@@ -139,7 +139,7 @@ export function environmentContract(name: string, environment: () => Environment
 
     test('an exception at startup is a finding for that node, and the other nodes serve', async () => {
       const cluster = await deploy({ values: { unfit: n2 } });
-      await play(cluster, async (driver) => {
+      await run(cluster, async (driver) => {
         expect(await driver.request(n1, { type: 'drawn' })).toMatchObject({ type: 'drawn_ok' });
         expect(await driver.inspect(n2)).toMatchObject({ ok: false });
       });
@@ -152,7 +152,7 @@ export function environmentContract(name: string, environment: () => Environment
     test('random draws differ between nodes, and between seeds', async () => {
       const drawn = async (cluster: Cluster, node: NodeId): Promise<number> => {
         let value = 0;
-        await play(cluster, async (driver) => {
+        await run(cluster, async (driver) => {
           value = ((await driver.request(node, { type: 'drawn' })) as { drawn: number }).drawn;
         });
         return value;
@@ -164,7 +164,7 @@ export function environmentContract(name: string, environment: () => Environment
     });
 
     test('a fault on an unknown node fails without side effects', async () => {
-      await play(await deploy(), async (driver) => {
+      await run(await deploy(), async (driver) => {
         const { result } = await driver.inject({ kind: 'kill', nodes: [nodeId('n9')] });
         expect(result).toMatchObject({ ok: false, error: expect.stringContaining('n9') as unknown });
         expect(await driver.inspect(n1)).toMatchObject({ ok: true });

@@ -57,7 +57,7 @@ export function faultContract(
   environment: () => Environment,
   driftScope: DriftScope = 'both clocks',
 ): void {
-  const { deploy, run: play } = clusterFixture(environment);
+  const { deploy, run } = clusterFixture(environment);
   const can = (kind: FaultKind): boolean => environment().faults.has(kind);
 
   if (can('clock')) clockContract(name, environment, driftScope);
@@ -65,7 +65,7 @@ export function faultContract(
   if (can('packets'))
     describe(`the packets of the ${name} environment`, () => {
       test('a delay slows frames on its links until it is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const delay = packetFault({ type: 'delay', delay: milliseconds(300), jitter: milliseconds(20) });
           const { id, result } = await driver.inject(delay);
           expect(result).toEqual(ok(/^probes take 3\d\d ms longer than before$/));
@@ -78,7 +78,7 @@ export function faultContract(
       });
 
       test('loss and duplication occur at the given rates, only on their links, until healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const loss = await driver.inject(packetFault({ type: 'loss', share: 0.4 }));
           expect(loss.result).toEqual(ok(/^\d+ of \d+ probes were lost \(before: \d of \d+\)$/));
           await send(driver, 200, 1, 'lossy');
@@ -97,7 +97,7 @@ export function faultContract(
       });
 
       test('reordering makes later frames overtake earlier ones until it is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const mixed = packetFault({ type: 'reorder', share: 0.4, within: milliseconds(80) });
           const { id, result } = await driver.inject(mixed);
           expect(result).toEqual(ok(/^\d+ of \d+ probes were reordered \(before: \d of \d+\)$/));
@@ -111,7 +111,7 @@ export function faultContract(
       });
 
       test('held frames arrive all at once when the fault is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const { id, result } = await driver.inject(packetFault({ type: 'hold' }));
           expect(result).toEqual(ok(/^none of 40 probes arrived$/));
           await send(driver, 50, 5, 'held');
@@ -124,7 +124,7 @@ export function faultContract(
       });
 
       test('a partition overrides a delay, which applies again when the partition is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const delay = await driver.inject(
             packetFault({ type: 'delay', delay: milliseconds(300), jitter: milliseconds(1) }),
           );
@@ -141,7 +141,7 @@ export function faultContract(
       });
 
       test('a packet fault on cut links is confirmed once the partition is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const cut = await driver.inject({ kind: 'partition', cut: [[n1, n2]] });
           const injected = driver.inject(packetFault({ type: 'loss', share: 0.5 }));
           await driver.sleep(1_000);
@@ -162,7 +162,7 @@ export function faultContract(
         '%j crashes the node at its next write, keeps it down until healed, preserves durable data, and is not a finding',
         async (how, proof) => {
           const cluster = await deploy();
-          await play(cluster, async (driver) => {
+          await run(cluster, async (driver) => {
             const stop = writing(driver);
             await driver.sleep(50);
             const { id, result } = await driver.inject(diskFault(how));
@@ -184,7 +184,7 @@ export function faultContract(
 
       test('a full disk fails every write until healed, across restarts, and preserves durable data', async () => {
         const cluster = await deploy();
-        await play(cluster, async (driver) => {
+        await run(cluster, async (driver) => {
           const stop = writing(driver);
           await driver.sleep(50);
           const { id, result } = await driver.inject(diskFault({ type: 'full' }));
@@ -210,7 +210,7 @@ export function faultContract(
 
       test('a torn write always leaves a torn record', async () => {
         for (let seed = 1; seed <= 12; seed++)
-          await play(await deploy({ seed }), async (driver) => {
+          await run(await deploy({ seed }), async (driver) => {
             const injected = driver.inject(diskFault({ type: 'torn' }));
             void driver.request(n2, { type: 'enter', key: 'k', value: 'a longer word' });
             const { result } = await injected;
@@ -221,7 +221,7 @@ export function faultContract(
       });
 
       test('a slow disk delays every write until it is healed', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const took = async (): Promise<number> => {
             const sent = driver.cluster.world.now();
             await driver.request(n2, { type: 'enter', key: 'k', value: 1 });
@@ -237,7 +237,7 @@ export function faultContract(
       });
 
       test('a fault that waits for a write is withdrawn after a timeout', async () => {
-        await play(await deploy(), async (driver) => {
+        await run(await deploy(), async (driver) => {
           const { id, result } = await driver.inject(diskFault({ type: 'sync-error' }));
           expect(result).toEqual(failed(/^n2 wrote nothing within 20 s$/));
           expect(await driver.request(n2, { type: 'enter', key: 'k', value: 1 })).toMatchObject({ type: 'enter_ok' });
@@ -252,7 +252,7 @@ export function faultContract(
       const council = { values: { council: true } };
 
       test('a node is removed from the configuration and added back, whichever node receives the request', async () => {
-        await play(await deploy(council), async (driver) => {
+        await run(await deploy(council), async (driver) => {
           const { id, result } = await driver.inject(leave);
           expect(result).toEqual(ok(/^n3 was removed: leader n1 reports members n1 n2$/));
           expect(await driver.inspect(n1)).toMatchObject({ ok: true, value: { members: ['n1', 'n2'] } });
@@ -261,7 +261,7 @@ export function faultContract(
       });
 
       test('a change is retried until a leader is available', async () => {
-        await play(await deploy(council), async (driver) => {
+        await run(await deploy(council), async (driver) => {
           const { id: kill } = await driver.inject({ kind: 'kill', nodes: [n1] });
           const injected = driver.inject(leave);
           await driver.sleep(500);
@@ -273,7 +273,7 @@ export function faultContract(
       });
 
       test('leadership is transferred to a node, and healing does nothing', async () => {
-        await play(await deploy(council), async (driver) => {
+        await run(await deploy(council), async (driver) => {
           const lead: Fault = { kind: 'membership', node: n3, leads: true };
           const { id, result } = await driver.inject(lead);
           expect(result).toEqual(ok(/^leadership was transferred from n1 \(term 1\) to n3 \(term 2\)$/));
@@ -287,7 +287,7 @@ export function faultContract(
 
       test('the fault fails for a system without membership changes', async () => {
         const { membership: _, ...system } = ledger;
-        await play(await deploy({ system }), async (driver) => {
+        await run(await deploy({ system }), async (driver) => {
           const { result } = await driver.inject(leave);
           expect(result).toEqual(failed(/^ledger does not support membership changes$/));
         });

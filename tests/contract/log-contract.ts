@@ -12,14 +12,14 @@ import { clusterFixture } from './test-cluster.ts';
 const [n1] = nodeNames(1) as [NodeId];
 
 export function logContract(name: string, environment: () => Environment): void {
-  const { deploy, run: play } = clusterFixture(environment);
+  const { deploy, run } = clusterFixture(environment);
   let directory = '';
   beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'logs-'))));
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   test(`a node log in the ${name} environment records restarts, roles and the protocol's own events`, async () => {
     const cluster = await deploy({ directory });
-    await play(cluster, async (driver) => {
+    await run(cluster, async (driver) => {
       const pause = await driver.inject({ kind: 'pause', nodes: [n1] });
       await driver.heal(pause.id);
       const kill = await driver.inject({ kind: 'kill', nodes: [n1] });

@@ -8,10 +8,10 @@ import { ok, clusterFixture } from './test-cluster.ts';
 const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 export function shortContract(name: string, environment: () => Environment): void {
-  const { deploy, run: play } = clusterFixture(environment);
+  const { deploy, run } = clusterFixture(environment);
 
   test(`in the ${name} environment, nodes store values and a partition is confirmed and healed`, async () => {
-    await play(await deploy(), async (driver) => {
+    await run(await deploy(), async (driver) => {
       expect(await driver.request(n1, { type: 'enter', key: 'k', value: 7 })).toMatchObject({ type: 'enter_ok' });
       expect(await driver.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
       await driver.connected();

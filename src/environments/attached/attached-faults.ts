@@ -87,7 +87,7 @@ export class AttachedFaults implements Faults {
     this.#active.clear();
     const nodes = [...this.#nodes.values()];
     await Promise.all(nodes.map((node) => node.settle()));
-    const ended = combineResults(nodes.flatMap(({ processResult: run, linkResult: links }) => [run, links]));
+    const ended = combineResults(nodes.flatMap(({ processResult, linkResult }) => [processResult, linkResult]));
     if (!ended.ok) throw new Error(ended.error);
   }
 
@@ -98,8 +98,8 @@ export class AttachedFaults implements Faults {
     // Cuts that involve a restarted node may have to be reapplied.
     if (fault.kind === 'kill') await Promise.all([...this.#nodes.values()].map((node) => node.settle()));
     return combineResults(
-      nodes.map(({ name, processResult: run, linkResult: links }) => {
-        const seen = fault.kind === 'partition' ? links : run;
+      nodes.map(({ name, processResult, linkResult }) => {
+        const seen = fault.kind === 'partition' ? linkResult : processResult;
         return seen.ok ? success(`${name}: ${seen.value}`) : seen;
       }),
     );

@@ -218,16 +218,16 @@ export class ClockFaults implements FaultHandler {
 
   /** Reads the node's own clock. Returns null if the node is down or paused, or is silent and `mustRespond` is off. */
   async #sampleNode(node: NodeId): Promise<NodeSample | null> {
-    const { nodes, mustRespond: mustAnswer = false } = this.#parts;
+    const { nodes, mustRespond = false } = this.#parts;
     const isWell = (): boolean => nodes.get(node)?.isHealthy === true;
     if (!isWell()) return null;
     let failed: unknown = null;
     // A store that has just started may take a while to respond.
-    const seen = await poll(mustAnswer ? this.#timeoutMs : 0, async () => {
+    const seen = await poll(mustRespond ? this.#timeoutMs : 0, async () => {
       const own = await this.#fastestSample(node).catch((error: unknown) => ((failed = error), null));
       return own ?? (isWell() ? null : 'down');
     });
-    if (seen === null && mustAnswer) throw failed;
+    if (seen === null && mustRespond) throw failed;
     return seen === 'down' ? null : seen;
   }
 
