@@ -132,8 +132,11 @@ function parseModelsFlags(names: string, flags: CheckFlags): ModelsFileOptions {
     if (flags[flag] !== undefined)
       throw new UsageError(`--${flag} and --models cannot be used together. Remove one of them.`);
   }
-  const parseName = (name: string) => parseChoice('consistency model', name, modelsAndLevels, ['all']) ?? [];
-  return { ...parseSharedFlags(flags), models: names === 'all' ? names : names.split(',').flatMap(parseName) };
+  const models =
+    names === 'all'
+      ? names
+      : names.split(',').flatMap((name) => parseChoice('consistency model', name, modelsAndLevels, ['all']) ?? []);
+  return { ...parseSharedFlags(flags), models };
 }
 
 function parseSharedFlags(flags: CheckFlags): Pick<FileOptions, 'initial' | 'budget' | 'ties' | 'witness' | 'workers'> {

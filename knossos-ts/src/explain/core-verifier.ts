@@ -5,8 +5,16 @@
  */
 import type { Operation } from '../history/operation.ts';
 import type { ValueKey } from '../history/value.ts';
-import type { Core } from './core.ts';
 import { Rejection, type DataType } from '../data-types/data-type.ts';
+
+export interface Core {
+  /** A minimal set: without any one of these operations, the rest has an order. */
+  readonly operations: readonly Operation[];
+  /**
+   * The position at which the core starts. Operations that returned earlier matter only through the value they left.
+   */
+  readonly since: number;
+}
 
 /** Limit on visited configurations. Beyond it, the core counts as unverified. */
 const maxConfigurations = 20_000;

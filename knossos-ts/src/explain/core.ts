@@ -11,7 +11,7 @@ import { expectedValue, observedValue, producedValue, seesAbsence } from '../dat
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey, sameValue } from '../history/value.ts';
 import { findOrder, isSelfContained } from './orders.ts';
-import { isRefuted } from './core-verifier.ts';
+import { isRefuted, type Core } from './core-verifier.ts';
 
 /**
  * Returns a few operations that have no legal order, but have one if the result of `offending` is ignored. Returns
@@ -29,15 +29,6 @@ export function* coreProof(
   yield;
   if (core === undefined || !isRefuted(dataType, core, history)) return undefined;
   return withSources(dataType, core.operations, history, offending);
-}
-
-export interface Core {
-  /** A minimal set: without any one of these operations, the rest has an order. */
-  readonly operations: readonly Operation[];
-  /**
-   * The position at which the core starts. Operations that returned earlier matter only through the value they left.
-   */
-  readonly since: number;
 }
 
 /** Candidate sizes to try, in order: the number of earlier operations, concurrent operations and writers. */
@@ -95,7 +86,7 @@ export interface Step {
 }
 
 /** Maximum number of core candidates of each kind. */
-const maxCandidates = { earlier: 14, concurrent: 5, makers: 5 };
+const maxCandidates = { earlier: 14, concurrent: 5, writers: 5 };
 
 /** The operations near the offending one. Only these can be members of a core. */
 export class Surroundings {
@@ -142,7 +133,7 @@ export class Surroundings {
     this.concurrent = concurrent.map(stepOf);
     this.writers = mutators
       .filter(({ written: left }) => left === this.offending.observed)
-      .slice(-maxCandidates.makers);
+      .slice(-maxCandidates.writers);
     this.mutators = mutators;
     this.initial = isInitial ? this.#numberOf(initial) : noValue;
   }

@@ -65,7 +65,7 @@ export function* firstRefuted<Counterexample extends Shown>(
   const ends = completed(history);
   const indices = new Map<number | 'initial', number>(ends.map(({ id }, index) => [id, index]));
   /** Returns the index at which the violation is complete, or the last index if that is unknown. */
-  const lastOf = ({ involved }: Refuted<Counterexample>): number =>
+  const completionIndex = ({ involved }: Refuted<Counterexample>): number =>
     involved?.reduce<number>((last, id) => Math.max(last, indices.get(id) ?? 0), 0) ?? ends.length - 1;
   let first: Refuted<Counterexample> = { involved: found.operations.map(({ id }) => id), explain: () => found };
   const probe = function* (end: number): Generator<void, Violated | undefined> {
@@ -74,11 +74,11 @@ export function* firstRefuted<Counterexample extends Shown>(
     yield;
     if (refuted === undefined) return undefined;
     first = refuted;
-    const next = lastOf(refuted);
+    const next = completionIndex(refuted);
     return next < end ? { to: end, next } : { to: end };
   };
-  const end = yield* firstViolated({ to: ends.length - 1, next: lastOf(first) }, probe);
-  const impossible = ends[isLate() ? lastOf(first) : end];
+  const end = yield* firstViolated({ to: ends.length - 1, next: completionIndex(first) }, probe);
+  const impossible = ends[isLate() ? completionIndex(first) : end];
   return impossible === undefined ? found : markOffending(impossible, first.explain(), history);
 }
 

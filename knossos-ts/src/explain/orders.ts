@@ -236,7 +236,7 @@ export function findOrder(
   offending: Operation,
 ): readonly Operation[] {
   const others = operations.filter((operation) => operation !== offending);
-  return searchOrder(dataType, others) ?? withEffectOf(dataType, operations, offending);
+  return searchOrder(dataType, others) ?? orderUntilEffect(dataType, operations, offending);
 }
 
 function searchOrder(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Operation[] | undefined {
@@ -248,7 +248,7 @@ function searchOrder(dataType: DataType<unknown>, operations: readonly Operation
  * Handles the case where other operations depend on the offending operation's effect. The order is cut off where that
  * effect occurs.
  */
-function withEffectOf(
+function orderUntilEffect(
   dataType: DataType<unknown>,
   operations: readonly Operation[],
   offending: Operation,

@@ -34,7 +34,7 @@ export interface Doubt {
   readonly holds: 'believed' | 'doubted';
 }
 
-const factsOf = ({ hasRealTime, ignoredFields }: HistoryReading): ReadingFacts => ({
+const readingFacts = ({ hasRealTime, ignoredFields }: HistoryReading): ReadingFacts => ({
   ...(hasRealTime ? {} : { realTime: false }),
   ...(ignoredFields.length === 0 ? {} : { ignoredFields }),
 });
@@ -51,7 +51,7 @@ export async function judgeInOrder<Result extends object>(
   let broken: BrokenRule;
   try {
     const open = (): Reading => inLineOrder((first = unread.pop() ?? lines()));
-    return { ...(await check.judge(open, Infinity, first.initial)), ...factsOf(first) };
+    return { ...(await check.judge(open, Infinity, first.initial)), ...readingFacts(first) };
   } catch (error) {
     if (!(error instanceof BrokenRule) || first.order === undefined) throw error;
     broken = error;
@@ -60,7 +60,7 @@ export async function judgeInOrder<Result extends object>(
   const { counts, by, disorder } = file;
   if (counts.stopped !== undefined) return check.unread(file.open(), counts, counts.stopped);
   if (by === undefined) throw broken;
-  if (by === 'index') return { ...(await check.judge(file.open)), ...factsOf(first) };
+  if (by === 'index') return { ...(await check.judge(file.open)), ...readingFacts(first) };
   // If the lines are in timestamp order, only tied events can have been out of order. If sorting does not fix that,
   // report the original error.
   const result = await judgeByTime(file, lines, check, disorder === undefined ? broken : undefined);

@@ -41,7 +41,7 @@ async function plainFile<T>(
     isGzip(file) ? withDecompressed(file, async (plain) => work(plain), location) : work(file);
   if (found.isFile()) return unpacked(path);
   return withCopy(
-    found.isSocket() ? new Socket({ fd: descriptorOf(path) }) : createReadStream(path),
+    found.isSocket() ? new Socket({ fd: parseDescriptor(path) }) : createReadStream(path),
     unpacked,
     location,
   );
@@ -71,7 +71,7 @@ async function inFolder<T>(file: string, work: (file: string) => Promise<T>): Pr
 }
 
 /** Standard input may be a socket, which cannot be opened by its path. */
-const descriptorOf = (path: string): number => Number(/\/fd\/(\d+)$/.exec(path)?.[1] ?? 0);
+const parseDescriptor = (path: string): number => Number(/\/fd\/(\d+)$/.exec(path)?.[1] ?? 0);
 
 /**
  * Maximum ratio of decompressed to compressed size. Histories compress by a factor of 10 to 30, so a file that expands

@@ -9,7 +9,7 @@ import { TemporaryFileError, withTemporaryFiles } from './temporary-file-error.t
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'room-'));
+  folder = mkdtempSync(join(tmpdir(), 'knossos-test-'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

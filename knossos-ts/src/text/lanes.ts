@@ -72,13 +72,13 @@ const fill = (body: string, length: number): string => body + '─'.repeat(Math.
 function assignColumns(operations: readonly Operation[], labels: readonly string[]): Map<number, number> {
   const columns = new Map<number, number>();
   const events = operations.flatMap((operation, at) => [
-    { position: operation.called, from: undefined, room: 0 },
+    { position: operation.called, from: undefined, labelWidth: 0 },
     ...(operation.returned === Infinity
       ? []
-      : [{ position: operation.returned, from: operation.called, room: (labels[at]?.length ?? 0) + 3 }]),
+      : [{ position: operation.returned, from: operation.called, labelWidth: (labels[at]?.length ?? 0) + 3 }]),
   ]);
   let column = -2;
-  for (const { position, from, room: labelWidth } of events.toSorted((one, other) => one.position - other.position)) {
+  for (const { position, from, labelWidth } of events.toSorted((one, other) => one.position - other.position)) {
     column = Math.max(column + 2, from === undefined ? 0 : (columns.get(from) ?? 0) + labelWidth);
     columns.set(position, column);
   }

@@ -63,9 +63,12 @@ function initialNote({ process, key, value }: NonNullable<FileFacts['initialRead
   return `Note: process ${process} read ${showValue(value)}${from} before anything wrote it. If ${what} started with that value, specify it with ${initFlag(value)}.`;
 }
 
-function ignoredNote({ count, first: { operation, f, result } }: NonNullable<FileFacts['ignoredResults']>): string {
+function ignoredNote({
+  count: total,
+  first: { operation, f, result },
+}: NonNullable<FileFacts['ignoredResults']>): string {
   const advice = f === 'write' ? ' If a write returns the previous value, record it as a cas from that value.' : '';
-  return `Warning: ${counted(count, 'update result')} ${count === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
+  return `Warning: ${counted(total, 'update result')} ${total === 1 ? 'was' : 'were'} not checked; for example, operation ${operation} (${f}) returned ${showValue(result)}.${advice}`;
 }
 
 export const tornWarning = (torn: string): string => `Warning: the last event is truncated and was ignored. ${torn}.`;

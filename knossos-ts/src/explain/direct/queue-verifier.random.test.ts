@@ -25,11 +25,11 @@ test.each(['fifo-queue', 'unordered-queue'] as const)(
       const random = seeded(seed + run);
       const { initial, operations } = randomHistory(name, random);
       const dataType = dataTypes[name](initial);
-      const flaw = findDirectViolation(dataType, operations);
+      const violation = findDirectViolation(dataType, operations);
       const details = JSON.stringify({ seed: seed + run, initial, operations });
-      if (flaw !== undefined) {
+      if (violation !== undefined) {
         counts.found++;
-        if (!isRefuted(dataType, flaw.operations, flaw.subject, operations))
+        if (!isRefuted(dataType, violation.operations, violation.subject, operations))
           throw new Error(`Not verified: ${details}`);
         continue;
       }

@@ -72,11 +72,11 @@ function collectValues(
     if (entry.initially++ === 0) entry.index = index;
   }
   for (const operation of proof) {
-    const value = valueOf(operation);
+    const value = transferredValue(operation);
     if (value !== null) track(value);
   }
   for (const operation of history) {
-    const value = mayHaveHappened(operation) ? valueOf(operation) : null;
+    const value = mayHaveHappened(operation) ? transferredValue(operation) : null;
     const entry = value === null ? undefined : entries.get(valueKey(value));
     (operation.f === 'enqueue' ? entry?.enqueues : entry?.dequeues)?.push(operation);
   }
@@ -84,7 +84,7 @@ function collectValues(
 }
 
 /** The value that was enqueued or dequeued; null if there was none or it is unknown. */
-const valueOf = ({ f, type, input, output }: Operation): Value =>
+const transferredValue = ({ f, type, input, output }: Operation): Value =>
   f === 'enqueue' ? input : f === 'dequeue' && type === 'ok' ? output : null;
 
 function isTooOften({ enqueues, dequeues, initially }: ValueHistory, subject: Operation): boolean {
