@@ -1,4 +1,4 @@
-/** The registry of systems: its keys are what `--system` can choose. A new system is a folder and a line here. */
+/** The registry of systems. Its keys are the values of `--system`. To add a system, add its folder and list it here. */
 import { withObjects } from '../src/protocol/objects/with-objects.ts';
 import { craq } from './craq/system.ts';
 import { quorum } from './quorum/system.ts';

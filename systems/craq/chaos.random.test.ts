@@ -17,7 +17,7 @@ test.each<[string, ChaosOptions]>([
     const chaos = new Chaos(seed, options);
     expect([seed, wrong(chaos)]).toEqual([seed, null]);
     for (const { type } of chaos.history) counts[type]++;
-    epochs += chaos.stage.node('n1').epoch;
+    epochs += chaos.cluster.node('n1').epoch;
   }
   // And something was at stake.
   expect(counts.ok).toBeGreaterThan(40 * seeds.length);

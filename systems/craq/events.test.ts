@@ -1,20 +1,20 @@
 import { describe, expect, test } from 'vitest';
 import { read, write } from './testing/bodies.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 /** Without the elections of the configuration service, which Raft's own test covers. */
-const eventsOf = (stage: Stage): string[] => stage.takeEvents().filter((line) => !line.includes(' config: '));
+const eventsOf = (cluster: TestCluster): string[] => cluster.takeEvents().filter((line) => !line.includes(' config: '));
 
 describe('the log of the nodes tells', () => {
   test('how a write goes down the chain, and what is read meanwhile', () => {
-    const stage = new Stage();
-    const session = stage.withOne();
-    stage.takeEvents();
-    stage.request('n1', write(session, 2, 2));
-    stage.deliver('n1', 'n2', 'update');
-    stage.request('n2', read());
-    stage.settle();
-    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    const session = cluster.withOne();
+    cluster.takeEvents();
+    cluster.request('n1', write(session, 2, 2));
+    cluster.deliver('n1', 'n2', 'update');
+    cluster.request('n2', read());
+    cluster.settle();
+    expect(eventsOf(cluster)).toMatchInlineSnapshot(`
       [
         "n1 orders entry 3: a = 2, number 2 of session 1",
         "n2 takes in entry 3: a = 2, number 2 of session 1",
@@ -28,16 +28,16 @@ describe('the log of the nodes tells', () => {
   });
 
   test('who is taken out of the chain and why, and how it comes back', () => {
-    const stage = new Stage();
-    const session = stage.withOne();
-    stage.takeEvents();
-    stage.isolate('n3');
-    stage.until('n1', 'n1-n2');
-    stage.ask('n1', write(session, 2, 2));
-    stage.heal();
-    stage.until('n1', 'n1-n2-n3');
-    stage.pass(500);
-    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    const session = cluster.withOne();
+    cluster.takeEvents();
+    cluster.isolate('n3');
+    cluster.until('n1', 'n1-n2');
+    cluster.ask('n1', write(session, 2, 2));
+    cluster.heal();
+    cluster.until('n1', 'n1-n2-n3');
+    cluster.advance(500);
+    expect(eventsOf(cluster)).toMatchInlineSnapshot(`
       [
         "n3 stops serving: its lease is over",
         "n1 takes n3 out of the chain: it is silent",
@@ -78,12 +78,12 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a node still has when it starts again', () => {
-    const stage = new Stage();
-    stage.withOne();
-    stage.crash('n2');
-    stage.takeEvents();
-    stage.start('n2');
-    expect(eventsOf(stage)).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.withOne();
+    cluster.crash('n2');
+    cluster.takeEvents();
+    cluster.start('n2');
+    expect(eventsOf(cluster)).toMatchInlineSnapshot(`
       [
         "n2 goes on in epoch 1 with entries up to 2, of which those up to 1 are known to be committed",
       ]

@@ -5,7 +5,7 @@ import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import type { RequestBody } from '../../src/protocol/wire.ts';
 import { settingsOf } from './settings.ts';
 import { craq } from './system.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 const nodes = nodeNames(5);
 
@@ -66,25 +66,25 @@ test('every bug names options that exist, so that the correct twin can run with 
 });
 
 test('members are changed by requests and seen by inspection, and roles are those that it names', () => {
-  const stage = new Stage();
-  stage.begin();
-  const keeper = stage.keeper();
+  const cluster = new TestCluster();
+  cluster.begin();
+  const keeper = cluster.keeper();
   const ask = (type: 'add' | 'remove'): unknown => {
-    const request = stage.request(keeper, craq.membership?.change({ type, node: 'n2' as NodeId }) as RequestBody);
-    stage.pass(1_000);
-    return stage.answer(request)?.type;
+    const request = cluster.request(keeper, craq.membership?.change({ type, node: 'n2' as NodeId }) as RequestBody);
+    cluster.advance(1_000);
+    return cluster.response(request)?.type;
   };
-  const roles = () => nodeNames(3).map((name) => stage.machine(name).inspect().role);
+  const roles = () => nodeNames(3).map((name) => cluster.machine(name).inspect().role);
 
   expect(roles()).toEqual(craq.roles);
   expect(ask('remove')).toBe('remove_node_ok');
-  expect(craq.membership?.members(stage.machine('n1').inspect())).toEqual(['n1', 'n3']);
+  expect(craq.membership?.members(cluster.machine('n1').inspect())).toEqual(['n1', 'n3']);
   expect(roles()).toEqual(['head', 'removed', 'tail']);
   expect(ask('add')).toBe('add_node_ok');
-  expect(craq.membership?.members(stage.machine('n1').inspect())).toEqual(['n1', 'n3', 'n2']);
+  expect(craq.membership?.members(cluster.machine('n1').inspect())).toEqual(['n1', 'n3', 'n2']);
   expect(craq.membership?.members({ role: 'unknown' })).toEqual([]);
-  expect(stage.machine('n1').inspect()).toMatchObject({ leads: true, term: 3 });
-  expect(stage.machine('n3').inspect()).toMatchObject({ leads: false, term: 3 });
+  expect(cluster.machine('n1').inspect()).toMatchObject({ leads: true, term: 3 });
+  expect(cluster.machine('n3').inspect()).toMatchObject({ leads: false, term: 3 });
 });
 
 test('what nodes count becomes the share of reads for which the tail was not asked', () => {

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { write } from './testing/bodies.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 describe('the log of the nodes tells', () => {
   test('who has a version, and whose versions a read has compared', () => {
-    const stage = new Stage();
-    stage.write('n1', 1);
-    stage.write('n1', 2);
-    stage.read('n2');
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.write('n1', 1);
+    cluster.write('n1', 2);
+    cluster.read('n2');
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 gives a write of a the stamp 1 n1.1.2",
         "n1 stores a = 1, stamp 1 n1.1.2",
@@ -26,14 +26,14 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a read brings to others before it is answered', () => {
-    const stage = new Stage({ nodes: 5, values: { readRepair: 'off' } });
-    stage.isolate('n1');
-    stage.request('n1', write(2, 2));
-    stage.settle();
-    stage.heal();
-    stage.takeEvents();
-    stage.read('n1');
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster({ nodes: 5, values: { readRepair: 'off' } });
+    cluster.isolate('n1');
+    cluster.request('n1', write(2, 2));
+    cluster.settle();
+    cluster.heal();
+    cluster.takeEvents();
+    cluster.read('n1');
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 reads a = 2, stamp 2 A, which is on n1 only, and stores it on others first",
         "n2 stores a = 2, stamp 2 A",
@@ -46,14 +46,14 @@ describe('the log of the nodes tells', () => {
   });
 
   test('which replicas a coordinator has given up on, and when these get what they missed', () => {
-    const stage = new Stage();
-    stage.isolate('n1');
-    stage.request('n1', write(1, 1));
-    stage.request('n1', { type: 'read', key: 'a' });
-    stage.pass(2_000);
-    stage.heal();
-    stage.pass(1_000);
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.isolate('n1');
+    cluster.request('n1', write(1, 1));
+    cluster.request('n1', { type: 'read', key: 'a' });
+    cluster.advance(2_000);
+    cluster.heal();
+    cluster.advance(1_000);
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 stores a = 1, stamp 1 A",
         "n1 gives up: a = 1, stamp 1 A is on n1 only",
@@ -69,12 +69,12 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a node still has when it starts again', () => {
-    const stage = new Stage();
-    stage.write('n1', 1);
-    stage.crash('n1');
-    stage.takeEvents();
-    stage.start('n1');
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.write('n1', 1);
+    cluster.crash('n1');
+    cluster.takeEvents();
+    cluster.start('n1');
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 goes on with a version of 1 key and 0 hints for others",
       ]

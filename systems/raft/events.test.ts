@@ -1,21 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { openSession, read, remove, write } from './testing/bodies.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 /** n1 leads term 1, session 2 is open, and a holds 1. */
-function begin(): Stage {
-  const stage = new Stage();
-  stage.elect('n1');
-  stage.ask('n1', openSession);
-  stage.ask('n1', write(2, 1, 1));
-  return stage;
+function begin(): TestCluster {
+  const cluster = new TestCluster();
+  cluster.elect('n1');
+  cluster.ask('n1', openSession);
+  cluster.ask('n1', write(2, 1, 1));
+  return cluster;
 }
 
 describe('the log of the nodes tells', () => {
   test('why somebody was elected, and what a leader commits and answers', () => {
-    const stage = begin();
-    stage.ask('n1', read);
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = begin();
+    cluster.ask('n1', read);
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 has waited 798 ms for a leader, and asks who would vote for it in term 1",
         "n1 campaigns in term 1",
@@ -33,14 +33,14 @@ describe('the log of the nodes tells', () => {
   });
 
   test('why a leader steps down, and what becomes of the entries that it alone has', () => {
-    const stage = begin();
-    stage.isolate('n1');
-    stage.request('n1', write(2, 2, 2));
-    stage.takeEvents();
-    stage.pass(2_000);
-    stage.heal();
-    stage.pass(1_000);
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = begin();
+    cluster.isolate('n1');
+    cluster.request('n1', write(2, 2, 2));
+    cluster.takeEvents();
+    cluster.advance(2_000);
+    cluster.heal();
+    cluster.advance(1_000);
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 steps down: no majority answers it",
         "n2 has waited 851 ms for a leader, and asks who would vote for it in term 2",
@@ -58,14 +58,14 @@ describe('the log of the nodes tells', () => {
   });
 
   test('why a node gets no vote', () => {
-    const stage = begin();
-    stage.isolate('n3');
-    stage.ask('n1', write(2, 2, 2));
-    stage.heal();
-    stage.takeEvents();
-    stage.loseLeader('n3');
-    stage.settle();
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = begin();
+    cluster.isolate('n3');
+    cluster.ask('n1', write(2, 2, 2));
+    cluster.heal();
+    cluster.takeEvents();
+    cluster.loseLeader('n3');
+    cluster.settle();
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n3 has waited 887 ms for a leader, and asks who would vote for it in term 2",
         "n1 would not vote for n3 in term 2, whose log ends with entry 3 of term 1: it leads itself",
@@ -75,11 +75,11 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a node still knows when it starts again', () => {
-    const stage = begin();
-    stage.takeEvents();
-    stage.crash('n2');
-    stage.start('n2');
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = begin();
+    cluster.takeEvents();
+    cluster.crash('n2');
+    cluster.start('n2');
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n2 goes on in term 1, in which it has voted for n1; its log ends with entry 3 of term 1",
       ]
@@ -87,10 +87,10 @@ describe('the log of the nodes tells', () => {
   });
 
   test('who the members are', () => {
-    const stage = begin();
-    stage.takeEvents();
-    stage.ask('n1', remove('n3'));
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = begin();
+    cluster.takeEvents();
+    cluster.ask('n1', remove('n3'));
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 members are n1 n2, by entry 4",
         "n2 members are n1 n2, by entry 4",
@@ -101,15 +101,15 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a snapshot replaces', () => {
-    const stage = new Stage({ values: { snapshotEvery: 2 } });
-    stage.elect('n1');
-    stage.isolate('n3');
-    stage.ask('n1', openSession);
-    for (let count = 1; count < 5; count++) stage.ask('n1', write(2, count, count));
-    stage.heal();
-    stage.takeEvents();
-    stage.pass(200);
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster({ values: { snapshotEvery: 2 } });
+    cluster.elect('n1');
+    cluster.isolate('n3');
+    cluster.ask('n1', openSession);
+    for (let count = 1; count < 5; count++) cluster.ask('n1', write(2, count, count));
+    cluster.heal();
+    cluster.takeEvents();
+    cluster.advance(200);
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n2 replaces its log up to entry 6 by a snapshot",
         "n1 sends n3 a snapshot up to entry 6, as it lacks entries that are gone here",

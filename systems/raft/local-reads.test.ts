@@ -1,72 +1,72 @@
 import { expect, test } from 'vitest';
 import { openSession, read, write } from './testing/bodies.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 /** n1 leads; a holds 1 by entry 3, and n2 and n3 know it. */
-function scene(): Stage {
-  const stage = new Stage({ directions: true, values: { reads: 'local' } });
-  stage.elect('n1');
-  stage.ask('n1', openSession);
-  stage.ask('n1', write(2, 1, 1));
-  stage.ring('n1', 'heartbeat');
-  stage.settle();
-  stage.takeTrace();
-  return stage;
+function scene(): TestCluster {
+  const cluster = new TestCluster({ traceActions: true, values: { reads: 'local' } });
+  cluster.elect('n1');
+  cluster.ask('n1', openSession);
+  cluster.ask('n1', write(2, 1, 1));
+  cluster.fire('n1', 'heartbeat');
+  cluster.settle();
+  cluster.takeTrace();
+  return cluster;
 }
 
-const trace = (stage: Stage): string => `${stage.takeTrace().join('\n')}\n`;
+const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
 
 test('any node answers at once from what it has applied, be it old, and says how far that is', async () => {
-  const stage = scene();
-  stage.isolate('n3');
-  stage.ask('n1', write(2, 2, 2));
+  const cluster = scene();
+  cluster.isolate('n3');
+  cluster.ask('n1', write(2, 2, 2));
 
-  expect(stage.ask('n1', read)).toEqual({ type: 'read_ok', value: 2, index: 4 });
-  expect(stage.ask('n3', read)).toEqual({ type: 'read_ok', value: 1, index: 3 });
-  expect(stage.ask('n3', { type: 'read', key: 'b' })).toMatchObject({ code: 20, index: 3 });
-  await expect(trace(stage)).toMatchFileSnapshot('testdata/local-reads.txt');
+  expect(cluster.ask('n1', read)).toEqual({ type: 'read_ok', value: 2, index: 4 });
+  expect(cluster.ask('n3', read)).toEqual({ type: 'read_ok', value: 1, index: 3 });
+  expect(cluster.ask('n3', { type: 'read', key: 'b' })).toMatchObject({ code: 20, index: 3 });
+  await expect(trace(cluster)).toMatchFileSnapshot('testdata/local-reads.txt');
 });
 
 test('a node that has not applied what the client has seen waits for it', async () => {
-  const stage = scene();
-  stage.isolate('n3');
-  stage.ask('n1', write(2, 2, 2));
-  const id = stage.request('n3', { ...read, after: 4 });
-  expect(stage.answer(id)).toBeNull();
+  const cluster = scene();
+  cluster.isolate('n3');
+  cluster.ask('n1', write(2, 2, 2));
+  const id = cluster.request('n3', { ...read, after: 4 });
+  expect(cluster.response(id)).toBeNull();
 
-  stage.heal();
-  stage.ring('n1', 'heartbeat');
-  stage.settle();
+  cluster.heal();
+  cluster.fire('n1', 'heartbeat');
+  cluster.settle();
 
-  expect(stage.answer(id)).toEqual({ type: 'read_ok', value: 2, index: 4 });
-  await expect(trace(stage)).toMatchFileSnapshot('testdata/local-reads-wait.txt');
+  expect(cluster.response(id)).toEqual({ type: 'read_ok', value: 2, index: 4 });
+  await expect(trace(cluster)).toMatchFileSnapshot('testdata/local-reads-wait.txt');
 });
 
 test('it waits for an election timeout at most, counted for each read separately', () => {
-  const stage = scene();
-  stage.isolate('n3');
-  stage.ask('n1', write(2, 2, 2));
-  const first = stage.request('n3', { ...read, after: 4 });
-  stage.pass(300);
-  const second = stage.request('n3', { ...read, after: 4 });
+  const cluster = scene();
+  cluster.isolate('n3');
+  cluster.ask('n1', write(2, 2, 2));
+  const first = cluster.request('n3', { ...read, after: 4 });
+  cluster.advance(300);
+  const second = cluster.request('n3', { ...read, after: 4 });
 
-  stage.pass(200);
-  expect(stage.answer(first)).toEqual({ type: 'error', code: 11, text: 'n3 has applied 3 and not yet 4' });
-  expect(stage.answer(second)).toBeNull();
-  stage.pass(300);
-  expect(stage.answer(second)).toMatchObject({ code: 11 });
+  cluster.advance(200);
+  expect(cluster.response(first)).toEqual({ type: 'error', code: 11, text: 'n3 has applied 3 and not yet 4' });
+  expect(cluster.response(second)).toBeNull();
+  cluster.advance(300);
+  expect(cluster.response(second)).toMatchObject({ code: 11 });
 });
 
 test('a snapshot serves those who wait, too', () => {
-  const stage = new Stage({ values: { reads: 'local', snapshotEvery: 3 } });
-  stage.elect('n1');
-  stage.ask('n1', openSession);
-  stage.isolate('n3');
-  for (let value = 1; value <= 12; value++) stage.ask('n1', write(2, value, value));
-  const id = stage.request('n3', { ...read, after: 14 });
-  stage.heal();
-  stage.ring('n1', 'heartbeat');
-  stage.settle();
+  const cluster = new TestCluster({ values: { reads: 'local', snapshotEvery: 3 } });
+  cluster.elect('n1');
+  cluster.ask('n1', openSession);
+  cluster.isolate('n3');
+  for (let value = 1; value <= 12; value++) cluster.ask('n1', write(2, value, value));
+  const id = cluster.request('n3', { ...read, after: 14 });
+  cluster.heal();
+  cluster.fire('n1', 'heartbeat');
+  cluster.settle();
 
-  expect(stage.answer(id)).toEqual({ type: 'read_ok', value: 12, index: 14 });
+  expect(cluster.response(id)).toEqual({ type: 'read_ok', value: 12, index: 14 });
 });

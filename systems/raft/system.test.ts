@@ -4,7 +4,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import type { RequestBody } from '../../src/protocol/wire.ts';
 import { raft } from './system.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 const nodes = nodeNames(5);
 
@@ -96,15 +96,15 @@ test('every bug names options that exist, so that the correct twin can run with 
 });
 
 test('members are changed by requests and seen by inspection', () => {
-  const stage = new Stage();
+  const cluster = new TestCluster();
   const [n1, , n3] = nodeNames(3);
-  stage.elect('n1');
+  cluster.elect('n1');
   const removal = raft.membership?.change({ type: 'remove', node: n3 as NodeId });
   const addition = raft.membership?.change({ type: 'add', node: n3 as NodeId });
 
-  expect(stage.ask('n1', removal as RequestBody)).toMatchObject({ type: 'remove_server_ok' });
-  expect(raft.membership?.members(stage.machine('n1').inspect())).toEqual([n1, 'n2']);
-  expect(stage.ask('n1', addition as RequestBody)).toMatchObject({ type: 'add_server_ok' });
-  expect(raft.membership?.members(stage.machine('n1').inspect())).toEqual(nodeNames(3));
+  expect(cluster.ask('n1', removal as RequestBody)).toMatchObject({ type: 'remove_server_ok' });
+  expect(raft.membership?.members(cluster.machine('n1').inspect())).toEqual([n1, 'n2']);
+  expect(cluster.ask('n1', addition as RequestBody)).toMatchObject({ type: 'add_server_ok' });
+  expect(raft.membership?.members(cluster.machine('n1').inspect())).toEqual(nodeNames(3));
   expect(raft.membership?.members({ role: 'unknown' })).toEqual([]);
 });

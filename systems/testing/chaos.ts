@@ -1,7 +1,7 @@
 /**
- * A system at random: its nodes and its own clients, where any letter may be the next to arrive, twice or never, any
- * timer may ring, links are cut, wall clocks step and nodes crash. There is no time but the order of things, so that
- * every delay is as likely as any other. After each move the system is looked at from within.
+ * Randomized test of a system's nodes and clients. Each step may deliver, duplicate or drop any message, fire any
+ * timer, partition the network, step a wall clock or crash a node. Events are chosen regardless of their due time, so
+ * long delays are as likely as short ones. The system's invariants are checked after every step.
  */
 import type { HistoryEvent } from 'knossos-ts';
 import { processId } from '../../src/core/ids.ts';
@@ -18,20 +18,20 @@ import type {
 } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
 import type { Dialect, Machine } from '../../src/protocol/protocol.ts';
-import type { Stage } from './stage.ts';
+import type { TestCluster } from './cluster.ts';
 
-/** What is played at random. */
-export interface Troupe<D extends Dialect, M extends Machine<D>> {
+/** The system under a chaos test. */
+export interface ChaosTarget<D extends Dialect, M extends Machine<D>> {
   readonly names: readonly NodeId[];
-  readonly stage: Stage<D, M>;
+  readonly cluster: TestCluster<D, M>;
   readonly keys: readonly string[];
   readonly crashes: boolean;
-  /** The share of moves in which everything arrives and every timer rings at its time for a while; none without. */
-  readonly calm?: number;
+  /** Probability that a step is a fault-free interval, with prompt delivery and punctual timers. Default: 0. */
+  readonly calmProbability?: number;
   client(context: ClientContext): ClientMachine;
-  /** Draws an operation on the key. `unique` returns each value only once. */
+  /** Generates a random operation on `key`. `unique` never returns the same value twice. */
   call(key: string, random: Random, unique: () => number): Call;
-  /** Throws when something is not as it must always be. `down`: the nodes that are. */
+  /** Throws if an invariant is violated. `down` holds the crashed nodes. */
   check(down: ReadonlySet<NodeId>): void;
 }
 
@@ -40,8 +40,8 @@ interface Client {
   readonly home: NodeId;
   readonly machine: ClientMachine;
   readonly timers: Set<string>;
-  /** Requests that the client waits for, by the stage's number. */
-  readonly asked: Map<number, { readonly attempt: Attempt; readonly node: NodeId }>;
+  /** Pending requests, by the cluster's request ID. */
+  readonly pending: Map<number, { readonly attempt: Attempt; readonly node: NodeId }>;
   call: Call | null;
 }
 
@@ -49,7 +49,7 @@ const clientCount = 4;
 
 export class Chaos<D extends Dialect, M extends Machine<D>> {
   readonly history: HistoryEvent[] = [];
-  readonly #troupe: Troupe<D, M>;
+  readonly #target: ChaosTarget<D, M>;
   readonly #random: Random;
   readonly #clients: Client[] = [];
   readonly #down = new Set<NodeId>();
@@ -57,80 +57,80 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
   #values = 0;
   #ending = false;
 
-  constructor(troupe: Troupe<D, M>, random: Random) {
-    this.#troupe = troupe;
+  constructor(target: ChaosTarget<D, M>, random: Random) {
+    this.#target = target;
     this.#random = random;
     for (let count = 0; count < clientCount; count++) this.#clients.push(this.#newClient());
   }
 
-  /** Throws when a check does. In the end all links are well, all nodes up, and there was time to come together. */
-  run(moves: number): void {
-    const { stage } = this.#troupe;
-    for (let move = 0; move < moves; move++) {
-      // Towards the end nobody begins anything more, so that what went wrong is not covered up by newer values.
-      this.#ending = move > 0.8 * moves;
-      this.#move();
-      this.#deliverAnswers();
-      this.#troupe.check(this.#down);
+  /** Runs `steps` random steps, then heals all faults and lets the nodes converge. Throws if a check fails. */
+  run(steps: number): void {
+    const { cluster } = this.#target;
+    for (let step = 0; step < steps; step++) {
+      // Start no operations near the end, so that newer values do not hide earlier damage.
+      this.#ending = step > 0.8 * steps;
+      this.#randomStep();
+      this.#deliverResponses();
+      this.#target.check(this.#down);
     }
-    stage.heal();
-    for (const name of this.#down) stage.start(name);
+    cluster.heal();
+    for (const name of this.#down) cluster.start(name);
     this.#down.clear();
-    // What is answered now may be followed by another request; after two of these nobody asks for anything more.
+    // A response may trigger another request; the clients are idle after two rounds.
     for (let round = 0; round < 3; round++) {
-      this.#deliverAnswers();
-      stage.pass(10_000);
+      this.#deliverResponses();
+      cluster.advance(10_000);
     }
-    this.#troupe.check(this.#down);
+    this.#target.check(this.#down);
   }
 
-  #move(): void {
+  #randomStep(): void {
     const random = this.#random;
-    const { stage, names, crashes, calm = 0 } = this.#troupe;
-    const { letters } = stage;
-    if (calm > 0 && random.chance(calm)) return stage.pass(random.below(700));
-    const what = random.unit();
-    stage.wait(random.below(20));
-    // Mostly one of the oldest letters, or all would be late and none out of its turn.
-    const reach = random.chance(0.8) ? Math.min(6, letters.length) : letters.length;
-    if (what < 0.72 && reach > 0) this.#post(random.below(reach));
-    else if (what < 0.9) this.#clientMoves(random.pick(this.#clients));
-    else if (what < 0.95) this.#ring(random.pick(names));
-    else if (what < 0.957) stage.isolate(...random.shuffle(names).slice(0, 1 + random.below(2)));
-    else if (what < 0.98) stage.heal();
-    else if (what < 0.985) stage.bump(random.pick(names), random.below(2_000) - 1_000);
+    const { cluster, names, crashes, calmProbability = 0 } = this.#target;
+    const { inFlight } = cluster;
+    if (calmProbability > 0 && random.chance(calmProbability)) return cluster.advance(random.below(700));
+    const roll = random.unit();
+    cluster.wait(random.below(20));
+    // Prefer the oldest messages. A uniform choice would delay every message, instead of reordering a few.
+    const reach = random.chance(0.8) ? Math.min(6, inFlight.length) : inFlight.length;
+    if (roll < 0.72 && reach > 0) this.#deliverOrDrop(random.below(reach));
+    else if (roll < 0.9) this.#advanceClient(random.pick(this.#clients));
+    else if (roll < 0.95) this.#fireRandomTimer(random.pick(names));
+    else if (roll < 0.957) cluster.isolate(...random.shuffle(names).slice(0, 1 + random.below(2)));
+    else if (roll < 0.98) cluster.heal();
+    else if (roll < 0.985) cluster.bump(random.pick(names), random.below(2_000) - 1_000);
     else if (crashes) this.#crashOrStart(random.pick(names));
   }
 
-  #post(place: number): void {
-    const { stage } = this.#troupe;
+  #deliverOrDrop(index: number): void {
+    const { cluster } = this.#target;
     const chance = this.#random.unit();
-    if (chance < 0.05) stage.letters.splice(place, 1);
-    else stage.deliverAt(place, chance < 0.1);
+    if (chance < 0.05) cluster.inFlight.splice(index, 1);
+    else cluster.deliverAt(index, chance < 0.1);
   }
 
-  #ring(name: NodeId): void {
-    const { stage } = this.#troupe;
-    const timers = this.#down.has(name) ? [] : stage.timers(name);
-    if (timers.length > 0) stage.ring(name, this.#random.pick(timers) as D['timer']);
+  #fireRandomTimer(name: NodeId): void {
+    const { cluster } = this.#target;
+    const timers = this.#down.has(name) ? [] : cluster.timers(name);
+    if (timers.length > 0) cluster.fire(name, this.#random.pick(timers) as D['timer']);
   }
 
   #crashOrStart(name: NodeId): void {
-    const { stage } = this.#troupe;
-    if (this.#down.delete(name)) return stage.start(name);
-    stage.crash(name);
+    const { cluster } = this.#target;
+    if (this.#down.delete(name)) return cluster.start(name);
+    cluster.crash(name);
     this.#down.add(name);
     for (const client of this.#clients.slice())
-      for (const [request, { attempt, node }] of client.asked)
-        if (node === name && client.asked.delete(request))
+      for (const [request, { attempt, node }] of client.pending)
+        if (node === name && client.pending.delete(request))
           this.#step(client, { kind: 'undeliverable', attempt, when: 'after', why: `${name} is down` });
   }
 
   #newClient(): Client {
-    const { names } = this.#troupe;
+    const { names } = this.#target;
     const process = this.#processes++;
     const home = names[process % names.length] as NodeId;
-    const machine = this.#troupe.client({
+    const machine = this.#target.client({
       process: processId(process),
       home,
       nodes: names,
@@ -139,15 +139,15 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
       attemptTimeout: seconds(1),
       operationTimeout: seconds(5),
     });
-    return { process, home, machine, timers: new Set(), asked: new Map(), call: null };
+    return { process, home, machine, timers: new Set(), pending: new Map(), call: null };
   }
 
-  /** Begins an operation, or lets a timer ring; that of the whole operation seldom. */
-  #clientMoves(client: Client): void {
+  /** Starts an operation if the client is idle. Otherwise it may fire a timer; timeouts are rare. */
+  #advanceClient(client: Client): void {
     if (client.call === null) {
       if (this.#ending) return;
-      const key = this.#random.pick(this.#troupe.keys);
-      const call = this.#troupe.call(key, this.#random, () => ++this.#values);
+      const key = this.#random.pick(this.#target.keys);
+      const call = this.#target.call(key, this.#random, () => ++this.#values);
       client.call = call;
       this.#record(client, 'invoke', call, call.value);
       return this.#step(client, { kind: 'invoke', call });
@@ -158,12 +158,12 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
   }
 
   #step(client: Client, input: ClientInput): void {
-    const { stage } = this.#troupe;
+    const { cluster } = this.#target;
     const refused: Attempt[] = [];
     const effects: ClientEffects = {
       request: (attempt, node, body) => {
         if (this.#down.has(node)) refused.push(attempt);
-        else client.asked.set(stage.request(node, body), { attempt, node });
+        else client.pending.set(cluster.request(node, body), { attempt, node });
       },
       setTimer: (timer) => void client.timers.add(timer),
       clearTimer: (timer) => void client.timers.delete(timer),
@@ -172,7 +172,7 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
     const now = { wall: instant(0), monotonic: instant(0) };
     client.machine.step(now, input, effects);
     for (const attempt of refused)
-      this.#step(client, { kind: 'undeliverable', attempt, when: 'before', why: 'nobody listens' });
+      this.#step(client, { kind: 'undeliverable', attempt, when: 'before', why: 'connection refused' });
   }
 
   #complete(client: Client, outcome: Outcome): void {
@@ -180,7 +180,7 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
     if (call === null) throw new Error('an operation completed twice');
     client.call = null;
     this.#record(client, outcome.type, call, outcome.type === 'ok' ? outcome.value : call.value);
-    // A process whose operation may happen yet is retired, as the harness does it.
+    // As in the harness, a process is retired after an indeterminate operation.
     if (outcome.type === 'info') this.#clients[this.#clients.indexOf(client)] = this.#newClient();
   }
 
@@ -189,12 +189,12 @@ export class Chaos<D extends Dialect, M extends Machine<D>> {
     this.history.push({ index, time: index, process, type, f, key, value });
   }
 
-  #deliverAnswers(): void {
-    const { stage } = this.#troupe;
+  #deliverResponses(): void {
+    const { cluster } = this.#target;
     for (const client of this.#clients.slice())
-      for (const [request, { attempt }] of client.asked) {
-        const body = stage.answer(request);
-        if (body !== null && client.asked.delete(request)) this.#step(client, { kind: 'reply', attempt, body });
+      for (const [request, { attempt }] of client.pending) {
+        const body = cluster.response(request);
+        if (body !== null && client.pending.delete(request)) this.#step(client, { kind: 'reply', attempt, body });
       }
   }
 }

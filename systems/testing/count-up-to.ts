@@ -1,9 +1,9 @@
-/** How many of the seeds show something. Stops at `enough`, because every seed is a whole run. */
-export function countUpTo(enough: number, seeds: readonly number[], shows: (seed: number) => boolean): number {
+/** Counts the seeds that satisfy `predicate`. Stops at `limit`, because each seed costs a whole run. */
+export function countUpTo(limit: number, seeds: readonly number[], predicate: (seed: number) => boolean): number {
   let count = 0;
   for (const seed of seeds) {
-    if (count >= enough) break;
-    if (shows(seed)) count++;
+    if (count >= limit) break;
+    if (predicate(seed)) count++;
   }
   return count;
 }

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { read, write } from './testing/bodies.ts';
-import { Stage } from './testing/stage.ts';
+import { TestCluster } from './testing/cluster.ts';
 
 describe('the log of the nodes tells', () => {
   test('how a write is committed, and what is read then', () => {
-    const stage = new Stage();
-    stage.says('n1', write(1));
-    stage.read('n2');
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.says('n1', write(1));
+    cluster.read('n2');
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
@@ -22,14 +22,14 @@ describe('the log of the nodes tells', () => {
   });
 
   test('who waits for a lock, and who votes against whom', () => {
-    const stage = new Stage();
-    stage.request('n1', write(1));
-    stage.deliver('n1', 'n2', 'prepare');
-    stage.request('n2', read());
-    stage.request('n2', write(2));
-    stage.request('n3', write(3));
-    stage.settle();
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.request('n1', write(1));
+    cluster.deliver('n1', 'n2', 'prepare');
+    cluster.request('n2', read());
+    cluster.request('n2', write(2));
+    cluster.request('n3', write(3));
+    cluster.settle();
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
@@ -50,13 +50,13 @@ describe('the log of the nodes tells', () => {
   });
 
   test('why a transaction is aborted', () => {
-    const stage = new Stage();
-    stage.isolate('n3');
-    stage.request('n1', write(5));
-    stage.pass(700);
-    stage.heal();
-    stage.pass(200);
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.isolate('n3');
+    cluster.request('n1', write(5));
+    cluster.advance(700);
+    cluster.heal();
+    cluster.advance(200);
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 prepares n1.1.1 (a = 5); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 5); a is locked by n1.1.1",
@@ -70,15 +70,15 @@ describe('the log of the nodes tells', () => {
   });
 
   test('what a worker does that has voted and hears nothing, and a coordinator that had not decided', () => {
-    const stage = new Stage();
-    stage.request('n1', write(5));
-    stage.settle('prepare');
-    stage.crash('n1');
-    stage.takeEvents();
-    stage.pass(1_000);
-    stage.start('n1');
-    stage.settle();
-    expect(stage.takeEvents()).toMatchInlineSnapshot(`
+    const cluster = new TestCluster();
+    cluster.request('n1', write(5));
+    cluster.settle('prepare');
+    cluster.crash('n1');
+    cluster.takeEvents();
+    cluster.advance(1_000);
+    cluster.start('n1');
+    cluster.settle();
+    expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n3 asks n1 what was decided about n1.1.1",
         "n2 asks n1 what was decided about n1.1.1",

@@ -6,21 +6,21 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type Edit, bundleMutated } from '../../bench/search/mutated.ts';
 import type { Mutation } from '../../bench/search/mutations/mutation.ts';
-import type { StageOptions } from '../../systems/testing/stage.ts';
+import type { ClusterOptions } from '../../systems/testing/cluster.ts';
 
 const root = join(import.meta.dirname, '../..');
 const work = mkdtempSync(join(tmpdir(), 'mutations-'));
 afterAll(() => rmSync(work, { recursive: true }));
 
-type AnyStage = new (options?: StageOptions) => unknown;
+type BaseCluster = new (options?: ClusterOptions) => unknown;
 
 const load = async (path: string): Promise<Record<string, unknown>> =>
   (await import(pathToFileURL(path).href)) as Record<string, unknown>;
 
-async function stageWith(system: string, name: string, edits: readonly Edit[]): Promise<AnyStage> {
+async function buildCluster(system: string, name: string, edits: readonly Edit[]): Promise<BaseCluster> {
   const output = join(work, `${system}-${name}.mjs`);
-  await bundleMutated({ root, source: `systems/${system}/testing/stage.ts`, output }, edits);
-  return (await load(output))['Stage'] as AnyStage;
+  await bundleMutated({ root, source: `systems/${system}/testing/cluster.ts`, output }, edits);
+  return (await load(output))['TestCluster'] as BaseCluster;
 }
 
 describe.each(
@@ -37,7 +37,7 @@ describe.each(
     const { mutation } = (await load(join(folder, `${name}.ts`))) as { mutation: Mutation<unknown> };
     const { edits, options, script, right, wrong } = mutation;
     const play = async (own: readonly Edit[]): Promise<unknown> =>
-      script(new (await stageWith(system, own.length === 0 ? 'correct' : name, own))(options));
+      script(new (await buildCluster(system, own.length === 0 ? 'correct' : name, own))(options));
     expect(wrong).not.toEqual(right);
     expect(await play([])).toEqual(right);
     expect(await play(edits)).toEqual(wrong);

@@ -10,7 +10,7 @@ import { Chaos as AnyChaos } from '../../testing/chaos.ts';
 import type { CraqDialect } from '../dialect.ts';
 import type { CraqMachine } from '../protocol.ts';
 import { Invariants } from './invariants.ts';
-import { Stage } from './stage.ts';
+import { TestCluster } from './cluster.ts';
 
 export interface ChaosOptions {
   readonly bug?: string | null;
@@ -24,19 +24,19 @@ const keys = ['a', 'b'];
 
 export class Chaos {
   readonly names: readonly NodeId[];
-  readonly stage: Stage;
+  readonly cluster: TestCluster;
   readonly invariants: Invariants;
   readonly #chaos: AnyChaos<CraqDialect, CraqMachine>;
 
   constructor(seed: number, { bug = null, values = {} }: ChaosOptions = {}) {
     const random = seeded(seed);
     this.names = nodeNames(random.pick([2, 3, 3, 4, 5]));
-    this.stage = new Stage({ nodes: this.names.length, bug, values: { ...ordinary, ...values } });
-    this.stage.pass(8_000);
-    this.invariants = new Invariants(this.stage, this.names);
+    this.cluster = new TestCluster({ nodes: this.names.length, bug, values: { ...ordinary, ...values } });
+    this.cluster.advance(8_000);
+    this.invariants = new Invariants(this.cluster, this.names);
     const troupe = {
       names: this.names,
-      stage: this.stage,
+      cluster: this.cluster,
       keys,
       crashes: true,
       calm: 0.03,
@@ -57,10 +57,10 @@ export class Chaos {
 
   /** What is not as it must be when all nodes are well and were left alone for a while, or null. */
   unrest(): string | null {
-    const chains = this.names.map((name) => this.stage.chain(name));
+    const chains = this.names.map((name) => this.cluster.chain(name));
     if (new Set(chains).size > 1 || chains[0]?.split('-').length !== this.names.length) return chains.join(' ');
     for (const key of keys) {
-      const held = this.names.map((name) => JSON.stringify(this.stage.machine(name).peek(key)));
+      const held = this.names.map((name) => JSON.stringify(this.cluster.machine(name).peek(key)));
       if (new Set(held).size > 1) return `${key}: ${held.join(' ')}`;
     }
     return null;

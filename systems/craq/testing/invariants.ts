@@ -3,18 +3,18 @@ import { invariant } from '../../../src/core/errors.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
 import type { Instant } from '../../../src/core/time.ts';
 import type { CraqNode } from '../node.ts';
-import type { Stage } from './stage.ts';
+import type { TestCluster } from './cluster.ts';
 
 export class Invariants {
-  readonly #stage: Stage;
+  readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
   /** What is known to be committed at each place. */
   readonly #committed = new Map<number, string>();
   /** By life of a node, up to where that was looked at. */
   readonly #seen = new WeakMap<CraqNode, number>();
 
-  constructor(stage: Stage, names: readonly NodeId[]) {
-    this.#stage = stage;
+  constructor(cluster: TestCluster, names: readonly NodeId[]) {
+    this.#cluster = cluster;
     this.#names = names;
   }
 
@@ -25,7 +25,7 @@ export class Invariants {
 
   /** To be called after every move, with the nodes that are down. */
   check(down: ReadonlySet<NodeId>): void {
-    const nodes = this.#names.filter((name) => !down.has(name)).map((name) => this.#stage.node(name));
+    const nodes = this.#names.filter((name) => !down.has(name)).map((name) => this.#cluster.node(name));
     for (const node of nodes) this.#oneOrder(node);
     oneEpochServes(nodes);
     for (const node of nodes) for (const other of nodes) beginning(node, other);

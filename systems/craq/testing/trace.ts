@@ -1,5 +1,5 @@
 /** Says in one line what a message or a record is, so that a test can be read like a play. */
-import { responseLine } from '../../testing/response-line.ts';
+import { formatResponse } from '../../testing/cluster.ts';
 import type { Configuration } from '../configuration.ts';
 import type { Change, CraqMessage, CraqRecord, Entry, Item } from '../dialect.ts';
 
@@ -55,7 +55,7 @@ const entryOf = ({ seq, change }: Entry): string => `${seq}:${changeOf(change)}`
 function changeOf(change: Change): string {
   if (change.kind === 'open-session') return 'session';
   if (change.kind === 'version') return `${change.key}=${JSON.stringify(change.value)}`;
-  return `refusal(${responseLine(change.response)})`;
+  return `refusal(${formatResponse(change.response)})`;
 }
 
 const itemOf = (item: Item): string =>

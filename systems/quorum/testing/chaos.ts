@@ -8,7 +8,7 @@ import { QuorumClient } from '../client.ts';
 import type { QuorumDialect } from '../dialect.ts';
 import type { QuorumMachine } from '../protocol.ts';
 import { Invariants } from './invariants.ts';
-import { Stage } from './stage.ts';
+import { TestCluster } from './cluster.ts';
 
 export interface ChaosOptions {
   readonly bug?: string | null;
@@ -23,20 +23,20 @@ const keys = ['a', 'b'];
 
 export class Chaos {
   readonly #names: readonly NodeId[];
-  readonly #stage: Stage;
+  readonly #cluster: TestCluster;
   readonly #chaos: AnyChaos<QuorumDialect, QuorumMachine>;
 
   constructor(seed: number, { bug = null, values = {}, crashes = true }: ChaosOptions = {}) {
     const random = seeded(seed);
     const names = nodeNames(random.pick([3, 3, 4, 5]));
-    const stage = new Stage({ nodes: names.length, bug, values: { ...ordinary, ...values } });
-    const invariants = new Invariants(stage, names, keys);
+    const cluster = new TestCluster({ nodes: names.length, bug, values: { ...ordinary, ...values } });
+    const invariants = new Invariants(cluster, names, keys);
     this.#names = names;
-    this.#stage = stage;
+    this.#cluster = cluster;
     this.#chaos = new AnyChaos(
       {
         names,
-        stage,
+        cluster,
         keys,
         crashes,
         client: (context) => new QuorumClient(context),
@@ -59,7 +59,7 @@ export class Chaos {
   /** What the nodes hold of a key that they do not agree about, or null. */
   divergence(): string | null {
     for (const key of keys) {
-      const held = this.#names.map((name) => JSON.stringify(this.#stage.machine(name).node.replica.versionOf(key)));
+      const held = this.#names.map((name) => JSON.stringify(this.#cluster.machine(name).node.replica.versionOf(key)));
       if (new Set(held).size > 1) return held.join(' ');
     }
     return null;

@@ -3,10 +3,10 @@ import { invariant } from '../../../src/core/errors.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
 import type { Version } from '../dialect.ts';
 import { isNewer } from '../stamps.ts';
-import type { Stage } from './stage.ts';
+import type { TestCluster } from './cluster.ts';
 
 export class Invariants {
-  readonly #stage: Stage;
+  readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
   readonly #keys: readonly string[];
   /** By key and stamp, the value. */
@@ -14,8 +14,8 @@ export class Invariants {
   /** By node and key, what it held last. */
   readonly #held = new Map<string, Version>();
 
-  constructor(stage: Stage, names: readonly NodeId[], keys: readonly string[]) {
-    this.#stage = stage;
+  constructor(cluster: TestCluster, names: readonly NodeId[], keys: readonly string[]) {
+    this.#cluster = cluster;
     this.#names = names;
     this.#keys = keys;
   }
@@ -25,7 +25,7 @@ export class Invariants {
     for (const name of this.#names)
       if (!down.has(name))
         for (const key of this.#keys) {
-          const version = this.#stage.machine(name).node.replica.versionOf(key);
+          const version = this.#cluster.machine(name).node.replica.versionOf(key);
           this.#neverBack(name, key, version);
           if (version !== null) this.#oneValue(version);
         }

@@ -1,5 +1,5 @@
 /** Says in one line what a message or a record is, so that a test can be read like a play. */
-import { responseLine } from '../../testing/response-line.ts';
+import { formatResponse } from '../../testing/cluster.ts';
 import type { Command, Entry, Operation, RaftMessage, RaftRecord, SnapshotItem } from '../dialect.ts';
 
 export function lineOf(message: RaftMessage): string {
@@ -54,7 +54,7 @@ export function recordOf(record: RaftRecord): string {
 const itemOf = (item: SnapshotItem): string =>
   item.kind === 'value'
     ? `${item.key}=${JSON.stringify(item.value)}`
-    : `session ${item.session} at ${item.sequence}${item.response === null ? '' : ` (${responseLine(item.response)})`}`;
+    : `session ${item.session} at ${item.sequence}${item.response === null ? '' : ` (${formatResponse(item.response)})`}`;
 
 const entryOf = ({ term, command }: Entry): string => `${term}:${commandOf(command)}`;
 

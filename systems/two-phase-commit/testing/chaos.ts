@@ -11,7 +11,7 @@ import { TwoPhaseClient } from '../client.ts';
 import type { TwoPhaseDialect } from '../dialect.ts';
 import type { TwoPhaseMachine } from '../protocol.ts';
 import { Invariants } from './invariants.ts';
-import { Stage } from './stage.ts';
+import { TestCluster } from './cluster.ts';
 
 export interface ChaosOptions {
   readonly bug?: string | null;
@@ -27,17 +27,17 @@ const keys = ['a', 'b'];
 
 export class Chaos {
   readonly names: readonly NodeId[];
-  readonly stage: Stage;
+  readonly cluster: TestCluster;
   readonly #chaos: AnyChaos<TwoPhaseDialect, TwoPhaseMachine>;
 
   constructor(seed: number, { bug = null, values = {}, together = false }: ChaosOptions = {}) {
     const random = seeded(seed);
     this.names = nodeNames(random.pick([1, 2, 3, 3, 4]));
-    this.stage = new Stage({ nodes: this.names.length, bug, values: { ...ordinary, ...values } });
-    const invariants = new Invariants(this.stage, this.names, keys);
+    this.cluster = new TestCluster({ nodes: this.names.length, bug, values: { ...ordinary, ...values } });
+    const invariants = new Invariants(this.cluster, this.names, keys);
     const troupe = {
       names: this.names,
-      stage: this.stage,
+      cluster: this.cluster,
       keys,
       crashes: true,
       client: (context: ConstructorParameters<typeof TwoPhaseClient>[0]) => new TwoPhaseClient(context),
@@ -59,12 +59,12 @@ export class Chaos {
   /** What is not as it must be when all nodes are well and were left alone for a while, or null. */
   unrest(): string | null {
     for (const name of this.names) {
-      const { ready, unacknowledged, reads } = this.stage.machine(name).inspect();
+      const { ready, unacknowledged, reads } = this.cluster.machine(name).inspect();
       if (ready !== 0 || unacknowledged !== 0 || reads !== 0)
         return `${name}: ${JSON.stringify({ ready, unacknowledged, reads })}`;
     }
     for (const key of keys) {
-      const held = this.names.map((name) => JSON.stringify(this.stage.machine(name).peek(key)));
+      const held = this.names.map((name) => JSON.stringify(this.cluster.machine(name).peek(key)));
       if (new Set(held).size > 1) return held.join(' ');
     }
     return null;

@@ -4,10 +4,10 @@ import type { NodeId } from '../../../src/core/ids.ts';
 import type { Decision } from '../dialect.ts';
 import { nameOf } from '../transactions.ts';
 import type { Write } from '../transactions.ts';
-import type { Stage } from './stage.ts';
+import type { TestCluster } from './cluster.ts';
 
 export class Invariants {
-  readonly #stage: Stage;
+  readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
   readonly #keys: readonly string[];
   /** By transaction, the first decision that was seen. */
@@ -19,8 +19,8 @@ export class Invariants {
   /** By node and key, the version that it held last. */
   readonly #held = new Map<string, number>();
 
-  constructor(stage: Stage, names: readonly NodeId[], keys: readonly string[]) {
-    this.#stage = stage;
+  constructor(cluster: TestCluster, names: readonly NodeId[], keys: readonly string[]) {
+    this.#cluster = cluster;
     this.#names = names;
     this.#keys = keys;
   }
@@ -37,7 +37,7 @@ export class Invariants {
 
   /** All nodes reach the same decision, and none takes its decision back. */
   #oneDecision(name: NodeId): void {
-    const { journal } = this.#stage.machine(name).node;
+    const { journal } = this.#cluster.machine(name).node;
     for (const coordinator of this.#names)
       for (const { id, decision } of journal.decidedOf(coordinator)) {
         const known = this.#decisions.get(nameOf(id)) ?? decision;
@@ -48,7 +48,7 @@ export class Invariants {
 
   /** All replicas go through the same versions of a key, and none goes back, also over a crash. */
   #oneHistory(name: NodeId, key: string): void {
-    const held = this.#stage.machine(name).node.journal.valueOf(key);
+    const held = this.#cluster.machine(name).node.journal.valueOf(key);
     const before = this.#held.get(`${name} ${key}`) ?? 0;
     const version = held?.version ?? 0;
     invariant(version >= before, () => `Never back: ${name} held version ${before} of ${key}, and then ${version}`);
@@ -63,7 +63,7 @@ export class Invariants {
 
   /** Whoever lacks what is committed has promised it, and still has the key locked. */
   #lockedWhereBehind(name: NodeId, key: string): void {
-    const { journal } = this.#stage.machine(name).node;
+    const { journal } = this.#cluster.machine(name).node;
     const newest = this.#newest.get(key)?.version ?? 0;
     const version = journal.valueOf(key)?.version ?? 0;
     const text = () => `Locked: ${name} holds version ${version} of ${key}, others ${newest}, and it is not locked`;

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read, write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A lease counts from when the answer arrives, not from when it was requested.',
   source: 'https://github.com/yugabyte/yugabyte-db/issues/16',
   edits: [
@@ -12,18 +12,18 @@ export const mutation: Mutation<Stage> = {
       to: 'node.lease.extend(node.lease.ask(node.now));',
     },
   ],
-  script(stage) {
-    const session = stage.withOne();
-    const keeper = stage.keeper();
-    stage.ring('n3', 'tick');
-    stage.settle('renew', 'scoped');
-    const late = stage.intercept(keeper, 'n3').filter(({ text }) => text.includes('"grant"'));
-    stage.isolate('n3');
-    stage.until('n1', 'n1-n2');
-    const writing = stage.says('n1', write(session, 2, 2));
-    stage.heal();
-    stage.handOver(late);
-    return [writing, stage.said(stage.request('n3', read()))];
+  script(cluster) {
+    const session = cluster.withOne();
+    const keeper = cluster.keeper();
+    cluster.fire('n3', 'tick');
+    cluster.settle('renew', 'scoped');
+    const late = cluster.intercept(keeper, 'n3').filter(({ text }) => text.includes('"grant"'));
+    cluster.isolate('n3');
+    cluster.until('n1', 'n1-n2');
+    const writing = cluster.says('n1', write(session, 2, 2));
+    cluster.heal();
+    cluster.release(late);
+    return [writing, cluster.said(cluster.request('n3', read()))];
   },
   right: ['write_ok', 'code 11'],
   wrong: ['write_ok', 1],

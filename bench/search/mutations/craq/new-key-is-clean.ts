@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read, write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A key with a single version counts as clean, even when that version is its first write and still on its way.',
   source: 'https://www.usenix.org/legacy/event/usenix09/tech/full_papers/terrace/terrace.pdf',
@@ -13,13 +13,13 @@ export const mutation: Mutation<Stage> = {
       to: 'return ![null, this.#versions.newest(key)].includes(this.#versions.asOf(key, this.#committed));',
     },
   ],
-  script(stage) {
-    const session = stage.withOne();
-    stage.request('n1', write(session, 2, 2, 'b'));
-    stage.deliver('n1', 'n2', 'update');
-    const early = stage.request('n2', read('b'));
-    stage.settle('version-query', 'version-reply');
-    return [stage.said(early), stage.said(stage.request('n3', read('b')))];
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.request('n1', write(session, 2, 2, 'b'));
+    cluster.deliver('n1', 'n2', 'update');
+    const early = cluster.request('n2', read('b'));
+    cluster.settle('version-query', 'version-reply');
+    return [cluster.said(early), cluster.said(cluster.request('n3', read('b')))];
   },
   right: ['code 20', 'code 20'],
   wrong: [2, 'code 20'],

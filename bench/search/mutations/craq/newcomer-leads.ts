@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'The chain is sorted by node name, so a node that has just joined, and lacks the latest write, can become the head.',
   source: 'https://www.usenix.org/legacy/event/usenix09/tech/full_papers/terrace/terrace.pdf',
@@ -13,22 +13,22 @@ export const mutation: Mutation<Stage> = {
       to: '...joining.filter(mayStay)].toSorted();',
     },
   ],
-  script(stage) {
-    const session = stage.withOne();
-    stage.crash('n1');
-    stage.until('n2', 'n2-n3');
-    stage.start('n1');
-    stage.cut('n1', 'n3');
-    stage.until('n1', 'n2-n3');
-    stage.heal();
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.crash('n1');
+    cluster.until('n2', 'n2-n3');
+    cluster.start('n1');
+    cluster.cut('n1', 'n3');
+    cluster.until('n1', 'n2-n3');
+    cluster.heal();
     // n1 has caught up, and may join. One more write is committed before that happens.
-    stage.ring('n1', 'tick');
-    stage.deliver('n1', 'n3', 'fetch');
-    stage.deliver('n3', 'n1', 'copy');
-    const writing = stage.request('n2', write(session, 2, 2));
-    stage.settle('update', 'acknowledge');
-    stage.pass(3_000);
-    return [stage.said(writing), stage.read('n1')];
+    cluster.fire('n1', 'tick');
+    cluster.deliver('n1', 'n3', 'fetch');
+    cluster.deliver('n3', 'n1', 'copy');
+    const writing = cluster.request('n2', write(session, 2, 2));
+    cluster.settle('update', 'acknowledge');
+    cluster.advance(3_000);
+    return [cluster.said(writing), cluster.read('n1')];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

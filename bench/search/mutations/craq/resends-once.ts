@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A lost update is resent once, when the successor reports the gap, and never again if that is lost, too.',
   source: 'https://github.com/hashicorp/raft/issues/612',
   edits: [
@@ -12,17 +12,17 @@ export const mutation: Mutation<Stage> = {
       to: '',
     },
   ],
-  script(stage) {
-    const session = stage.withOne();
-    const other = stage.session();
-    const first = stage.request('n1', write(session, 2, 2));
-    stage.intercept('n1', 'n2');
-    const second = stage.request('n1', write(other, 1, 3));
-    stage.deliver('n1', 'n2', 'update');
-    stage.deliver('n2', 'n1', 'acknowledge');
-    stage.intercept('n1', 'n2');
-    stage.pass(20_000);
-    return [stage.said(first), stage.said(second), stage.says('n1', write(session, 3, 4))];
+  script(cluster) {
+    const session = cluster.withOne();
+    const other = cluster.session();
+    const first = cluster.request('n1', write(session, 2, 2));
+    cluster.intercept('n1', 'n2');
+    const second = cluster.request('n1', write(other, 1, 3));
+    cluster.deliver('n1', 'n2', 'update');
+    cluster.deliver('n2', 'n1', 'acknowledge');
+    cluster.intercept('n1', 'n2');
+    cluster.advance(20_000);
+    return [cluster.said(first), cluster.said(second), cluster.says('n1', write(session, 3, 4))];
   },
   right: ['write_ok', 'write_ok', 'write_ok'],
   wrong: [null, null, null],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { cas } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A head that restarts does not remember operations still on their way, and executes their retries as new ones.',
   source: 'https://github.com/microsoft/CCF/issues/617',
@@ -14,18 +14,18 @@ export const mutation: Mutation<Stage> = {
     },
   ],
   options: { nodes: 4 },
-  script(stage) {
-    const session = stage.withOne();
-    stage.request('n1', cas(session, 2, 1, 2));
-    stage.letters.length = 0;
-    stage.crash('n1');
-    stage.start('n1');
-    stage.cut('n1', 'n2');
-    stage.pass(300);
-    const retry = stage.request('n1', cas(session, 2, 1, 2));
-    stage.heal();
-    stage.pass(500);
-    return [stage.said(retry), stage.read('n3')];
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.request('n1', cas(session, 2, 1, 2));
+    cluster.inFlight.length = 0;
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.cut('n1', 'n2');
+    cluster.advance(300);
+    const retry = cluster.request('n1', cas(session, 2, 1, 2));
+    cluster.heal();
+    cluster.advance(500);
+    return [cluster.said(retry), cluster.read('n3')];
   },
   right: ['cas_ok', 2],
   wrong: ['no, 2', 2],

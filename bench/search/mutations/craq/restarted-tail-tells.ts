@@ -1,24 +1,24 @@
 import type { Mutation } from '../mutation.ts';
 import { read, write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A restarted tail answers version queries before it knows what it had committed.',
   source: 'https://github.com/apache/kafka/pull/5991',
   edits: [{ file: 'systems/craq/reads.ts', from: '!mayTell || !node.mayServe', to: '!mayTell' }],
-  script(stage) {
-    const session = stage.withOne();
-    stage.request('n1', write(session, 2, 2));
-    stage.deliver('n1', 'n2', 'update');
-    stage.deliver('n2', 'n3', 'update');
-    const before = stage.said(stage.request('n3', read()));
-    stage.letters.length = 0;
-    stage.crash('n3');
-    stage.start('n3');
-    const after = stage.request('n2', read());
-    stage.settle('version-query', 'version-reply');
-    stage.pass(500);
-    return [before, stage.said(after)];
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.request('n1', write(session, 2, 2));
+    cluster.deliver('n1', 'n2', 'update');
+    cluster.deliver('n2', 'n3', 'update');
+    const before = cluster.said(cluster.request('n3', read()));
+    cluster.inFlight.length = 0;
+    cluster.crash('n3');
+    cluster.start('n3');
+    const after = cluster.request('n2', read());
+    cluster.settle('version-query', 'version-reply');
+    cluster.advance(500);
+    return [before, cluster.said(after)];
   },
   right: [2, 2],
   wrong: [2, 1],

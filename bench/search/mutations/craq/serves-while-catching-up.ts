@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read, write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A node that has just joined serves before it has received everything that was committed meanwhile.',
   source: 'https://github.com/etcd-io/etcd/issues/3879',
   edits: [
@@ -12,27 +12,27 @@ export const mutation: Mutation<Stage> = {
       to: 'update.isCurrent && ',
     },
   ],
-  script(stage) {
-    const session = stage.withOne();
-    stage.crash('n3');
-    stage.until('n1', 'n1-n2');
-    stage.start('n3');
-    stage.cut('n3', 'n2');
-    stage.until('n3', 'n1-n2');
-    stage.heal();
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.crash('n3');
+    cluster.until('n1', 'n1-n2');
+    cluster.start('n3');
+    cluster.cut('n3', 'n2');
+    cluster.until('n3', 'n1-n2');
+    cluster.heal();
     // n3 has caught up, and may join. One more write is committed before that happens.
-    stage.ring('n3', 'tick');
-    stage.deliver('n3', 'n2', 'fetch');
-    stage.deliver('n2', 'n3', 'copy');
-    const writing = stage.request('n1', write(session, 2, 2));
-    stage.settle('update', 'acknowledge');
+    cluster.fire('n3', 'tick');
+    cluster.deliver('n3', 'n2', 'fetch');
+    cluster.deliver('n2', 'n3', 'copy');
+    const writing = cluster.request('n1', write(session, 2, 2));
+    cluster.settle('update', 'acknowledge');
     for (let round = 0; round < 10; round++) {
-      stage.settle('renew', 'grant', 'announce', 'scoped', 'acknowledge');
-      stage.handOver(stage.intercept('n1', 'n2'));
+      cluster.settle('renew', 'grant', 'announce', 'scoped', 'acknowledge');
+      cluster.release(cluster.intercept('n1', 'n2'));
       // What n3 lacks is late.
-      stage.handOver(stage.intercept('n2', 'n3').filter(({ text }) => text.includes('"entries":[]')));
+      cluster.release(cluster.intercept('n2', 'n3').filter(({ text }) => text.includes('"entries":[]')));
     }
-    return [stage.said(writing), stage.said(stage.request('n3', read()))];
+    return [cluster.said(writing), cluster.said(cluster.request('n3', read()))];
   },
   right: ['write_ok', 'code 11'],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/craq/testing/bodies.ts';
-import type { Stage } from '../../../../systems/craq/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A compacted log starts with the newest version of each key, which may not be committed yet.',
   source: 'https://github.com/canonical/raft/issues/250',
   edits: [
@@ -14,20 +14,20 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['compactEvery=3'],
   options: { nodes: 4, values: { compactEvery: 3 } },
-  script(stage) {
-    const session = stage.withOne();
-    stage.request('n1', write(session, 2, 7, 'b'));
-    stage.request('n1', write(session, 3, 2));
-    stage.deliver('n1', 'n2', 'update');
-    stage.deliver('n1', 'n2', 'update');
+  script(cluster) {
+    const session = cluster.withOne();
+    cluster.request('n1', write(session, 2, 7, 'b'));
+    cluster.request('n1', write(session, 3, 2));
+    cluster.deliver('n1', 'n2', 'update');
+    cluster.deliver('n1', 'n2', 'update');
     // The tail gets the first one, and n1 compacts its log.
-    stage.handOver(stage.intercept('n2', 'n3').slice(0, 1));
-    stage.settle('update', 'acknowledge');
-    stage.cut('n2', 'n3');
-    stage.crash('n1');
-    stage.start('n1');
-    stage.pass(300);
-    return stage.read('n1');
+    cluster.release(cluster.intercept('n2', 'n3').slice(0, 1));
+    cluster.settle('update', 'acknowledge');
+    cluster.cut('n2', 'n3');
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.advance(300);
+    return cluster.read('n1');
   },
   right: 1,
   wrong: 'code 20',

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read, write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A read that had to write back answers the newest version that it knows by then, not the one that it wrote back.',
   source: 'https://cassandra.apache.org/doc/latest/operating/read_repair.html',
@@ -26,29 +26,29 @@ export const mutation: Mutation<Stage> = {
     },
   ],
   options: { nodes: 5 },
-  script(stage) {
-    stage.write('n1', 1);
+  script(cluster) {
+    cluster.write('n1', 1);
     // Each of two writes has reached one replica.
     for (const [name, value] of [
       ['n1', 2],
       ['n5', 3],
     ] as const) {
-      stage.isolate(name);
-      stage.request(name, write(value, value));
-      stage.settle();
-      stage.heal();
+      cluster.isolate(name);
+      cluster.request(name, write(value, value));
+      cluster.settle();
+      cluster.heal();
     }
-    const reading = stage.request('n2', read);
+    const reading = cluster.request('n2', read);
     for (const name of ['n1', 'n3', 'n5']) {
-      stage.deliver('n2', name, 'query');
-      stage.deliver(name, 'n2', 'query-reply');
+      cluster.deliver('n2', name, 'query');
+      cluster.deliver(name, 'n2', 'query-reply');
     }
-    stage.deliver('n2', 'n3', 'store');
-    stage.deliver('n3', 'n2', 'store-reply');
-    stage.isolate('n2', 'n5');
-    const answers = [stage.answer(reading)?.['value'] ?? null, stage.read('n3')];
-    stage.heal();
-    return [...answers, stage.read('n5')];
+    cluster.deliver('n2', 'n3', 'store');
+    cluster.deliver('n3', 'n2', 'store-reply');
+    cluster.isolate('n2', 'n5');
+    const answers = [cluster.response(reading)?.['value'] ?? null, cluster.read('n3')];
+    cluster.heal();
+    return [...answers, cluster.read('n5')];
   },
   right: [2, 2, 3],
   wrong: [3, 2, 3],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'Answers to a store are counted, not the replicas that gave them: one that is asked again counts twice.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/341',
   edits: [
@@ -20,14 +20,14 @@ export const mutation: Mutation<Stage> = {
     },
   ],
   options: { nodes: 5 },
-  script(stage) {
-    stage.write('n1', 1);
-    stage.isolate('n1', 'n2');
-    const request = stage.request('n1', write(2, 2));
-    stage.deliver('n1', 'n2', 'store');
-    stage.ring('n1', 'resend');
-    stage.settle();
-    return [stage.answer(request)?.type ?? null, stage.read('n3')];
+  script(cluster) {
+    cluster.write('n1', 1);
+    cluster.isolate('n1', 'n2');
+    const request = cluster.request('n1', write(2, 2));
+    cluster.deliver('n1', 'n2', 'store');
+    cluster.fire('n1', 'resend');
+    cluster.settle();
+    return [cluster.response(request)?.type ?? null, cluster.read('n3')];
   },
   right: [null, 1],
   wrong: ['write_ok', 1],

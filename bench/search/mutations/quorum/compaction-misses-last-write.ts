@@ -1,7 +1,7 @@
 import type { Mutation } from '../mutation.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A version is in memory only after it was logged: when its record sets off the compaction, the new log lacks it.',
   source: 'https://github.com/basho/bitcask/pull/148',
@@ -16,15 +16,15 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['compactEvery=5'],
   options: { values: { compactEvery: 5 } },
-  script(stage) {
-    for (let value = 1; value <= 5; value++) stage.write('n1', value);
-    stage.isolate('n3');
-    const written = stage.write('n1', 6)?.type ?? null;
-    stage.crash('n1');
-    stage.start('n1');
-    stage.heal();
-    stage.isolate('n2');
-    return [written, stage.read('n1')];
+  script(cluster) {
+    for (let value = 1; value <= 5; value++) cluster.write('n1', value);
+    cluster.isolate('n3');
+    const written = cluster.write('n1', 6)?.type ?? null;
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.heal();
+    cluster.isolate('n2');
+    return [written, cluster.read('n1')];
   },
   right: ['write_ok', 6],
   wrong: ['write_ok', 5],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'Replicas compare only the counters of stamps, so that they never agree about two writes with the same one.',
   source: 'https://github.com/basho/riak_kv/issues/1189',
   edits: [
@@ -14,14 +14,14 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['read=1', 'write=1', 'readRepair=off', 'handoff=off'],
   options: { values: { read: 1, write: 1, readRepair: 'off', handoff: 'off' } },
-  script(stage) {
-    stage.isolate('n1');
-    stage.ask('n1', write(1, 1, 'A'));
-    stage.ask('n2', write(2, 1, 'B'));
-    stage.pass(1_500);
-    stage.heal();
-    stage.pass(5_000);
-    return [stage.read('n1'), stage.read('n2'), stage.read('n3')];
+  script(cluster) {
+    cluster.isolate('n1');
+    cluster.ask('n1', write(1, 1, 'A'));
+    cluster.ask('n2', write(2, 1, 'B'));
+    cluster.advance(1_500);
+    cluster.heal();
+    cluster.advance(5_000);
+    return [cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
   },
   right: [2, 2, 2],
   wrong: [1, 2, 2],

@@ -1,7 +1,7 @@
 import type { Mutation } from '../mutation.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'Replicas compare the XOR of what they hold, in which two missing keys with the same stamp cancel each other out.',
   source: 'https://github.com/ferrosadb/ferrosa/pull/339',
@@ -17,13 +17,13 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['read=1', 'write=1', 'readRepair=off', 'handoff=off'],
   options: { values: { read: 1, write: 1, readRepair: 'off', handoff: 'off' } },
-  script(stage) {
-    stage.isolate('n1');
-    for (const key of ['a', 'b']) stage.write('n1', 1, key);
-    stage.pass(1_500);
-    stage.heal();
-    stage.pass(5_000);
-    return [stage.read('n1'), stage.read('n2'), stage.read('n3')];
+  script(cluster) {
+    cluster.isolate('n1');
+    for (const key of ['a', 'b']) cluster.write('n1', 1, key);
+    cluster.advance(1_500);
+    cluster.heal();
+    cluster.advance(5_000);
+    return [cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
   },
   right: [1, 1, 1],
   wrong: [1, 'code 20', 'code 20'],

@@ -1,7 +1,7 @@
 import type { Mutation } from '../mutation.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A replica compares with the next peer when the last one has answered; if a message was lost, it waits for ever.',
   source: 'https://github.com/basho/riak_kv/pull/971',
@@ -30,13 +30,13 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['read=1', 'write=1', 'readRepair=off', 'handoff=off'],
   options: { values: { read: 1, write: 1, readRepair: 'off', handoff: 'off' } },
-  script(stage) {
-    stage.isolate('n1');
-    stage.write('n1', 1);
-    stage.pass(1_500);
-    stage.heal();
-    stage.pass(5_000);
-    return [stage.read('n1'), stage.read('n2'), stage.read('n3')];
+  script(cluster) {
+    cluster.isolate('n1');
+    cluster.write('n1', 1);
+    cluster.advance(1_500);
+    cluster.heal();
+    cluster.advance(5_000);
+    return [cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
   },
   right: [1, 1, 1],
   wrong: [1, 'code 20', 'code 20'],

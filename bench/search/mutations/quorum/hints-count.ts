@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A write that too few replicas have stored is acknowledged when there are hints for the others.',
   source: 'https://github.com/qoollo/bob/issues/470',
   edits: [
@@ -12,12 +12,12 @@ export const mutation: Mutation<Stage> = {
       to: '(settings.handoff ? round.answer : round.failure)',
     },
   ],
-  script(stage) {
-    stage.write('n2', 1);
-    stage.isolate('n1');
-    const request = stage.request('n1', write(2, 2));
-    stage.pass(1_500);
-    return [stage.answer(request)?.type ?? null, stage.read('n2')];
+  script(cluster) {
+    cluster.write('n2', 1);
+    cluster.isolate('n1');
+    const request = cluster.request('n1', write(2, 2));
+    cluster.advance(1_500);
+    return [cluster.response(request)?.type ?? null, cluster.read('n2')];
   },
   right: ['error', 1],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { stamp } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A write that comes after a newer one gets a new stamp, also when it is only a late attempt of a write that was done.',
   source: 'https://github.com/apache/cassandra-nodejs-driver/pull/438',
@@ -16,12 +16,12 @@ export const mutation: Mutation<Stage> = {
     const version = isLate ? { ...given, stamp: stampAfter(held.stamp, this.#stampId()) } : given;`,
     },
   ],
-  script(stage) {
-    const body = stage.bodyWith(stage.ask('n1', stamp), 1);
+  script(cluster) {
+    const body = cluster.bodyWith(cluster.ask('n1', stamp), 1);
     // The client has asked n1 and n2; n1 is slow.
-    const answers = [stage.ask('n2', body)?.type ?? null, stage.write('n3', 2)?.type ?? null, stage.read('n3')];
-    stage.ask('n1', body);
-    return [...answers, stage.read('n3')];
+    const answers = [cluster.ask('n2', body)?.type ?? null, cluster.write('n3', 2)?.type ?? null, cluster.read('n3')];
+    cluster.ask('n1', body);
+    return [...answers, cluster.read('n3')];
   },
   right: ['write_ok', 'write_ok', 2, 2],
   wrong: ['write_ok', 'write_ok', 2, 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'Hints are kept only for writes that were acknowledged; one that failed stays for ever where it has got to.',
   source: 'http://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_about_hh_c.html',
   edits: [
@@ -14,14 +14,14 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['read=1', 'writeBack=off', 'readRepair=off', 'antiEntropy=off'],
   options: { values: { read: 1, writeBack: 'off', readRepair: 'off', antiEntropy: 'off' } },
-  script(stage) {
-    stage.write('n2', 1);
-    stage.isolate('n1');
-    stage.request('n1', write(2, 2));
-    stage.pass(1_500);
-    stage.heal();
-    stage.pass(5_000);
-    return [stage.read('n1'), stage.read('n2'), stage.read('n3')];
+  script(cluster) {
+    cluster.write('n2', 1);
+    cluster.isolate('n1');
+    cluster.request('n1', write(2, 2));
+    cluster.advance(1_500);
+    cluster.heal();
+    cluster.advance(5_000);
+    return [cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
   },
   right: [2, 2, 2],
   wrong: [2, 1, 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A read compares only the counters of stamps: of two writes with the same one it takes the answer that came first.',
   source: 'https://github.com/scylladb/scylladb/issues/10966',
@@ -13,13 +13,13 @@ export const mutation: Mutation<Stage> = {
       to: '((version?.stamp.counter ?? 0) > (newest?.stamp.counter ?? 0) ? version : newest)',
     },
   ],
-  script(stage) {
-    stage.isolate('n3');
-    stage.request('n3', write(1, 1, 'A'));
-    stage.ask('n1', write(2, 1, 'B'));
-    const first = stage.read('n1');
-    stage.heal();
-    return [first, stage.read('n3'), stage.read('n1')];
+  script(cluster) {
+    cluster.isolate('n3');
+    cluster.request('n3', write(1, 1, 'A'));
+    cluster.ask('n1', write(2, 1, 'B'));
+    const first = cluster.read('n1');
+    cluster.heal();
+    return [first, cluster.read('n3'), cluster.read('n1')];
   },
   right: [2, 2, 2],
   wrong: [2, 1, 2],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A read takes over the answers that an earlier read of the key has got, although they may be older than itself.',
   source: 'https://github.com/linera-io/linera-protocol/issues/6612',
@@ -18,20 +18,20 @@ export const mutation: Mutation<Stage> = {
     },
   ],
   options: { nodes: 5 },
-  script(stage) {
-    stage.write('n1', 1);
-    stage.request('n1', read);
-    stage.deliver('n1', 'n2', 'query');
-    stage.deliver('n2', 'n1', 'query-reply');
-    stage.intercept('n1', 'n5');
-    stage.isolate('n1', 'n5');
-    const written = stage.write('n3', 2)?.type ?? null;
-    stage.heal();
-    const request = stage.request('n1', read);
-    stage.deliver('n1', 'n5', 'query');
-    stage.deliver('n5', 'n1', 'query-reply');
-    stage.settle();
-    return [written, stage.answer(request)?.['value'] ?? null];
+  script(cluster) {
+    cluster.write('n1', 1);
+    cluster.request('n1', read);
+    cluster.deliver('n1', 'n2', 'query');
+    cluster.deliver('n2', 'n1', 'query-reply');
+    cluster.intercept('n1', 'n5');
+    cluster.isolate('n1', 'n5');
+    const written = cluster.write('n3', 2)?.type ?? null;
+    cluster.heal();
+    const request = cluster.request('n1', read);
+    cluster.deliver('n1', 'n5', 'query');
+    cluster.deliver('n5', 'n1', 'query-reply');
+    cluster.settle();
+    return [written, cluster.response(request)?.['value'] ?? null];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A write that is asked for again is acknowledged at once when its coordinator holds it, as if others did, too.',
   source: 'https://github.com/ClickHouse/ClickHouse/issues/90427',
@@ -16,11 +16,11 @@ export const mutation: Mutation<Stage> = {
       return step.effects.reply(request, { type: 'write_ok' });`,
     },
   ],
-  script(stage) {
-    stage.write('n2', 1);
-    stage.isolate('n1');
-    stage.request('n1', write(2, 2));
-    return [stage.ask('n1', write(2, 2))?.type ?? null, stage.read('n2')];
+  script(cluster) {
+    cluster.write('n2', 1);
+    cluster.isolate('n1');
+    cluster.request('n1', write(2, 2));
+    return [cluster.ask('n1', write(2, 2))?.type ?? null, cluster.read('n2')];
   },
   right: [null, 1],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A node numbers its rounds from one after a restart, and takes answers to a round of its earlier life for new ones.',
   source: 'https://github.com/scylladb/scylladb/issues/3153',
@@ -19,18 +19,18 @@ export const mutation: Mutation<Stage> = {
       to: 'const name = String(++this.#begun);',
     },
   ],
-  script(stage) {
-    stage.write('n2', 1);
-    stage.request('n1', read);
-    stage.deliver('n1', 'n2', 'query');
-    const late = stage.intercept('n2', 'n1');
-    stage.crash('n1');
-    const written = stage.write('n2', 2)?.type ?? null;
-    stage.start('n1');
-    const request = stage.request('n1', read);
-    stage.handOver(late);
-    stage.settle();
-    return [written, stage.answer(request)?.['value'] ?? null];
+  script(cluster) {
+    cluster.write('n2', 1);
+    cluster.request('n1', read);
+    cluster.deliver('n1', 'n2', 'query');
+    const late = cluster.intercept('n2', 'n1');
+    cluster.crash('n1');
+    const written = cluster.write('n2', 2)?.type ?? null;
+    cluster.start('n1');
+    const request = cluster.request('n1', read);
+    cluster.release(late);
+    cluster.settle();
+    return [written, cluster.response(request)?.['value'] ?? null];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

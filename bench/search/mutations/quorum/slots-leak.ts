@@ -1,7 +1,7 @@
 import type { Mutation } from '../mutation.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A coordinator asks replicas for a limited number of requests at a time, and never gets back the slots of those that it gave up.',
   source: 'https://github.com/basho/riak_repl/pull/500',
@@ -25,14 +25,14 @@ export const mutation: Mutation<Stage> = {
       to: 'if (query.answers.size === n && this.#rounds.delete(name)) this.#slots++;',
     },
   ],
-  script(stage) {
-    stage.write('n1', 1);
-    stage.isolate('n3');
-    for (let count = 0; count < 50; count++) stage.read('n1');
-    stage.pass(1_500);
-    stage.heal();
-    stage.pass(60_000);
-    return stage.read('n1');
+  script(cluster) {
+    cluster.write('n1', 1);
+    cluster.isolate('n3');
+    for (let count = 0; count < 50; count++) cluster.read('n1');
+    cluster.advance(1_500);
+    cluster.heal();
+    cluster.advance(60_000);
+    return cluster.read('n1');
   },
   right: 1,
   wrong: 'code 11',

@@ -1,7 +1,7 @@
 import type { Mutation } from '../mutation.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A coordinator waits for R answers before it gives a stamp, and then counts on from what it holds itself.',
   source: 'https://github.com/basho/riak_kv/pull/1094',
   edits: [
@@ -11,11 +11,11 @@ export const mutation: Mutation<Stage> = {
       to: 'this.#node.replica.versionOf(query.key)?.stamp',
     },
   ],
-  script(stage) {
-    stage.isolate('n3');
-    for (const value of [1, 2]) stage.write('n1', value);
-    stage.heal();
-    return [stage.write('n3', 3)?.type ?? null, stage.read('n1')];
+  script(cluster) {
+    cluster.isolate('n3');
+    for (const value of [1, 2]) cluster.write('n1', value);
+    cluster.heal();
+    return [cluster.write('n3', 3)?.type ?? null, cluster.read('n1')];
   },
   right: ['write_ok', 3],
   wrong: ['write_ok', 2],

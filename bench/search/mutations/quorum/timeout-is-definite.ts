@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A write that too few replicas have stored in time is said not to have happened, and is seen later.',
   source: 'https://jepsen.io/analyses/aerospike-3-99-0-3',
   edits: [
@@ -12,12 +12,12 @@ export const mutation: Mutation<Stage> = {
       to: 'errorBody(codes.temporarilyUnavailable,',
     },
   ],
-  script(stage) {
-    stage.isolate('n1');
-    const request = stage.request('n1', write(1, 1));
-    stage.pass(1_500);
-    stage.heal();
-    return [stage.answer(request)?.['code'] ?? null, stage.read('n1')];
+  script(cluster) {
+    cluster.isolate('n1');
+    const request = cluster.request('n1', write(1, 1));
+    cluster.advance(1_500);
+    cluster.heal();
+    return [cluster.response(request)?.['code'] ?? null, cluster.read('n1')];
   },
   right: [0, 1],
   wrong: [11, 1],

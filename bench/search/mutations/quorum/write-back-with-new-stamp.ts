@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { read } from '../../../../systems/quorum/testing/bodies.ts';
-import type { Stage } from '../../../../systems/quorum/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A read writes back what it found under a new stamp, as if it were a write of its own.',
   source: 'https://github.com/basho/riak_kv/pull/334',
   edits: [
@@ -18,20 +18,20 @@ export const mutation: Mutation<Stage> = {
       to: 'failure, version: copy, holders: new Set([this.#node.self]), needed: w }',
     },
   ],
-  script(stage) {
-    stage.isolate('n2');
-    stage.write('n1', 1);
-    stage.heal();
-    const reading = stage.request('n2', read);
-    stage.deliver('n2', 'n1');
-    stage.deliver('n1', 'n2');
-    const late = [...stage.intercept('n2', 'n1'), ...stage.intercept('n2', 'n3')];
-    stage.isolate('n2');
-    const written = stage.write('n1', 2)?.type ?? null;
-    stage.heal();
-    stage.handOver(late);
-    stage.settle();
-    return [stage.answer(reading)?.['value'] ?? null, written, stage.read('n1')];
+  script(cluster) {
+    cluster.isolate('n2');
+    cluster.write('n1', 1);
+    cluster.heal();
+    const reading = cluster.request('n2', read);
+    cluster.deliver('n2', 'n1');
+    cluster.deliver('n1', 'n2');
+    const late = [...cluster.intercept('n2', 'n1'), ...cluster.intercept('n2', 'n3')];
+    cluster.isolate('n2');
+    const written = cluster.write('n1', 2)?.type ?? null;
+    cluster.heal();
+    cluster.release(late);
+    cluster.settle();
+    return [cluster.response(reading)?.['value'] ?? null, written, cluster.read('n1')];
   },
   right: [1, 'write_ok', 2],
   wrong: [1, 'write_ok', 1],

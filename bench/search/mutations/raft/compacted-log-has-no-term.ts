@@ -1,28 +1,28 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A node whose log is all in its snapshot compares candidates with an empty log, and votes for any of them.',
   source: 'https://github.com/eBay/NuRaft/pull/668',
   edits: [{ file: 'systems/raft/log.ts', from: '?.term ?? this.#baseTerm;', to: '?.term ?? 0;' }],
   needs: ['snapshotEvery=5'],
   options: { values: { snapshotEvery: 3 } },
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.isolate('n3');
-    const written = stage.ask('n1', write(2, 1, 1))?.type ?? null;
-    stage.ring('n1', 'heartbeat');
-    stage.settle();
-    stage.crash('n2');
-    stage.start('n2');
-    stage.crash('n1');
-    stage.heal();
-    stage.loseLeader('n3');
-    stage.settle();
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.isolate('n3');
+    const written = cluster.ask('n1', write(2, 1, 1))?.type ?? null;
+    cluster.fire('n1', 'heartbeat');
+    cluster.settle();
+    cluster.crash('n2');
+    cluster.start('n2');
+    cluster.crash('n1');
+    cluster.heal();
+    cluster.loseLeader('n3');
+    cluster.settle();
     // Refused, or there is no such key.
-    return [written, stage.ask('n3', read)?.['code'] ?? null];
+    return [written, cluster.ask('n3', read)?.['code'] ?? null];
   },
   right: ['write_ok', 11],
   wrong: ['write_ok', 20],

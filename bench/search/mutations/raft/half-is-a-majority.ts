@@ -1,8 +1,8 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A majority is half of the members, rounded up: of four, two are enough.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/1888',
   edits: [
@@ -13,15 +13,15 @@ export const mutation: Mutation<Stage> = {
     },
   ],
   options: { nodes: 4 },
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.ask('n1', write(2, 1, 1));
-    stage.isolate('n1', 'n2');
-    stage.loseLeader('n3');
-    stage.settle();
-    const written = stage.ask('n3', write(2, 2, 2))?.type ?? null;
-    return [written, stage.ask('n1', read)?.['value'] ?? null];
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.ask('n1', write(2, 1, 1));
+    cluster.isolate('n1', 'n2');
+    cluster.loseLeader('n3');
+    cluster.settle();
+    const written = cluster.ask('n3', write(2, 2, 2))?.type ?? null;
+    return [written, cluster.ask('n1', read)?.['value'] ?? null];
   },
   right: ['error', null],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A read shares the round that is on its way, although its followers may have answered before the read came.',
   source: 'https://github.com/etcd-io/etcd/issues/20418',
   edits: [
@@ -12,20 +12,20 @@ export const mutation: Mutation<Stage> = {
       to: 'round: Math.max(office.round, office.confirmed + 1) }',
     },
   ],
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.ask('n1', write(2, 1, 1));
-    stage.request('n1', read);
-    stage.settle('append');
-    const late = stage.intercept('n2', 'n1');
-    stage.isolate('n1');
-    stage.elect('n2');
-    const written = stage.ask('n2', write(2, 2, 2))?.type ?? null;
-    const id = stage.request('n1', read);
-    stage.heal();
-    stage.handOver(late);
-    return [written, stage.answer(id)?.['value'] ?? null];
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.ask('n1', write(2, 1, 1));
+    cluster.request('n1', read);
+    cluster.settle('append');
+    const late = cluster.intercept('n2', 'n1');
+    cluster.isolate('n1');
+    cluster.elect('n2');
+    const written = cluster.ask('n2', write(2, 2, 2))?.type ?? null;
+    const id = cluster.request('n1', read);
+    cluster.heal();
+    cluster.release(late);
+    return [written, cluster.response(id)?.['value'] ?? null];
   },
   right: ['write_ok', null],
   wrong: ['write_ok', 1],

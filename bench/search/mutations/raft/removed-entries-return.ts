@@ -1,8 +1,8 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'After a restart, a log has again what was removed from its end before.',
   source: 'https://github.com/etcd-io/etcd/issues/22442',
   edits: [
@@ -12,25 +12,25 @@ export const mutation: Mutation<Stage> = {
       to: 'this.log.replaceFrom(record.from, [...record.entries, ...this.log.slice(record.from + record.entries.length, Infinity)])',
     },
   ],
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.ask('n1', write(2, 1, 1));
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.ask('n1', write(2, 1, 1));
     // n1 has three more entries for itself, which two of n2 replace; n3 has the first one of these only.
-    stage.isolate('n1');
-    for (let count = 0; count < 3; count++) stage.request('n1', openSession);
-    stage.settle();
-    stage.elect('n2');
-    stage.heal();
-    stage.isolate('n3');
-    const written = stage.ask('n2', write(2, 2, 2))?.type ?? null;
-    stage.crash('n2');
-    stage.crash('n1');
-    stage.start('n1');
-    stage.heal();
-    stage.loseLeader('n3');
-    stage.settle();
-    return [written, stage.ask('n3', read)?.['value'] ?? null];
+    cluster.isolate('n1');
+    for (let count = 0; count < 3; count++) cluster.request('n1', openSession);
+    cluster.settle();
+    cluster.elect('n2');
+    cluster.heal();
+    cluster.isolate('n3');
+    const written = cluster.ask('n2', write(2, 2, 2))?.type ?? null;
+    cluster.crash('n2');
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.heal();
+    cluster.loseLeader('n3');
+    cluster.settle();
+    return [written, cluster.ask('n3', read)?.['value'] ?? null];
   },
   right: ['write_ok', null],
   wrong: ['write_ok', 1],

@@ -1,8 +1,8 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A node votes at once after a restart, although it may have confirmed the lease of a leader just before.',
   source: 'https://github.com/tikv/tikv/issues/15035',
   edits: [
@@ -10,22 +10,22 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['reads=lease'],
   options: { values: { reads: 'lease', electionMax: 600 } },
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.ask('n1', write(2, 1, 1));
-    stage.cut('n1', 'n2');
-    stage.cut('n2', 'n1');
-    stage.pass(450);
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.ask('n1', write(2, 1, 1));
+    cluster.cut('n1', 'n2');
+    cluster.cut('n2', 'n1');
+    cluster.advance(450);
     // n2 misses its leader, which n3 has just heard when it is killed.
-    stage.loseLeader('n2');
-    stage.ring('n1', 'heartbeat');
-    stage.settle('append', 'append-reply');
-    stage.crash('n3');
-    stage.start('n3');
-    stage.settle();
-    const written = stage.ask('n2', write(2, 2, 2))?.type ?? null;
-    return [written, stage.ask('n1', read)?.['value'] ?? null];
+    cluster.loseLeader('n2');
+    cluster.fire('n1', 'heartbeat');
+    cluster.settle('append', 'append-reply');
+    cluster.crash('n3');
+    cluster.start('n3');
+    cluster.settle();
+    const written = cluster.ask('n2', write(2, 2, 2))?.type ?? null;
+    return [written, cluster.ask('n1', read)?.['value'] ?? null];
   },
   right: ['error', 1],
   wrong: ['write_ok', 1],

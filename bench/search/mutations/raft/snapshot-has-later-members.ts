@@ -1,8 +1,8 @@
 import { openSession, read, remove, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A snapshot holds the latest members, also when these are not committed and may be taken back.',
   source: 'https://github.com/canonical/raft/issues/250',
   edits: [
@@ -14,32 +14,32 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['snapshotEvery=5'],
   options: { nodes: 4, values: { snapshotEvery: 4 } },
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.ask('n1', write(2, 1, 1));
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.ask('n1', write(2, 1, 1));
     // n1 makes a snapshot when it has just begun to remove n4, which nobody else hears of.
-    stage.request('n1', write(2, 2, 2));
-    stage.request('n1', remove('n4'));
+    cluster.request('n1', write(2, 2, 2));
+    cluster.request('n1', remove('n4'));
     for (const name of ['n2', 'n3']) {
-      stage.deliver('n1', name, 'append');
-      stage.deliver(name, 'n1', 'append-reply');
+      cluster.deliver('n1', name, 'append');
+      cluster.deliver(name, 'n1', 'append-reply');
     }
-    stage.letters.length = 0;
-    stage.isolate('n1');
-    stage.elect('n3');
-    stage.heal();
-    stage.ring('n3', 'heartbeat');
-    stage.settle();
-    stage.crash('n1');
-    stage.start('n1');
+    cluster.inFlight.length = 0;
+    cluster.isolate('n1');
+    cluster.elect('n3');
+    cluster.heal();
+    cluster.fire('n3', 'heartbeat');
+    cluster.settle();
+    cluster.crash('n1');
+    cluster.start('n1');
     // n3 removes n1, for which n4 is enough. For n1, there are three members, and n2 is enough.
-    stage.isolate('n1', 'n2');
-    stage.ask('n3', remove('n1'));
-    const written = stage.ask('n3', write(2, 3, 3))?.type ?? null;
-    stage.loseLeader('n1');
-    stage.settle();
-    return [written, stage.ask('n1', read)?.['value'] ?? null];
+    cluster.isolate('n1', 'n2');
+    cluster.ask('n3', remove('n1'));
+    const written = cluster.ask('n3', write(2, 3, 3))?.type ?? null;
+    cluster.loseLeader('n1');
+    cluster.settle();
+    return [written, cluster.ask('n1', read)?.['value'] ?? null];
   },
   right: ['write_ok', null],
   wrong: ['write_ok', 2],

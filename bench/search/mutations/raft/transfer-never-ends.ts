@@ -1,8 +1,8 @@
 import { openSession, transfer, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A leader that has asked its heir to campaign takes no more writes, also if nothing comes of it.',
   source: 'https://github.com/databendlabs/openraft/issues/2088',
   edits: [
@@ -12,13 +12,13 @@ export const mutation: Mutation<Stage> = {
       to: 'transfer === null || transfer.isHeirAsked || node.now',
     },
   ],
-  script(stage) {
-    stage.elect('n1');
-    stage.ask('n1', openSession);
-    stage.request('n1', transfer('n2'));
-    stage.intercept('n1', 'n2');
-    stage.pass(60_000);
-    return stage.ask('n1', write(2, 1, 1))?.type ?? null;
+  script(cluster) {
+    cluster.elect('n1');
+    cluster.ask('n1', openSession);
+    cluster.request('n1', transfer('n2'));
+    cluster.intercept('n1', 'n2');
+    cluster.advance(60_000);
+    return cluster.ask('n1', write(2, 1, 1))?.type ?? null;
   },
   right: 'write_ok',
   wrong: 'error',

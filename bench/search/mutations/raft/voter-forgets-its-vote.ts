@@ -1,24 +1,24 @@
 import { openSession, read, write } from '../../../../systems/raft/testing/bodies.ts';
-import type { Stage } from '../../../../systems/raft/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'Whoever becomes a follower has no vote yet, also in the term in which it has just voted.',
   source: 'https://github.com/etcd-io/etcd/pull/2461',
   edits: [{ file: 'systems/raft/node.ts', from: 'term > this.#term) this.save', to: 'term >= this.#term) this.save' }],
-  script(stage) {
+  script(cluster) {
     // n1 and n3 campaign at once, and do not hear each other.
-    for (const name of ['n1', 'n3']) stage.loseLeader(name);
-    stage.cut('n1', 'n3');
-    stage.cut('n3', 'n1');
-    for (const name of ['n1', 'n3']) stage.deliver(name, 'n2', 'pre-vote');
-    for (const name of ['n1', 'n3']) stage.deliver('n2', name, 'pre-vote-reply');
-    for (const name of ['n1', 'n3']) stage.deliver(name, 'n2', 'vote');
-    stage.settle();
-    stage.ask('n1', openSession);
-    const written = stage.ask('n1', write(2, 1, 1))?.type ?? null;
+    for (const name of ['n1', 'n3']) cluster.loseLeader(name);
+    cluster.cut('n1', 'n3');
+    cluster.cut('n3', 'n1');
+    for (const name of ['n1', 'n3']) cluster.deliver(name, 'n2', 'pre-vote');
+    for (const name of ['n1', 'n3']) cluster.deliver('n2', name, 'pre-vote-reply');
+    for (const name of ['n1', 'n3']) cluster.deliver(name, 'n2', 'vote');
+    cluster.settle();
+    cluster.ask('n1', openSession);
+    const written = cluster.ask('n1', write(2, 1, 1))?.type ?? null;
     // Refused, or there is no such key.
-    return [written, stage.ask('n3', read)?.['code'] ?? null];
+    return [written, cluster.ask('n3', read)?.['code'] ?? null];
   },
   right: ['write_ok', 11],
   wrong: ['write_ok', 20],

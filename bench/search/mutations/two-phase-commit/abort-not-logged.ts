@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A worker does not log that a transaction was aborted, and waits for the decision again after a restart, when the coordinator has forgotten it.',
   source: 'https://github.com/wiredtiger/wiredtiger/pull/13914',
@@ -13,16 +13,16 @@ export const mutation: Mutation<Stage> = {
       to: "this.prepare(transaction, disk);\n    if (decision === 'abort') this.#take({ kind: decision, id });\n    else this.#write({ kind: decision, id }, disk);",
     },
   ],
-  script(stage) {
-    stage.isolate('n2');
-    const first = stage.request('n1', write(1));
-    stage.pass(700);
-    stage.heal();
-    stage.pass(200);
-    stage.crash('n3');
-    stage.start('n3');
-    stage.pass(60_000);
-    return [stage.saidTo(first), stage.says('n1', write(2))];
+  script(cluster) {
+    cluster.isolate('n2');
+    const first = cluster.request('n1', write(1));
+    cluster.advance(700);
+    cluster.heal();
+    cluster.advance(200);
+    cluster.crash('n3');
+    cluster.start('n3');
+    cluster.advance(60_000);
+    return [cluster.saidTo(first), cluster.says('n1', write(2))];
   },
   right: ['code 11', 'write_ok'],
   wrong: ['code 11', 'code 30'],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A compacted journal has the values and the decisions, but not the transactions on which the node has voted commit.',
   source: 'https://github.com/facebook/rocksdb/pull/1724',
@@ -15,16 +15,16 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['compactEvery=5'],
   options: { values: { compactEvery: 5 } },
-  script(stage) {
-    stage.says('n1', write(1));
-    const request = stage.request('n1', write(2));
-    stage.settle('prepare', 'vote-commit');
-    const late = stage.intercept('n1', 'n3');
-    for (const value of [1, 2, 3, 4, 5]) stage.says('n2', write(value, 'b'));
-    stage.crash('n3');
-    stage.start('n3');
-    stage.handOver(late);
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const request = cluster.request('n1', write(2));
+    cluster.settle('prepare', 'vote-commit');
+    const late = cluster.intercept('n1', 'n3');
+    for (const value of [1, 2, 3, 4, 5]) cluster.says('n2', write(value, 'b'));
+    cluster.crash('n3');
+    cluster.start('n3');
+    cluster.release(late);
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

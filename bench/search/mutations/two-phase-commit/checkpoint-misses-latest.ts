@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A compacted journal lacks the record that was written when it was made.',
   source: 'https://github.com/greenplum-db/gpdb/pull/10987',
   edits: [
@@ -19,14 +19,14 @@ export const mutation: Mutation<Stage> = {
   ],
   needs: ['compactEvery=5'],
   options: { values: { compactEvery: 5 } },
-  script(stage) {
-    for (const value of [1, 2, 3]) stage.says('n1', write(value));
-    const request = stage.request('n1', write(4));
-    stage.settle('prepare', 'vote-commit');
-    stage.crash('n1');
-    stage.start('n1');
-    stage.settle();
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n2')];
+  script(cluster) {
+    for (const value of [1, 2, 3]) cluster.says('n1', write(value));
+    const request = cluster.request('n1', write(4));
+    cluster.settle('prepare', 'vote-commit');
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.settle();
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n2')];
   },
   right: ['write_ok', 4, 4],
   wrong: ['write_ok', 3, 4],

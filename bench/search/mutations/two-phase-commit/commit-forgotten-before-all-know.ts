@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A coordinator forgets a commit when most workers have acknowledged, and answers the others that what it does not know was aborted.',
   source: 'https://github.com/yugabyte/yugabyte-db/issues/267',
@@ -18,13 +18,13 @@ export const mutation: Mutation<Stage> = {
       to: "return journal.isReady(id) ? [] : { id, decision: decision ?? 'abort' };",
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    const request = stage.request('n1', write(2));
-    stage.settle('prepare', 'vote-commit');
-    stage.intercept('n1', 'n3');
-    stage.pass(200);
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const request = cluster.request('n1', write(2));
+    cluster.settle('prepare', 'vote-commit');
+    cluster.intercept('n1', 'n3');
+    cluster.advance(200);
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { cas, write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'After a conflict the coordinator tries the same writes again, without a look at what the key holds by then.',
   source: 'https://jepsen.io/blog/2019-06-12-tidb-2.1.7',
@@ -28,15 +28,15 @@ export const mutation: Mutation<Stage> = {
       to: "const { writes, answer } = 'writes' in operation ? operation : effectOf(",
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    const first = stage.request('n1', cas(1, 2));
-    stage.request('n2', write(3));
-    stage.settle();
-    const second = stage.says('n2', write(4));
-    stage.ring('n1', 'upkeep');
-    stage.settle();
-    return [stage.saidTo(first), second, stage.read('n1')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const first = cluster.request('n1', cas(1, 2));
+    cluster.request('n2', write(3));
+    cluster.settle();
+    const second = cluster.says('n2', write(4));
+    cluster.fire('n1', 'upkeep');
+    cluster.settle();
+    return [cluster.saidTo(first), second, cluster.read('n1')];
   },
   right: ['code 30', 'write_ok', 4],
   wrong: ['cas_ok', 'write_ok', 2],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { cas, write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A cas that would write nothing is answered at once, although a transaction that may have committed has locked the key.',
   source: 'https://github.com/scylladb/scylladb/issues/6299',
@@ -13,11 +13,11 @@ export const mutation: Mutation<Stage> = {
       to: 'const keys = keysOf(operation);\n    const early = effectOf(operation, (key) => journal.valueOf(key));\n    if (early.writes.length === 0) return effects.reply(request, early.answer);',
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    const request = stage.request('n1', write(2));
-    stage.settle('prepare', 'vote-commit');
-    return [stage.saidTo(request), stage.saidTo(stage.request('n3', cas(2, 3)))];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const request = cluster.request('n1', write(2));
+    cluster.settle('prepare', 'vote-commit');
+    return [cluster.saidTo(request), cluster.saidTo(cluster.request('n3', cas(2, 3)))];
   },
   right: ['write_ok', 'code 30'],
   wrong: ['write_ok', 'code 22'],

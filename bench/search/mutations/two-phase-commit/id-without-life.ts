@@ -1,28 +1,28 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A coordinator that starts again counts its transactions from 1, and nothing else tells them from those before.',
   source: 'https://github.com/redpanda-data/redpanda/pull/1384',
   edits: [{ file: 'systems/two-phase-commit/transactions.ts', from: '.${life}', to: '' }],
-  script(stage) {
-    stage.says('n1', write(1));
-    stage.request('n1', write(2));
-    stage.settle('prepare');
-    const vote = stage.intercept('n3', 'n1');
-    stage.crash('n1');
-    stage.start('n1');
-    stage.settle();
-    stage.says('n1', write(3));
-    const request = stage.request('n1', write(4));
-    const late = stage.intercept('n1', 'n3');
-    stage.handOver(vote);
-    stage.settle();
-    stage.handOver(late);
-    stage.settle();
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    cluster.request('n1', write(2));
+    cluster.settle('prepare');
+    const vote = cluster.intercept('n3', 'n1');
+    cluster.crash('n1');
+    cluster.start('n1');
+    cluster.settle();
+    cluster.says('n1', write(3));
+    const request = cluster.request('n1', write(4));
+    const late = cluster.intercept('n1', 'n3');
+    cluster.release(vote);
+    cluster.settle();
+    cluster.release(late);
+    cluster.settle();
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 4, 4],
   wrong: ['write_ok', 4, 3],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary: 'A worker that hears from a coordinator that has started again aborts what it had voted for before.',
   source: 'https://cwiki.apache.org/confluence/display/KAFKA/KIP-939%3A+Support+Participation+in+2PC',
   edits: [
@@ -12,16 +12,16 @@ export const mutation: Mutation<Stage> = {
       to: "    journal.forgetOlder(oldest);\n    for (const one of journal.ready())\n      if (one.id.coordinator === from && one.id.life < id.life) this.#conclude(one.id, 'abort', 'as it is of an earlier life', step);",
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    const request = stage.request('n1', write(2));
-    stage.settle('prepare', 'vote-commit');
-    stage.crash('n1');
-    stage.start('n1');
-    const late = stage.intercept('n1', 'n3');
-    stage.says('n1', write(1, 'b'));
-    stage.handOver(late);
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const request = cluster.request('n1', write(2));
+    cluster.settle('prepare', 'vote-commit');
+    cluster.crash('n1');
+    cluster.start('n1');
+    const late = cluster.intercept('n1', 'n3');
+    cluster.says('n1', write(1, 'b'));
+    cluster.release(late);
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

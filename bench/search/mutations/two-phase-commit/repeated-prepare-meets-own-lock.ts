@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'A worker that hears a PREPARE again finds the key locked, by this very transaction, and aborts what it has voted for.',
   source: 'https://github.com/tikv/tikv/pull/12369',
@@ -13,16 +13,16 @@ export const mutation: Mutation<Stage> = {
       to: '',
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    const request = stage.request('n1', write(2));
-    stage.deliver('n1', 'n3', 'prepare');
-    const vote = stage.intercept('n3', 'n1');
-    stage.settle();
-    stage.ring('n1', 'upkeep');
-    stage.handOver(vote);
-    stage.settle();
-    return [stage.saidTo(request), stage.read('n2'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    const request = cluster.request('n1', write(2));
+    cluster.deliver('n1', 'n3', 'prepare');
+    const vote = cluster.intercept('n3', 'n1');
+    cluster.settle();
+    cluster.fire('n1', 'upkeep');
+    cluster.release(vote);
+    cluster.settle();
+    return [cluster.saidTo(request), cluster.read('n2'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

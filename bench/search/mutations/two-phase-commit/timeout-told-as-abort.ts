@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { cas, write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'When votes are missing the client hears that nothing has happened, but the coordinator goes on collecting them.',
   source: 'https://github.com/cockroachdb/cockroach/issues/103817',
@@ -18,14 +18,14 @@ export const mutation: Mutation<Stage> = {
       to: '  #refuse(waiting, error, _why, step) {\n    this.#answer(waiting, error, step);\n    this.#ask(waiting, step);\n  }\n\n  #answer(waiting: Waiting,',
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    stage.isolate('n3');
-    const request = stage.request('n1', cas(1, 2));
-    stage.pass(700);
-    stage.heal();
-    stage.pass(200);
-    return [stage.saidTo(request), stage.read('n1')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    cluster.isolate('n3');
+    const request = cluster.request('n1', cas(1, 2));
+    cluster.advance(700);
+    cluster.heal();
+    cluster.advance(200);
+    return [cluster.saidTo(request), cluster.read('n1')];
   },
   right: ['code 11', 1],
   wrong: ['code 11', 2],

@@ -1,8 +1,8 @@
 import type { Mutation } from '../mutation.ts';
 import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
-import type { Stage } from '../../../../systems/two-phase-commit/testing/stage.ts';
+import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
-export const mutation: Mutation<Stage> = {
+export const mutation: Mutation<TestCluster> = {
   summary:
     'The coordinator counts the votes that arrive, not the workers that have voted: a vote that comes twice counts twice.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/341',
@@ -18,18 +18,18 @@ export const mutation: Mutation<Stage> = {
       to: 'if (++waiting.agreed === this.#node.peers.length)',
     },
   ],
-  script(stage) {
-    stage.says('n1', write(1));
-    stage.isolate('n3');
-    const request = stage.request('n1', write(2));
-    stage.deliver('n1', 'n2', 'prepare');
-    const vote = stage.intercept('n2', 'n1');
-    stage.ring('n1', 'upkeep');
-    stage.settle();
-    stage.handOver(vote);
-    stage.heal();
-    stage.pass(200);
-    return [stage.saidTo(request), stage.read('n1'), stage.read('n3')];
+  script(cluster) {
+    cluster.says('n1', write(1));
+    cluster.isolate('n3');
+    const request = cluster.request('n1', write(2));
+    cluster.deliver('n1', 'n2', 'prepare');
+    const vote = cluster.intercept('n2', 'n1');
+    cluster.fire('n1', 'upkeep');
+    cluster.settle();
+    cluster.release(vote);
+    cluster.heal();
+    cluster.advance(200);
+    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

@@ -1,18 +1,18 @@
-/** The stage for plays of Raft: what every stage has, and how a leader comes about. */
+/** The cluster for plays of Raft: what every cluster has, and how a leader comes about. */
 import { invariant } from '../../../src/core/errors.ts';
-import { Stage as AnyStage } from '../../testing/stage.ts';
-import type { StageOptions } from '../../testing/stage.ts';
+import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
+import type { ClusterOptions } from '../../testing/cluster.ts';
 import type { RaftDialect } from '../dialect.ts';
 import { RaftMachine } from '../protocol.ts';
 import { lineOf, recordOf } from './trace.ts';
 
-export class Stage extends AnyStage<RaftDialect, RaftMachine> {
-  constructor(options: StageOptions = {}) {
+export class TestCluster extends BaseCluster<RaftDialect, RaftMachine> {
+  constructor(options: ClusterOptions = {}) {
     super(
       {
         start: (now, context, records, effects) => new RaftMachine(now, context, records, effects),
-        lineOf,
-        recordOf,
+        formatMessage: lineOf,
+        formatRecord: recordOf,
       },
       options,
     );
@@ -31,7 +31,7 @@ export class Stage extends AnyStage<RaftDialect, RaftMachine> {
   /** Lets the node's election timeout pass. */
   loseLeader(name: string): void {
     for (let rings = 0; rings < 3; rings++) {
-      this.ring(name, 'election');
+      this.fire(name, 'election');
       if (this.node(name).role.kind !== 'follower') return;
     }
   }

@@ -1,20 +1,20 @@
-/** The stage for plays of two-phase commit: what every stage has, and what is asked of it most. */
+/** The cluster for plays of two-phase commit: what every cluster has, and what is asked of it most. */
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
-import { Stage as AnyStage } from '../../testing/stage.ts';
-import type { StageOptions } from '../../testing/stage.ts';
+import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
+import type { ClusterOptions } from '../../testing/cluster.ts';
 import type { TwoPhaseDialect } from '../dialect.ts';
 import { TwoPhaseMachine } from '../protocol.ts';
 import { read } from './bodies.ts';
 import { lineOf, recordOf } from './trace.ts';
 
-export class Stage extends AnyStage<TwoPhaseDialect, TwoPhaseMachine> {
-  constructor(options: StageOptions = {}) {
+export class TestCluster extends BaseCluster<TwoPhaseDialect, TwoPhaseMachine> {
+  constructor(options: ClusterOptions = {}) {
     super(
       {
         start: (now, context, records, effects) => new TwoPhaseMachine({ now, effects }, context, records),
-        lineOf,
-        recordOf,
+        formatMessage: lineOf,
+        formatRecord: recordOf,
       },
       options,
     );
@@ -28,7 +28,7 @@ export class Stage extends AnyStage<TwoPhaseDialect, TwoPhaseMachine> {
   /** The same of an earlier request; null while there is no answer. */
   saidTo(request: number, settle = false): Json {
     if (settle) this.settle();
-    const answer = this.answer(request);
+    const answer = this.response(request);
     if (answer?.type === 'error') return `code ${JSON.stringify(answer['code'])}`;
     return answer?.['value'] ?? answer?.type ?? null;
   }

@@ -1,21 +1,21 @@
-/** The stage for plays of CRAQ: what every stage has, how a chain comes about, and what is asked of it most. */
+/** The cluster for plays of CRAQ: what every cluster has, how a chain comes about, and what is asked of it most. */
 import { invariant } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
-import { Stage as AnyStage } from '../../testing/stage.ts';
-import type { StageOptions } from '../../testing/stage.ts';
+import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
+import type { ClusterOptions } from '../../testing/cluster.ts';
 import type { CraqDialect } from '../dialect.ts';
 import { CraqMachine } from '../protocol.ts';
 import { openSession, read, write } from './bodies.ts';
 import { lineOf, recordOf } from './trace.ts';
 
-export class Stage extends AnyStage<CraqDialect, CraqMachine> {
-  constructor(options: StageOptions = {}) {
+export class TestCluster extends BaseCluster<CraqDialect, CraqMachine> {
+  constructor(options: ClusterOptions = {}) {
     super(
       {
         start: (now, context, records, effects) => new CraqMachine(now, context, records, effects),
-        lineOf,
-        recordOf,
+        formatMessage: lineOf,
+        formatRecord: recordOf,
       },
       options,
     );
@@ -39,7 +39,7 @@ export class Stage extends AnyStage<CraqDialect, CraqMachine> {
 
   /** Lets the configuration service elect its leader, and the chain get its leases. */
   begin(): void {
-    this.pass(3_000);
+    this.advance(3_000);
     this.takeTrace();
   }
 
@@ -60,7 +60,7 @@ export class Stage extends AnyStage<CraqDialect, CraqMachine> {
   until(name: string, chain: string): void {
     for (let count = 0; this.chain(name) !== chain; count++) {
       invariant(count < 300, () => `${name} never got to ${chain}, it is at ${this.chain(name)}`);
-      this.pass(50);
+      this.advance(50);
     }
   }
 
@@ -79,7 +79,7 @@ export class Stage extends AnyStage<CraqDialect, CraqMachine> {
 
   /** What was answered to an earlier request; null while nothing was. */
   said(request: number): Json {
-    const answer = this.answer(request);
+    const answer = this.response(request);
     if (answer?.type === 'error')
       return answer['current'] === undefined
         ? `code ${JSON.stringify(answer['code'])}`

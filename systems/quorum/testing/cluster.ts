@@ -1,17 +1,21 @@
-/** The stage for plays of the quorum store: what every stage has, and what is asked of it most. */
+/** The cluster for plays of the quorum store: what every cluster has, and what is asked of it most. */
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
-import { Stage as AnyStage } from '../../testing/stage.ts';
-import type { StageOptions } from '../../testing/stage.ts';
+import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
+import type { ClusterOptions } from '../../testing/cluster.ts';
 import type { QuorumDialect } from '../dialect.ts';
 import { QuorumMachine } from '../protocol.ts';
 import { read, stamp } from './bodies.ts';
 import { lineOf, recordOf } from './trace.ts';
 
-export class Stage extends AnyStage<QuorumDialect, QuorumMachine> {
-  constructor(options: StageOptions = {}) {
+export class TestCluster extends BaseCluster<QuorumDialect, QuorumMachine> {
+  constructor(options: ClusterOptions = {}) {
     super(
-      { start: (_now, context, records, effects) => new QuorumMachine(context, records, effects), lineOf, recordOf },
+      {
+        start: (_now, context, records, effects) => new QuorumMachine(context, records, effects),
+        formatMessage: lineOf,
+        formatRecord: recordOf,
+      },
       options,
     );
   }

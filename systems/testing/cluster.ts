@@ -1,0 +1,388 @@
+/**
+ * A cluster that a test drives by hand: the test advances the clock, fires timers and delivers messages.
+ *
+ * Records are durable as soon as a step persists them. Delaying sends until the disk is synced is the host's job and is
+ * tested there. As in the host, a child machine has its own scope for messages, records and timers. Its activity is
+ * left out of the trace.
+ */
+import { invariant } from '../../src/core/errors.ts';
+import { nodeId, nodeNames, type NodeId } from '../../src/core/ids.ts';
+import { seeded } from '../../src/core/random.ts';
+import { instant, milliseconds, type Now } from '../../src/core/time.ts';
+import type { Dialect, Effects, Input, Machine, NodeContext } from '../../src/protocol/protocol.ts';
+import type { ClientId, RequestBody, ResponseBody } from '../../src/protocol/wire.ts';
+
+interface NodeState<M> {
+  machine: M | null;
+  incarnation: number;
+  disk: StoredRecord[];
+  /** The disk contents before the latest step, which `crashBeforeSync` restores. */
+  before: StoredRecord[];
+  readonly timers: Map<string, number>;
+  clock: Clock;
+}
+
+/** A node's two clocks. Both run at `rate`; the fields hold their readings at cluster time `since`. */
+interface Clock {
+  readonly rate: number;
+  readonly monotonic: number;
+  readonly wall: number;
+  readonly since: number;
+}
+
+interface Envelope {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  /** The child machine that sent the message, or null for the top-level machine. */
+  readonly scope: string | null;
+  readonly text: string;
+}
+
+/** A record on disk, serialized as JSON. */
+interface StoredRecord {
+  readonly scope: string | null;
+  readonly text: string;
+}
+
+/** The type by which `settle` selects the messages of child machines. */
+type Scoped = 'scoped';
+
+export interface ClusterOptions {
+  readonly nodes?: number;
+  /** Number of initial members. The remaining nodes are spares. */
+  readonly members?: number;
+  readonly bug?: string | null;
+  readonly values?: { readonly [name: string]: number | string };
+  /** Whether the trace also shows the test's actions, such as partitions, crashes, restarts and fired timers. */
+  readonly traceActions?: boolean;
+}
+
+/** Starts a system's nodes and formats their messages and records for the trace. */
+export interface SystemAdapter<D extends Dialect, M extends Machine<D>> {
+  start(now: Now, context: NodeContext, records: Iterable<D['record']>, effects: Effects<D>): M;
+  /** Returns an empty string to omit the message from the trace, as for a routine heartbeat. */
+  formatMessage(message: D['message']): string;
+  formatRecord(record: D['record']): string;
+}
+
+export class TestCluster<D extends Dialect, M extends Machine<D>> {
+  /** Messages in flight, oldest first. */
+  readonly inFlight: Envelope[] = [];
+  readonly #adapter: SystemAdapter<D, M>;
+  readonly #options: ClusterOptions;
+  readonly #names: readonly NodeId[];
+  readonly #nodes = new Map<NodeId, NodeState<M>>();
+  readonly #cut = new Set<string>();
+  readonly #responses = new Map<number, ResponseBody>();
+  #lines: string[] = [];
+  #events: string[] = [];
+  /** The messages sent by the most recent step of any node. */
+  #latest: Envelope[] = [];
+  #now = 0;
+  #requests = 0;
+
+  constructor(adapter: SystemAdapter<D, M>, options: ClusterOptions = {}) {
+    this.#adapter = adapter;
+    this.#options = options;
+    this.#names = nodeNames(options.nodes ?? 3);
+    for (const name of this.#names)
+      this.#nodes.set(name, {
+        machine: null,
+        incarnation: 0,
+        disk: [],
+        before: [],
+        timers: new Map(),
+        clock: { rate: 1, monotonic: 0, wall: 0, since: 0 },
+      });
+    for (const name of this.#names) this.start(name);
+    this.takeTrace();
+  }
+
+  /** Returns the trace lines since the last call. */
+  takeTrace(): string[] {
+    const lines = this.#lines;
+    this.#lines = [];
+    return lines;
+  }
+
+  /** Returns the nodes' log lines since the last call. */
+  takeEvents(): string[] {
+    const events = this.#events;
+    this.#events = [];
+    return events;
+  }
+
+  machine(name: string): M {
+    const { machine } = this.#node(name);
+    invariant(machine !== null, () => `${name} is down`);
+    return machine;
+  }
+
+  wait(count: number): void {
+    this.#now += milliseconds(count);
+    this.#traceAction(`${count} ms pass`);
+  }
+
+  /** Returns the names of the node's pending timers. */
+  timers(name: string): readonly string[] {
+    return [...this.#node(name).timers.keys()];
+  }
+
+  /** Fires a timer, first advancing the clock to its deadline. A child machine's timer is named `scope/timer`. */
+  fire(name: string, timer: D['timer'] | `${string}/${string}`): void {
+    const { timers } = this.#node(name);
+    const at = timers.get(timer);
+    invariant(at !== undefined, () => `${name} has set no ${timer} timer`);
+    timers.delete(timer);
+    this.#now = Math.max(this.#now, at);
+    this.#traceAction(`${name}: ${timer} timer`);
+    const [scope, own] = timer.includes('/') ? (timer.split('/') as [string, string]) : [null, timer];
+    this.#step(name, withScope(scope, { kind: 'timer', timer: own }));
+  }
+
+  request(name: string, body: RequestBody): number {
+    const id = ++this.#requests;
+    this.#lines.push(`${name} receives ${body.type} #${id}`);
+    this.#step(name, { kind: 'request', id, client: 'c0' as ClientId, body });
+    return id;
+  }
+
+  response(request: number): ResponseBody | null {
+    return this.#responses.get(request) ?? null;
+  }
+
+  /** Sends a request, delivers all messages, and returns the response if there is one. */
+  ask(name: string, body: RequestBody): ResponseBody | null {
+    const id = this.request(name, body);
+    this.settle();
+    return this.response(id);
+  }
+
+  /** Delivers the oldest message from `from` to `to`, optionally of the given type. */
+  deliver(from: string, to: string, type?: D['message']['type']): void {
+    const at = this.inFlight.findIndex(
+      (envelope) =>
+        envelope.from === from && envelope.to === to && (type ?? messageType(envelope)) === messageType(envelope),
+    );
+    const envelope = this.inFlight[at];
+    invariant(envelope !== undefined, () => `no ${type ?? 'message'} from ${from} to ${to}`);
+    this.inFlight.splice(at, 1);
+    this.#receive(envelope);
+  }
+
+  /** Removes and returns all messages from `from` to `to`. Pass them to `release` to deliver them late. */
+  intercept(from: string, to: string): Envelope[] {
+    const taken = this.inFlight.filter((envelope) => envelope.from === from && envelope.to === to);
+    for (const envelope of taken) this.inFlight.splice(this.inFlight.indexOf(envelope), 1);
+    return taken;
+  }
+
+  release(envelopes: readonly Envelope[]): void {
+    for (const envelope of envelopes) this.#receive(envelope);
+  }
+
+  /** Delivers the message at `index` in `inFlight`. With `keep`, a duplicate stays in flight. */
+  deliverAt(index: number, keep = false): void {
+    const envelope = this.inFlight[index];
+    invariant(envelope !== undefined, () => `there is no message ${index}`);
+    if (!keep) this.inFlight.splice(index, 1);
+    this.#receive(envelope);
+  }
+
+  /** Delivers messages, oldest first, until none is left. If `types` are given, delivers only those types. */
+  settle(...types: (D['message']['type'] | Scoped)[]): void {
+    for (let count = 0; ; count++) {
+      invariant(count < 10_000, () => 'the nodes never stop sending messages');
+      const at = this.inFlight.findIndex((envelope) => types.length === 0 || types.includes(messageType(envelope)));
+      if (at === -1) return;
+      const [envelope] = this.inFlight.splice(at, 1);
+      this.#receive(envelope as Envelope);
+    }
+  }
+
+  /** Delivers a hand-written message as if `from` had sent it. */
+  inject(from: string, to: string, message: D['message']): void {
+    this.#receive({ from: nodeId(from), to: nodeId(to), scope: null, text: JSON.stringify(message) });
+  }
+
+  /** Runs the cluster for `count` milliseconds. Timers fire on time and messages arrive instantly. */
+  advance(count: number): void {
+    const end = this.#now + milliseconds(count);
+    for (;;) {
+      this.settle();
+      let next: { readonly name: NodeId; readonly timer: string; readonly at: number } | null = null;
+      for (const [name, { timers }] of this.#nodes)
+        for (const [timer, at] of timers) if (at <= (next?.at ?? end)) next = { name, timer, at };
+      if (next === null) break;
+      this.fire(next.name, next.timer);
+    }
+    this.#now = end;
+  }
+
+  /** Changes the rate of a node's clocks: 0.01 runs 1% fast. Pending timers keep their deadlines. */
+  drift(name: string, rate: number): void {
+    const node = this.#node(name);
+    node.clock = { ...this.#read(node), rate: 1 + rate, since: this.#now };
+    this.#traceAction(`${name}: clocks run at ${1 + rate}`);
+  }
+
+  /** Steps a node's wall clock. */
+  bump(name: string, count: number): void {
+    const node = this.#node(name);
+    const { monotonic, wall } = this.#read(node);
+    node.clock = { rate: node.clock.rate, monotonic, wall: wall + milliseconds(count), since: this.#now };
+    this.#traceAction(`${name}: wall clock steps by ${count} ms`);
+  }
+
+  /** Adds a remark to the trace. */
+  note(text: string): void {
+    this.#traceAction(text);
+  }
+
+  /** Drops all messages between these nodes and the others, in both directions. */
+  isolate(...names: string[]): void {
+    this.#traceAction(`${names.join(' ')}: cut off from the others`);
+    for (const one of this.#names)
+      for (const other of this.#names)
+        if (names.includes(one) !== names.includes(other)) this.#cut.add(`${one}>${other}`);
+  }
+
+  /** Drops all messages from `from` to `to`. The reverse direction is unaffected. */
+  cut(from: string, to: string): void {
+    this.#traceAction(`link from ${from} to ${to} is cut`);
+    this.#cut.add(`${from}>${to}`);
+  }
+
+  heal(): void {
+    this.#traceAction('network healed');
+    this.#cut.clear();
+  }
+
+  /** Crashes the node before its latest step is durable. The step's messages are never sent (rule 2 of the host). */
+  crashBeforeSync(name: string): void {
+    const node = this.#node(name);
+    node.disk = node.before;
+    for (const envelope of this.#latest) this.inFlight.splice(this.inFlight.indexOf(envelope), 1);
+    this.note(`${name}: unsynced writes are lost`);
+    this.crash(name);
+  }
+
+  crash(name: string): void {
+    this.#traceAction(`${name}: killed`);
+    const node = this.#node(name);
+    node.machine = null;
+    node.timers.clear();
+  }
+
+  start(name: string): void {
+    const node = this.#node(name);
+    const { bug = null, values = {} } = this.#options;
+    if (node.incarnation > 0) this.#traceAction(`${name}: started`);
+    const members = this.#names.slice(0, this.#options.members ?? this.#names.length);
+    const self = nodeId(name);
+    node.incarnation++;
+    const random = seeded(name).fork(String(node.incarnation));
+    const context = { self, nodes: this.#names, members, life: node.incarnation, random, options: { bug, values } };
+    const records = readRecords<D['record']>(node.disk, null);
+    node.machine = this.#adapter.start(this.#clocks(node), context, records, this.#effects(self, node));
+  }
+
+  #receive({ from, to, scope, text }: Envelope): void {
+    const message = JSON.parse(text) as D['message'];
+    const isLost = this.#cut.has(`${from}>${to}`) || this.#node(to).machine === null;
+    const line = scope === null ? this.#adapter.formatMessage(message) : '';
+    if (line !== '') this.#lines.push(`${from} > ${to}: ${line}${isLost ? ' (lost)' : ''}`);
+    if (!isLost) this.#step(to, withScope(scope, { kind: 'message', from, message }));
+  }
+
+  #step(name: string, input: Input<D>): void {
+    const node = this.#node(name);
+    node.before = [...node.disk];
+    this.#latest = [];
+    this.machine(name).step(this.#clocks(node), input, this.#effects(nodeId(name), node));
+  }
+
+  #effects(self: NodeId, node: NodeState<M>): Effects<D> {
+    return { ...this.#scopedEffects(null, self, node), scope: (name) => this.#scope(name, self, node) };
+  }
+
+  #scope<E extends Dialect>(
+    name: string,
+    self: NodeId,
+    node: NodeState<M>,
+  ): { readonly effects: Effects<E>; readonly records: Iterable<E['record']> } {
+    const nested = (): never => {
+      throw new Error(`scope ${name} has no nested scopes`);
+    };
+    const effects: Effects<E> = { ...this.#scopedEffects(name, self, node), scope: nested };
+    return { effects, records: readRecords<E['record']>(node.disk, name) };
+  }
+
+  #scopedEffects(scope: string | null, self: NodeId, node: NodeState<M>): Omit<Effects<Dialect>, 'scope'> {
+    const scopedTimer = (timer: string): string => (scope === null ? timer : `${scope}/${timer}`);
+    const addLine = (line: string): void => {
+      if (scope === null) this.#lines.push(line);
+    };
+    return {
+      send: (to, message) => {
+        const envelope = { from: self, to, scope, text: JSON.stringify(message) };
+        this.inFlight.push(envelope);
+        this.#latest.push(envelope);
+      },
+      reply: (request, response) => {
+        invariant(!this.#responses.has(request), () => `request ${request} is answered twice`);
+        this.#responses.set(request, response);
+        this.#lines.push(`${self} answers #${request} ${formatResponse(response)}`);
+      },
+      setTimer: (timer, after) =>
+        void node.timers.set(scopedTimer(timer), this.#now + Math.ceil(after / node.clock.rate)),
+      log: (text) => void this.#events.push(`${self} ${scope === null ? '' : `${scope}: `}${text}`),
+      clearTimer: (timer) => void node.timers.delete(scopedTimer(timer)),
+      persist: (record) => {
+        node.disk.push({ scope, text: JSON.stringify(record) });
+        if (scope === null) addLine(`${self} ${this.#adapter.formatRecord(record)}`);
+      },
+      compact: (records) => {
+        const others = node.disk.filter((one) => one.scope !== scope);
+        node.disk = [...others, ...records.map((record) => ({ scope, text: JSON.stringify(record) }))];
+        addLine(`${self} compacts its disk`);
+        if (scope === null) for (const record of records) addLine(`${self} ${this.#adapter.formatRecord(record)}`);
+      },
+    };
+  }
+
+  #node(name: string): NodeState<M> {
+    const node = this.#nodes.get(nodeId(name));
+    invariant(node !== undefined, () => `there is no ${name}`);
+    return node;
+  }
+
+  #traceAction(line: string): void {
+    if (this.#options.traceActions === true) this.#lines.push(`-- ${line}`);
+  }
+
+  #read({ clock }: NodeState<M>): Clock {
+    const passed = (this.#now - clock.since) * clock.rate;
+    return { ...clock, monotonic: clock.monotonic + passed, wall: clock.wall + passed };
+  }
+
+  #clocks(node: NodeState<M>): Now {
+    const { monotonic, wall } = this.#read(node);
+    return { wall: instant(wall), monotonic: instant(monotonic) };
+  }
+}
+
+const messageType = ({ scope, text }: Envelope): string =>
+  scope === null ? (JSON.parse(text) as { readonly type: string }).type : 'scoped';
+
+const readRecords = <R>(disk: readonly StoredRecord[], scope: string | null): R[] =>
+  disk.filter((one) => one.scope === scope).map(({ text }) => JSON.parse(text) as R);
+
+const withScope = <D extends Dialect>(scope: string | null, input: Input<D>): Input<D> =>
+  scope === null ? input : { kind: 'scoped', scope, input: input as Input<Dialect> };
+
+/** Formats a response as one line, for traces and expectations. */
+export const formatResponse = ({ type, ...rest }: ResponseBody): string =>
+  type === 'error'
+    ? `error ${JSON.stringify(rest['code'])}`
+    : [type, ...Object.values(rest).map((value) => JSON.stringify(value))].join(' ');
