@@ -38,7 +38,7 @@ export interface RunSettings {
   /** How the user invokes the harness, such as `./bin/harness`. Used in the repeat command. */
   readonly program: string;
   /** The value of `--store`, if the user passed it. Used in the repeat command. */
-  readonly namedStore?: string | undefined;
+  readonly customResultsFolder?: string | undefined;
   readonly limits: CheckLimits;
   readonly signal: AbortSignal;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
@@ -58,8 +58,8 @@ export interface FinishedRun {
 }
 
 export async function run(settings: RunSettings): Promise<FinishedRun> {
-  const { resultsFolder, version, program, namedStore } = settings;
-  const command = repeatCommand(settings.test, program, namedStore);
+  const { resultsFolder, version, program, customResultsFolder } = settings;
+  const command = repeatCommand(settings.test, program, customResultsFolder);
   const started = new Date();
   let versions: RunReport['versions'] = { harness: version, node: process.versions.node };
   const startedAt = started.toISOString();
@@ -89,7 +89,7 @@ export async function run(settings: RunSettings): Promise<FinishedRun> {
       startedAt,
       versions,
       program,
-      namedStore,
+      customResultsFolder,
       setup,
       events,
       torn: false,

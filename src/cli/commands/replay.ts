@@ -40,7 +40,7 @@ export async function replayCommand(flags: FlagValues, terminal: Terminal): Prom
       resultsFolder: store,
       version: harnessVersion(),
       program: programName(),
-      namedStore: customResultsFolder({ store }),
+      customResultsFolder: customResultsFolder({ store }),
       limits: defaultCheckLimits,
       signal,
     });

@@ -69,7 +69,7 @@ const buildRunSettings = (command: RunCommand, test: Test, signal: AbortSignal):
   resultsFolder: command.store,
   version: harnessVersion(),
   program: programName(),
-  namedStore: customResultsFolder(command),
+  customResultsFolder: customResultsFolder(command),
   limits: defaultCheckLimits,
   signal,
 });

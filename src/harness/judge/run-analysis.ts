@@ -38,7 +38,7 @@ export interface Recording {
   readonly versions: RunReport['versions'];
   /** How the user invoked the harness, such as `./bin/harness`. Used in the command that repeats the run. */
   readonly program: string;
-  readonly namedStore?: string | undefined;
+  readonly customResultsFolder?: string | undefined;
   /** The duration of the setup in seconds. */
   readonly setup: number;
   readonly events: readonly HistoryEvent[];
@@ -102,7 +102,7 @@ export async function analyze(
     startedAt: recording.startedAt,
     versions: recording.versions,
     plan: summarizePlan(plan),
-    command: repeatCommand(test, recording.program, recording.namedStore),
+    command: repeatCommand(test, recording.program, recording.customResultsFolder),
     outcome: judge({
       ...describeSubject(test),
       models,
