@@ -88,10 +88,10 @@ const offendingNodes = (operations: readonly Operation[], impossible: number): r
 
 /** Returns the interval that the operations span. A violation without operations is placed at the end of the run. */
 function extent(operations: readonly Operation[], end: number): Interval {
-  const begins = operations.map(({ invokedAt }) => invokedAt);
+  const starts = operations.map(({ invokedAt }) => invokedAt);
   const ends = operations.flatMap(({ type, completedAt }) => (type === 'info' ? [] : [completedAt]));
-  if (begins.length === 0) return { from: end, to: end };
-  return { from: Math.min(...begins), to: Math.max(...begins, ...ends) };
+  if (starts.length === 0) return { from: end, to: end };
+  return { from: Math.min(...starts), to: Math.max(...starts, ...ends) };
 }
 
 function deriveFromFinding({ kind, node, at, text }: FindingReport, faults: readonly FaultReport[]): Incident {

@@ -51,9 +51,9 @@ describe('number formatting', () => {
   test('shows a dash for a percentage of nothing', () => {
     expect([formatPercent(1, 0), formatPercent(0, 3), formatPercent(1, 3), formatPercent(3, 3)]).toEqual([
       '–',
-      '0 %',
-      '33.3 %',
-      '100 %',
+      '0%',
+      '33.3%',
+      '100%',
     ]);
   });
 

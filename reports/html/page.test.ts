@@ -170,9 +170,9 @@ describe('the faults', () => {
 
   test('of an older report count the operations that started during the fault', () => {
     const [, first, second] = named(read(inconclusive()), 'tr').map(textOf);
-    expect(first).toMatch(/ 97\.0 % 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
+    expect(first).toMatch(/ 97\.0% 1,533 of 1,580 ok 310 of 355 writes succeeded, next write 12\.4 ms after healing$/);
     expect(second).toMatchInlineSnapshot(
-      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0 % 702 of 826 ok 98 of 220 writes succeeded, none after healing"`,
+      `"kill minority n2 n5 from 33.12 s until the end no probe answered within 2 s not confirmed: the run ended before it was healed not confirmed: 85.0% 702 of 826 ok 98 of 220 writes succeeded, none after healing"`,
     );
   });
 

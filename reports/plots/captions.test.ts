@@ -40,7 +40,7 @@ test('rate: the worst kind of fault for writes, and the longest stall', () => {
   expect(
     rateCaption(run, [withWrites(30, 40), { ...withWrites(60, 60), kind: 'kill' }, withWrites(1, 60)]),
   ).toMatchInlineSnapshot(
-    `"31.0 % of writes succeeded during partitions. The longest stall lasted 3.10 s, starting at 5.90 s."`,
+    `"31.0% of writes succeeded during partitions. The longest stall lasted 3.10 s, starting at 5.90 s."`,
   );
   const served = { reads: { ok: 0, all: 0 }, writes: { ok: 5, all: 50 }, waited: 0 };
   expect(rateCaption(run, [{ ...withWrites(40, 40), served }])).toMatch(/^10.0 ?% of writes/);

@@ -46,7 +46,7 @@ export function quantilesCaption({ operations, faults }: PlottedRun): string {
 }
 
 /**
- * Returns a caption such as `31.0 % of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
+ * Returns a caption such as `31.0% of writes succeeded during partitions. The longest stall lasted 3.40 s, starting at
  * 5.51 s.`
  */
 export function rateCaption({ operations, end }: PlottedRun, faults: readonly FaultReport[]): string {

@@ -9,9 +9,9 @@ export const formatCount = (count: number): string => String(count).replace(/\B(
 export const pluralize = (count: number, noun: string, plural: string = `${noun}s`): string =>
   `${formatCount(count)} ${count === 1 ? noun : plural}`;
 
-/** Formats `part / whole` as `97.1 %`. Returns a dash if `whole` is 0. */
+/** Formats `part / whole` as `97.1%`. Returns a dash if `whole` is 0. */
 export const formatPercent = (part: number, whole: number): string =>
-  whole === 0 ? '–' : `${((100 * part) / whole).toFixed(part === 0 || part === whole ? 0 : 1)} %`;
+  whole === 0 ? '–' : `${((100 * part) / whole).toFixed(part === 0 || part === whole ? 0 : 1)}%`;
 
 /** Formats a fraction as `97.1%`. Rounds down, so that a value just below a threshold does not appear to reach it. */
 export const formatPercentFloor = (fraction: number): string => `${(Math.floor(fraction * 1000) / 10).toFixed(1)}%`;

@@ -4,6 +4,7 @@
  * over an unknown outcome.
  */
 import { formatPercentFloor, pluralize } from '../core/format.ts';
+import { coverageLabel } from '../report/labels.ts';
 import type { RunOutcome } from '../report/run-report.ts';
 import type { SeedResult } from './seed-result.ts';
 import type { SeedTotals } from './seed-totals.ts';
@@ -104,7 +105,7 @@ function findCoverageGaps(
   for (const [nemesis, faults] of Object.entries(proven))
     if (faults === 0) gaps.push(`No ${nemesis} fault was confirmed in any seed.`);
   for (const [name, met] of Object.entries(coverage))
-    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met the coverage goal "${name}".`);
+    if (!met && !name.startsWith('faults ')) gaps.push(`No seed met the coverage goal "${coverageLabel(name)}".`);
   if (conclusiveShare < minConclusiveFraction) {
     gaps.push(
       `Only ${formatPercentFloor(conclusiveShare)} of the seeds were conclusive; the minimum is ${formatPercentFloor(minConclusiveFraction)}.`,

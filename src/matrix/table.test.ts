@@ -41,10 +41,10 @@ it('shows every cell, each failure with its command, and the cells that did not 
   expect(text).toMatchInlineSnapshot(`
     "
       cell                                       held                during faults  recovery  operations
-    ✓ raft × kill                                linearizable               99.1 %    1.20 s      42,104
-    ✗ raft (bug stale-read) × partition          read-your-writes +1        99.1 %    1.20 s      42,104
+    ✓ raft × kill                                linearizable                99.1%    1.20 s      42,104
+    ✗ raft (bug stale-read) × partition          read-your-writes +1         99.1%    1.20 s      42,104
     ✓ quorum (writeBack=off, antiEntropy=off) × partition, converge
-                                                 eventual                   99.1 %    1.20 s      42,104
+                                                 eventual                    99.1%    1.20 s      42,104
     ? craq × pause                               –                               –         –           0
 
     ✗ raft (bug stale-read) × partition   linearizability violated

@@ -35,7 +35,7 @@ describe('a simulated run', () => {
   it('of Raft with local reads keeps the sequential consistency that it claims, and is not linearizable', async () => {
     const { code, out } = await simulated('--set', 'reads=local', '--nemesis', 'partition', '--seed', '5');
     expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
-    expect(out).toMatch(/✗ linearizable {2}does not hold \(not claimed\): \d+ of \d+ keys proven; \d+ keys violated/);
+    expect(out).toMatch(/✗ linearizable {2}does not hold \(not claimed\): \d+ of \d+ keys are not linearizable/);
     expect(out).toMatch(/staleness {3}\d+ of [\d,]+ reads were stale/);
     expect(code).toBe(0);
   });

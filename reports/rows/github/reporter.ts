@@ -49,8 +49,8 @@ function addSummary(record: CommandRecord, changes: Changes, variables: LogTarge
   const path = variables['GITHUB_STEP_SUMMARY'] ?? '';
   if (path === '') return;
   const left = maxSummaryBytes - (existsSync(path) ? statSync(path).size : 0) - 1;
-  const room = record.exitCode === 0 ? left - maxSummaryBytes / 2 : left;
-  const text = jobSummary(record, changes, { artifact: readArtifact(variables), maxBytes: room });
+  const maxBytes = record.exitCode === 0 ? left - maxSummaryBytes / 2 : left;
+  const text = jobSummary(record, changes, { artifact: readArtifact(variables), maxBytes });
   if (text !== '') appendFileSync(path, `${text}\n`);
 }
 

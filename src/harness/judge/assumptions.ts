@@ -34,8 +34,8 @@ export function findExceededAssumption(
 ): string | null {
   const assumes = strictestAssumptions([claim]);
   let last: string | null = null;
-  for (const { asked } of faults) {
-    const active = faults.filter((fault) => fault.asked <= asked && asked < fault.ended);
+  for (const { requested } of faults) {
+    const active = faults.filter((fault) => fault.requested <= requested && requested < fault.healConfirmed);
     last =
       explainExcess(
         assumes,

@@ -18,7 +18,7 @@ import {
   weakerThan,
 } from 'knossos-ts';
 import { messageOf } from '../../core/errors.ts';
-import { pluralize } from '../../core/format.ts';
+import { formatCount, pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
 import { type AnyConsistencyModel, anyTransactionModels, isOfTransactions } from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
@@ -126,12 +126,17 @@ function toLinearizabilityResult({ verdict, keys, summary }: Analysis): ModelRes
   const counterexamples = keys
     .flatMap((key) => (key.verdict.valid === false ? [key.verdict.counterexample] : []))
     .toSorted((one, other) => impossibleAt(one) - impossibleAt(other));
-  return {
-    valid: verdict.valid,
-    summary: verdict.valid === 'unknown' && keys.length === 0 ? `${summary}: ${verdict.detail}` : summary,
-    keys: { proven: count(true), violated: count(false), undecided: count('unknown') },
-    counterexamples,
-  };
+  const counts = { proven: count(true), violated: count(false), undecided: count('unknown') };
+  const fallback = verdict.valid === 'unknown' && keys.length === 0 ? `${summary}: ${verdict.detail}` : summary;
+  return { valid: verdict.valid, summary: describeKeys(counts) ?? fallback, keys: counts, counterexamples };
+}
+
+/** Returns null for a single key, and if some keys are undecided. The checker's own summary names those keys. */
+function describeKeys({ proven, violated, undecided: open }: ModelReport['keys']): string | null {
+  const total = proven + violated;
+  if (total < 2 || open > 0) return null;
+  if (violated === 0) return `all ${formatCount(total)} keys are linearizable`;
+  return `${formatCount(violated)} of ${formatCount(total)} keys ${violated === 1 ? 'is' : 'are'} not linearizable`;
 }
 
 async function checkWeakerModels(

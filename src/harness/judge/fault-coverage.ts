@@ -178,11 +178,11 @@ export function failoverRemark(
   );
   let longest = 0;
   let hits = 0;
-  for (const { asked, begunAt, endedAt, proof, begin } of faults) {
-    const leader = leaders.findLast(({ index }) => index < asked)?.node;
+  for (const { requested, begunAt, endedAt, proof, begin } of faults) {
+    const leader = leaders.findLast(({ index }) => index < requested)?.node;
     if (leader === undefined || !proof.held || !isUnavailable(leader, begin.fault, nodes)) continue;
     const end = endedAt ?? marks.at(-1)?.at ?? begunAt;
-    if (leaders.some(({ index, at, node }) => index > asked && at <= end + detectionDelay && node !== leader))
+    if (leaders.some(({ index, at, node }) => index > requested && at <= end + detectionDelay && node !== leader))
       return null;
     if (end - begunAt < minFaultLength) continue;
     hits++;

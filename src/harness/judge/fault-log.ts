@@ -6,13 +6,13 @@ import { Spans } from './spans.ts';
 export interface LoggedFault {
   readonly begin: MarkOf<'begin'>;
   /**
-   * History indexes of the four steps: fault requested (`asked`), fault confirmed (`begun`), healing requested
-   * (`ending`) and healing confirmed (`ended`). Infinity if the step never happened.
+   * History indexes at which the fault was requested and confirmed, and at which its healing was requested and
+   * confirmed. Infinity if the step never happened.
    */
-  readonly asked: number;
-  readonly begun: number;
-  readonly ending: number;
-  readonly ended: number;
+  readonly requested: number;
+  readonly confirmed: number;
+  readonly healRequested: number;
+  readonly healConfirmed: number;
   /** When the fault was requested and when its healing was confirmed, in nanoseconds. */
   readonly begunAt: number;
   readonly endedAt: number | null;
@@ -25,7 +25,7 @@ export interface LoggedFault {
   readonly healed: { readonly held: boolean; readonly text: string };
 }
 
-const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text: text });
+const missing = (text: string): { readonly held: boolean; readonly text: string } => ({ held: false, text });
 
 export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
   const faults = new Map<number, LoggedFault>();
@@ -33,10 +33,10 @@ export function faultLog(marks: readonly MarkEvent[]): readonly LoggedFault[] {
     if (mark.mark === 'begin') {
       faults.set(mark.id, {
         begin: mark,
-        asked: index,
-        begun: Infinity,
-        ending: Infinity,
-        ended: Infinity,
+        requested: index,
+        confirmed: Infinity,
+        healRequested: Infinity,
+        healConfirmed: Infinity,
         begunAt: at,
         endedAt: null,
         active: { from: Infinity, to: Infinity },
@@ -58,21 +58,21 @@ function applyMark(
   index: number,
   at: number,
 ): Partial<LoggedFault> {
-  if (mark.mark === 'end') return { ending: index, active: { ...active, to: at } };
+  if (mark.mark === 'end') return { healRequested: index, active: { ...active, to: at } };
   const answer = { held: mark.held, text: mark.text };
   return mark.mark === 'begun'
-    ? { begun: index, proof: answer, active: { ...active, from: at } }
-    : { ended: index, endedAt: at, healed: answer };
+    ? { confirmed: index, proof: answer, active: { ...active, from: at } }
+    : { healConfirmed: index, endedAt: at, healed: answer };
 }
 
 /** Whether the operation ran entirely between the confirmation of the fault and the request to heal it. */
 export const isWithin = (fault: LoggedFault, { called, returned }: Operation): boolean =>
-  fault.proof.held && called > fault.begun && returned < fault.ending;
+  fault.proof.held && called > fault.confirmed && returned < fault.healRequested;
 
 /** Returns a predicate that tests `isWithin` against all faults in logarithmic time. */
 export function withinAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
-  const confirmed = faults.filter(({ proof }) => proof.held);
-  const spans = new Spans(confirmed.map(({ begun, ending }) => ({ from: begun, to: ending })));
+  const injected = faults.filter(({ proof }) => proof.held);
+  const spans = new Spans(injected.map((fault) => ({ from: fault.confirmed, to: fault.healRequested })));
   return ({ called, returned }) => spans.has(called, returned);
 }
 
@@ -81,6 +81,6 @@ export function withinAnyFault(faults: readonly LoggedFault[]): (operation: Oper
  * the request to inject it until its healing is confirmed.
  */
 export function overlapsAnyFault(faults: readonly LoggedFault[]): (operation: Operation) => boolean {
-  const spans = new Spans(faults.map(({ asked, ended }) => ({ from: asked, to: ended })));
+  const spans = new Spans(faults.map((fault) => ({ from: fault.requested, to: fault.healConfirmed })));
   return ({ called, returned }) => spans.has(returned, called);
 }

@@ -165,7 +165,7 @@ const random = seeded('operations around faults');
 /** History indexes equal times. One in ten operations never completes, and another one in ten ends as info. */
 const operations = Array.from({ length: 300 }, (_, id): Operation => {
   const called = 10 * id + random.below(10);
-  const end = called + 1 + random.below(200);
+  const finish = called + 1 + random.below(200);
   const fate = random.below(10);
   return {
     id,
@@ -176,9 +176,9 @@ const operations = Array.from({ length: 300 }, (_, id): Operation => {
     output: null,
     type: fate < 2 ? 'info' : random.pick(['ok', 'fail']),
     called,
-    returned: fate < 2 ? Infinity : end,
+    returned: fate < 2 ? Infinity : finish,
     invokedAt: called,
-    completedAt: fate === 0 ? Infinity : end,
+    completedAt: fate === 0 ? Infinity : finish,
   };
 });
 const moments = Array.from({ length: 91 }, (_, index) => 37 * index - 50);

@@ -20,12 +20,12 @@ export function faultReports(
     end = Math.max(end, completedAt === Infinity ? invokedAt : completedAt);
   const around = new OperationIndex(
     operations,
-    faults.map(({ ended }) => ended),
+    faults.map(({ healConfirmed }) => healConfirmed),
   );
   return faults.map((logged) => {
     const during = { ok: 0, fail: 0, info: 0 };
     const writes = { ok: 0, all: 0 };
-    for (const operation of around.calledBetween(logged.begun, logged.ending)) {
+    for (const operation of around.calledBetween(logged.confirmed, logged.healRequested)) {
       during[operation.type]++;
       if (isWithin(logged, operation) && hasWritten(operation)) writes.ok++;
       if (isWrite(operation)) writes.all++;
@@ -56,8 +56,8 @@ export function faultReports(
  * Returns the time from healing until the next successful write completed. The write may have been invoked before the
  * healing.
  */
-function timeToNextWrite({ ended, endedAt }: LoggedFault, around: OperationIndex): number | null {
-  const written = around.writtenAfter(ended);
+function timeToNextWrite({ healConfirmed, endedAt }: LoggedFault, around: OperationIndex): number | null {
+  const written = around.writtenAfter(healConfirmed);
   return endedAt === null || written === null ? null : written - endedAt;
 }
 

@@ -7,7 +7,7 @@ const model = (valid: ModelReport['valid'], more: Partial<ModelReport> = {}): Mo
   claimed: true,
   judged: true,
   valid,
-  summary: '3 of 4 keys proven',
+  summary: 'key 7 undecided',
   keys: { proven: 3, violated: 0, undecided: 1 },
   counterexamples: [],
   ...more,
@@ -80,7 +80,7 @@ describe('the outcome', () => {
         "headline": "Undecided: the checker could not determine whether Raft satisfies linearizability.",
         "kind": "unknown",
         "reasons": [
-          "linearizable: 3 of 4 keys proven.",
+          "linearizable: key 7 undecided.",
           "read never succeeded.",
         ],
       }
@@ -94,7 +94,7 @@ describe('the outcome', () => {
         "exitCode": 2,
         "kind": "inconclusive",
         "reasons": [
-          "Could not check linearizability: 3 of 4 keys proven.",
+          "Could not check linearizability: key 7 undecided.",
         ],
       }
     `);

@@ -28,7 +28,7 @@ const peek = (round: number, node: string, value: number | null): Mark => ({
 
 const judged = (...marks: readonly Mark[]) => {
   const events = history(...marks);
-  return checkConvergence(pairOperations(events), marksOf(events), nodes, { isWhole: true, onlyCompare: false });
+  return checkConvergence(pairOperations(events), marksOf(events), nodes, { isComplete: true, onlyCompare: false });
 };
 
 test('replicas converge at the time when the last replica is first seen with its final value', () => {

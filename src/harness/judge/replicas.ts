@@ -37,7 +37,7 @@ export function checkConvergence(
   operations: readonly Operation[],
   marks: readonly MarkEvent[],
   nodes: readonly string[],
-  { isWhole: isComplete, onlyCompare }: { readonly isWhole: boolean; readonly onlyCompare: boolean },
+  { isComplete, onlyCompare }: { readonly isComplete: boolean; readonly onlyCompare: boolean },
 ): Replicas | null {
   const all = marks.flatMap(({ at, mark }): PeekMark[] => (mark.mark === 'peek' ? [{ at, mark }] : []));
   const last = Math.max(0, ...all.map(({ mark }) => mark.round));

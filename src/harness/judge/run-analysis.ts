@@ -70,12 +70,14 @@ export async function analyze(
   const marks = marksOf(events);
   const faults = faultLog(marks);
   const end = marks.findLast(({ mark }) => isEnd(mark))?.mark as MarkOf<'phase'> | undefined;
-  const isWhole = end !== undefined && end.interrupted !== true;
+  const isComplete = end !== undefined && end.interrupted !== true;
   const finalFrom = marks.find(({ mark }) => mark.mark === 'phase' && mark.phase === 'final')?.index ?? Infinity;
   const onlyCompare = !hasTraceableReads(keyType(test.workload) ?? '');
-  const replicas = checkConvergence(operations, marks, plan.nodes, { isWhole, onlyCompare });
+  const replicas = checkConvergence(operations, marks, plan.nodes, { isComplete, onlyCompare });
   const eventual =
-    replicas === null ? checkSettlement(test.workload, operations, isWhole, finalFrom) : { eventual: replicas.found };
+    replicas === null
+      ? checkSettlement(test.workload, operations, isComplete, finalFrom)
+      : { eventual: replicas.found };
   const models = await modelReports({ test, events, faults, limits, ...eventual });
   const findings = extractFindings(marks);
   const injected = { nemeses: faultNemesisNames(test), operations, faults, marks, schedule: plan.schedule };
@@ -94,6 +96,7 @@ export async function analyze(
   const decidable = anyConsistencyModels.filter(
     (model) => findDecider(test.workload, model) !== undefined || (model === 'eventual' && replicas !== null),
   );
+  const unclaimed = unclaimedFunctions(test);
   const found = { models, findings, faults, operations, marks, nodes: plan.nodes, peeks: replicas?.divergent ?? [] };
   const likelyCause = (violation: Violation) => test.system.likelyCause?.(violation, systemOptionsOf(plan));
   return {
@@ -103,15 +106,7 @@ export async function analyze(
     versions: recording.versions,
     plan: summarizePlan(plan),
     command: repeatCommand(test, recording.program, recording.customResultsFolder),
-    outcome: judge({
-      ...describeSubject(test),
-      models,
-      findings,
-      coverage,
-      notes,
-      decidable,
-      unclaimed: unclaimedFunctions(test),
-    }),
+    outcome: judge({ ...describeSubject(test), models, findings, coverage, notes, decidable, unclaimed }),
     ...(await findIncidents({ ...found, readLogs, likelyCause, dataType: keyType(test.workload) })),
     models: models.map((model) => ({ ...model, counterexamples: model.counterexamples.slice(0, maxCounterexamples) })),
     ...(limits.onlyClaims === true ? {} : measureConsistency(recording, models, operations, limits)),

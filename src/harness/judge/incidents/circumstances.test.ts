@@ -5,10 +5,10 @@ import { describeFault, withCircumstances } from './circumstances.ts';
 
 const logged = (fault: unknown, targets: string, nodes: readonly string[], endedAt: number | null): LoggedFault => ({
   begin: { mark: 'begin', id: 1, nemesis: 'x', variant: 'x', targets, nodes, fault: fault as Fault },
-  asked: 0,
-  begun: 1,
-  ending: 2,
-  ended: 3,
+  requested: 0,
+  confirmed: 1,
+  healRequested: 2,
+  healConfirmed: 3,
   begunAt: 10,
   endedAt,
   active: { from: 11, to: 19 },

@@ -39,7 +39,7 @@ export async function readExcerpts(read: ReadLogs, requests: readonly ExcerptReq
   const excerpts = requests.map((): Tail => new Tail());
   await read(({ at, node, text }) => {
     if (stackFrame.test(text)) return;
-    for (const [index, { window, isUnrelated: isUnrelated }] of requests.entries()) {
+    for (const [index, { window, isUnrelated }] of requests.entries()) {
       if (at >= window.from && at <= window.to && !isUnrelated(text)) excerpts[index]?.add({ at, node, text });
     }
   });
