@@ -40,7 +40,7 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
   /** In seconds. */
   const pace = longestTimeout(widest.system.options, { ...widest.plan.systemOptions, ...times }) / 1000;
   // Some systems need several consecutive timeouts to replace a node.
-  const strikes = base.strikes ?? pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
+  const burstPace = base.strikes ?? pace * random.fork('stretch').pick([1, 1, 1, 2, 3]);
   const own = random.fork('requests');
   const nemeses = drawNemeses(widest, nodeCount, random.fork('nemeses'));
   const attemptTimeout = base.attemptTimeout ?? rounded(scale * 2 ** (own.unit() - 0.5));
@@ -49,9 +49,9 @@ export function drawFaultBursts(base: PlanRequest, widest: Test, seed: number): 
     seed,
     nodeCount,
     nemesis: nemeses.join(','),
-    strikes: base.strikes ?? rounded(strikes),
-    nemesisInterval: base.nemesisInterval ?? rounded(2 * strikes),
-    timeLimit: base.timeLimit ?? rounded(strikes * (7 + 10 * own.unit())),
+    strikes: base.strikes ?? rounded(burstPace),
+    nemesisInterval: base.nemesisInterval ?? rounded(2 * burstPace),
+    timeLimit: base.timeLimit ?? rounded(burstPace * (7 + 10 * own.unit())),
     rate: base.rate ?? rounded((15 * 5 ** own.unit()) / pace),
     concurrency: base.concurrency ?? `${3 + own.below(6)}n`,
     attemptTimeout,

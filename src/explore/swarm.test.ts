@@ -31,10 +31,10 @@ describe('the swarm', () => {
       expect(nemesisInterval).toBeLessThanOrEqual(timeLimit / 2);
       expect(nemesisInterval).toBeGreaterThanOrEqual(0.2);
     }
-    const weather = all.map((request) => request.weather);
-    expect(weather.filter((one) => one === undefined).length).toBeGreaterThan(100);
+    const profiles = all.map((request) => request.weather);
+    expect(profiles.filter((one) => one === undefined).length).toBeGreaterThan(100);
     for (const kind of ['delay=', 'slow=', 'loss=', 'duplicate='])
-      expect(weather.some((one) => one?.includes(kind))).toBe(true);
+      expect(profiles.some((one) => one?.includes(kind))).toBe(true);
     expect(new Set(all.flatMap(({ set = [] }) => set.map((word) => word.split('=')[0])))).toEqual(
       new Set(['workload.lines', 'workload.swaps', 'system.pages']),
     );

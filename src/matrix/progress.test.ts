@@ -112,11 +112,7 @@ describe('resuming', () => {
     );
     const earlier = findInterrupted([interrupted()], {}, 'store');
     requireSameCells(earlier, plan.cells);
-    expect(() => requireSameCells(earlier, ['had different cells: d was removed.', 'b', 'c'])).toThrow(
-      'had different cells: d was removed.',
-    );
-    expect(() => requireSameCells(earlier, [...plan.cells, 'had different cells: e was added.'])).toThrow(
-      'had different cells: e was added.',
-    );
+    expect(() => requireSameCells(earlier, ['a', 'b', 'c'])).toThrow('had different cells: d was removed.');
+    expect(() => requireSameCells(earlier, [...plan.cells, 'e'])).toThrow('had different cells: e was added.');
   });
 });
