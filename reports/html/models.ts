@@ -36,8 +36,8 @@ export function modelsSection(run: RunReport): Content {
 function introduction({ consistency }: RunReport): string {
   if (consistency === undefined) return 'Only the claimed models were checked.';
   const { holds, breaks } = consistency;
-  const strongest = `Strongest models that hold: ${holds.join(', ') || 'none'}.`;
-  return breaks.length === 0 ? strongest : `${strongest} Weakest models violated: ${breaks.join(', ')}.`;
+  const strongest = `Strongest ${holds.length === 1 ? 'model that holds' : 'models that hold'}: ${holds.join(', ') || 'none'}.`;
+  return breaks.length === 0 ? strongest : `${strongest} Weakest violated: ${breaks.join(', ')}.`;
 }
 
 function entry(report: ModelReport, run: RunReport): Markup {
@@ -54,10 +54,10 @@ function entry(report: ModelReport, run: RunReport): Markup {
   // Skip the example if an incident or a weaker model already explains the violation.
   const isExplained = impliedBy !== undefined || getIncidents(run).some(({ models }) => models.includes(model));
   const example = isExplained ? undefined : refutation?.sentence;
-  const standing = claimed ? `, ${claimStatus(report, run)}` : '';
+  const claim = claimed ? ` (${claimStatus(report, run)})` : '';
   return html`<li>
     ${mark(tone)}<span
-      ><b>${modelTitle(model)}: ${word}${standing}</b
+      ><b>${modelTitle(model)}: ${word}${claim}</b
       ><span class="why">${summary}</span
       >${example !== undefined && html`<span class="why">${clip(example, 1200)}</span>`}</span
     >

@@ -83,12 +83,12 @@ test('models are listed with their verdicts, and implied verdicts share one line
   expect(models(weakerClaim()).slice(0, 3)).toMatchInlineSnapshot(`
     [
       "Linearizable: does not hold 21 of 51 keys are not linearizable",
-      "Sequential: holds, claimed no anomalies found",
+      "Sequential: holds (claimed) no anomalies found",
       "1 weaker model also holds (pram)",
     ]
   `);
   const [, sequential, weakest, staleness, convergence] = models(weakerClaimViolated());
-  expect(sequential).toBe('Sequential: violated, claimed read-your-writes is violated');
+  expect(sequential).toBe('Sequential: violated (claimed) read-your-writes is violated');
   expect(weakest).toMatchInlineSnapshot(
     `"Read-your-writes: does not hold violated by 2 operations Process 7 read 41 from key 17, although the same process had already read 42."`,
   );
@@ -112,7 +112,7 @@ describe('the summary', () => {
         "Process 7 read 41 from key 17 at node n1, which a partition ",
         "Observed on n1 at 18.9362 s after write 42 on n3 n3: leader,",
         "Reproduce this run harness test --system raft --nemesis part",
-        "Linearizable claimed, violated 21 of 51 keys are not lineariz",
+        "Linearizable violated (claimed) 21 of 51 keys are not linear",
         "21 of 51 keys have reads that no order can explain.",
       ]
     `);
@@ -133,13 +133,13 @@ describe('the summary', () => {
 describe('the list of claims', () => {
   test('shows the violated claim and the strongest satisfied model', () => {
     expect(claims(read(violated()))).toEqual([
-      'Linearizable claimed, violated 21 of 51 keys are not linearizable',
+      'Linearizable violated (claimed) 21 of 51 keys are not linearizable',
       'Strongest model that holds: sequential',
     ]);
   });
 
   test('shows no other model if every claim is satisfied', () => {
-    expect(claims(read(valid()))).toEqual(['Linearizable claimed, holds 51 of 51 keys are linearizable']);
+    expect(claims(read(valid()))).toEqual(['Linearizable holds (claimed) 51 of 51 keys are linearizable']);
   });
 
   test('is red only for a violated claim, not for a planted bug or an unjudged model', () => {

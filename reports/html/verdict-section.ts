@@ -67,7 +67,9 @@ function claimList(run: RunReport): Content {
     ${
       others.length > 0 &&
       html`<li class="claim ok">
-        ${mark('ok')}<span>Strongest model that holds: <b>${others.join(', ')}</b></span>
+        ${mark('ok')}<span
+          >Strongest ${others.length === 1 ? 'model that holds' : 'models that hold'}: <b>${others.join(', ')}</b></span
+        >
       </li>`
     }
   </ul>`;
@@ -84,8 +86,8 @@ function claimItem(model: ModelReport, run: RunReport): Markup {
 
 function modelStatus(model: ModelReport, run: RunReport): readonly [Tone, string] {
   const { judged, valid } = model;
-  const claim = `${claimStatus(model, run)}, `;
-  if (valid === true) return ['ok', `${claim}holds`];
-  if (valid === 'unknown') return ['open', `${claim}unknown`];
-  return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `${claim}violated`];
+  const claim = `(${claimStatus(model, run)})`;
+  if (valid === true) return ['ok', `holds ${claim}`];
+  if (valid === 'unknown') return ['open', `unknown ${claim}`];
+  return [judged ? (run.plan.bug === null ? 'bad' : 'found') : 'quiet', `violated ${claim}`];
 }

@@ -66,16 +66,16 @@ const reads = (count: number, failed: readonly number[]): readonly WrittenOperat
   }));
 
 const columns = (count: number, failed: readonly number[], impossible: readonly number[] = []): OperationColumns => {
-  const { operations } = writtenHistory(reads(count, failed));
+  const history = writtenHistory(reads(count, failed));
   const marks = { impossible: new Set(impossible.map((at) => 2 * at)), stale: new Set<number>() };
-  return toColumns(operations, marks);
+  return toColumns(history.operations, marks);
 };
 
 test('keeps failed and marked operations, operations in a window, and their neighbors', () => {
-  const run = columns(1000, [500], [700]);
+  const all = columns(1000, [500], [700]);
   const windows = [{ from: 99.5, to: 102.5 }];
 
-  const { indexes, isComplete } = chooseOperations(run, windows, 100);
+  const { indexes, isComplete } = chooseOperations(all, windows, 100);
 
   expect(indexes).toHaveLength(100);
   expect([...indexes]).toEqual([...indexes].toSorted((one, other) => one - other));

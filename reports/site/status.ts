@@ -159,7 +159,7 @@ function notableItem(one: ListedRow, before: ListedRow | undefined, hasSameTitle
         <span class="word">${row.brief}</span> ${changeBadge(one.change)}
       </p>
       ${row.sentence !== null && html`<p>${formatSentence(row)}</p>`}
-      ${row.during !== null && html`<p class="sub">Faults: ${row.during}</p>`}
+      ${row.during !== null && html`<p class="sub">Context: ${row.during}</p>`}
       ${
         before !== undefined &&
         html`<p class="sub">

@@ -46,7 +46,7 @@ interface CaseData {
  * Controls one case of an incident. It steps through the legal order and highlights related parts of the text and the
  * drawing.
  */
-export class CaseView {
+class CaseView {
   readonly #page: PageWindow;
   readonly #root: PageElement;
   readonly #host: PageElement;

@@ -95,10 +95,10 @@ export function orderCards(counterexample: Counterexample): readonly OrderCard[]
   const byId = new Map(counterexample.operations.map((operation) => [operation.id, operation]));
   const steps = groupSteps(counterexample, byId);
   const cards: OrderCard[] = [];
-  const shown = steps.slice(-maxCards);
+  const visible = steps.slice(-maxCards);
   const skipped = steps.slice(0, -maxCards).reduce((sum, { operations }) => sum + operations.length, 0);
   let placed = skipped;
-  for (const { operations, state } of shown) {
+  for (const { operations, state } of visible) {
     const [first] = operations as readonly [Operation, ...Operation[]];
     const from = placed + 1;
     placed += operations.length;

@@ -78,7 +78,7 @@ test('the log, annotation, job summary and files describe a failure in the same 
   }
   const annotation = texts.pop();
   const files = ['summary.md', 'junit.xml', 'record.json'].map((name) => readFileSync(join(store, name), 'utf8'));
-  expect(failure.sentence).toMatch(/^Process 7 read 41 .* that 42 was written\.$/);
+  expect(failure.sentence).toMatch(/^Process 7 read 41 .* write of 42 was acknowledged\.$/);
   for (const text of [texts[0], annotation, ...files]) expect(text).toContain(failure.sentence);
 });
 

@@ -28,7 +28,7 @@ export async function listOperations(page: PageWindow, data: Promise<RunOperatio
   if (run !== null) new OperationsView(page, root, run).start();
 }
 
-export class OperationsView {
+class OperationsView {
   readonly #page: PageWindow;
   readonly #root: PageElement;
   readonly #run: RunOperations;

@@ -34,7 +34,7 @@ export async function showPlots(page: PageWindow, data: Promise<RunOperations | 
 /** The plots from top to bottom. */
 const definitions: readonly ((run: PlottedRun, view: View) => Plot)[] = [latencyPlot, quantilesPlot, ratePlot];
 
-export class PlotsView implements Plots {
+class PlotsView implements Plots {
   readonly #page: PageWindow;
   readonly #root: PageElement;
   readonly #run: PlottedRun;
