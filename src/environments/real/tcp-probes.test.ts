@@ -1,5 +1,5 @@
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { describe, expect, it } from 'vitest';
+import { type AddressInfo, connect, createServer, Socket } from 'node:net';
+import { describe, expect, it, vi } from 'vitest';
 import { RealNetwork } from '../../runtimes/real/network.ts';
 import { answerPushes, dial, push } from './tcp-probes.ts';
 
@@ -23,8 +23,11 @@ describe('dial', () => {
   });
 
   it('reports an unreachable address as silent rather than refused', async () => {
-    // TCP cannot connect to a multicast address on any machine (RFC 1112, section 4).
-    expect(await dial('224.0.0.1', 7000, 5_000)).toBe('silent');
+    using connecting = vi.spyOn(Socket.prototype, 'connect');
+    connecting.mockImplementationOnce(function (this: Socket) {
+      return this.destroy(Object.assign(new Error('connect ENETUNREACH'), { code: 'ENETUNREACH' }));
+    });
+    expect(await dial('127.0.0.1', await freePort(), 60_000)).toBe('silent');
   });
 });
 
