@@ -14,13 +14,13 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const keys = 50;
 
-/** Writes a legal history in which each key gets the values of `valueOf` in turn, and the last operation reads. */
-function fileOf(name: string, operations: number, transferredValue: (number: number) => unknown): string {
+/** Writes a legal history in which each key gets the values of `valueAt` in turn, and the last operation reads. */
+function fileOf(name: string, operations: number, valueAt: (number: number) => unknown): string {
   const path = join(folder, name);
   const file = openSync(path, 'w');
   for (let number = 0, page = ''; number < operations; number++) {
     const isRead = number === operations - 1;
-    const [input, output] = isRead ? [null, transferredValue(number - keys)] : [transferredValue(number), null];
+    const [input, output] = isRead ? [null, valueAt(number - keys)] : [valueAt(number), null];
     for (const [type, at] of [['invoke', 2 * number] as const, ['ok', 2 * number + 1] as const]) {
       const event = { index: at, time: at, process: 1, type, f: isRead ? 'read' : 'write', key: number % keys };
       page += `${JSON.stringify({ ...event, value: type === 'invoke' ? input : output })}\n`;
