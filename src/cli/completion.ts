@@ -12,7 +12,7 @@ import { noChoices, visibleFlags } from './flag-definitions.ts';
 export async function complete(line: string): Promise<readonly string[]> {
   const words = line.trimStart().split(/\s+/).slice(1);
   const word = words.pop() ?? '';
-  return (await findCandidates(words, word)).filter((offer) => offer.startsWith(word));
+  return (await findCandidates(words, word)).filter((candidate) => candidate.startsWith(word));
 }
 
 async function findCandidates(words: readonly string[], word: string): Promise<readonly string[]> {
@@ -52,7 +52,7 @@ interface CompletionContext {
 }
 
 /** Completes the values of flags that take names. In `matrix`, several of them take lists. */
-const valueCompleters: { readonly [flag: string]: (typed: CompletionContext) => Promise<readonly string[]> } = {
+const valueCompleters: { readonly [flag: string]: (context: CompletionContext) => Promise<readonly string[]> } = {
   system: async ({ name, value }) => {
     const names = [
       ...Object.keys((await catalogue()).systems),

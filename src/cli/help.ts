@@ -8,7 +8,7 @@ import { resolveDocLinks } from './program.ts';
 const generalFlags: Section = {
   title: 'General:',
   rows: [
-    ['--verbose', 'show a stack trace if the harness itself fails'],
+    ['--verbose', 'show statistics for explore, and stack traces of internal errors'],
     ['-h, --help', 'show this help'],
     ['-v, --version', 'show the version'],
   ],
@@ -32,10 +32,11 @@ export function formatProgramHelp(width: number): string {
   ].join('\n\n');
 }
 
+const heading = ({ group = 'Flags' }: Flag): string => `${group}:`;
+
 export async function formatCommandHelp(name: string, command: Command, width: number): Promise<string> {
   const { summary, alias, positional, examples } = command;
   const flags = visibleFlags(await command.flags(await loadChoices()));
-  const heading = ({ group = 'Flags' }: Flag): string => `${group}:`;
   const groups = [...new Set(flags.map(([, flag]) => heading(flag)))].map((title): Section => ({
     title,
     rows: flags

@@ -5,7 +5,9 @@ import { parseFlags } from './parse.ts';
 
 async function parse(line: string): Promise<unknown> {
   const [word, ...args] = line.split(' ');
-  const [name, command] = findCommand(word) ?? expect.unreachable();
+  const found = findCommand(word);
+  if (found === undefined) throw new Error(`Unknown command in: ${line}`);
+  const [name, command] = found;
   return parseFlags(args, { name, flags: await command.flags(noChoices), positional: command.positional });
 }
 
@@ -39,5 +41,5 @@ test.each([
 
 test('every example in the help parses', async () => {
   const lines = Object.values(commands).flatMap(({ examples }) => examples.map(([line]) => line.replace(/ >>.*/, '')));
-  for (const line of lines) await expect(parse(line), line).resolves.toBeDefined();
+  for (const line of lines) await expect(parse(line)).resolves.toBeDefined();
 });

@@ -13,9 +13,9 @@ import { type Terminal, interruptible } from '../terminal.ts';
 type Probe = (progress: (line: string) => void, signal: AbortSignal, pull: PullPolicy) => Promise<Capabilities>;
 
 const exceptOnWindows =
-  (environment: Capabilities['environment'], examine: Probe): Probe =>
+  (environment: Capabilities['environment'], probe: Probe): Probe =>
   async (...given) =>
-    isWindows() ? unusable(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await examine(...given);
+    isWindows() ? unusable(environment, noNodesOnWindows.summary, noNodesOnWindows.advice) : await probe(...given);
 
 /** The probes, in the order in which runs prefer the environments. */
 const probes: { readonly [environment: string]: Probe } = {
@@ -37,8 +37,8 @@ export async function doctorCommand(flags: FlagValues, { print, note }: Terminal
     note,
     async (signal) => {
       const all: Capabilities[] = [];
-      for (const [name, examine] of Object.entries(probes))
-        if (wanted === undefined || wanted === name) all.push(await examine(note, signal, pull));
+      for (const [name, probe] of Object.entries(probes))
+        if (wanted === undefined || wanted === name) all.push(await probe(note, signal, pull));
       return all;
     },
     'Interrupted: cleaning up after the checks.',
