@@ -7,19 +7,19 @@ import { cas, read, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 import { runBugScript, type BugScript } from '../testing/bug-scripts.ts';
 
-/** The answer to a read, when only questions to the tail and their answers are delivered. */
+/** Returns the result of a read, delivering only version queries and their replies. */
 function readOnly(cluster: TestCluster, name: string): Json {
   const request = cluster.request(name, read());
   cluster.settle('version-query', 'version-reply');
-  return cluster.said(request);
+  return cluster.result(request);
 }
 
-const plays: readonly BugScript<TestCluster, BugName>[] = [
+const scripts: readonly BugScript<TestCluster, BugName>[] = [
   {
     bug: 'serve-dirty',
-    claim: 'one client reads what the tail does not have yet, and the next one, at the tail, reads the past',
+    claim: 'a client reads an uncommitted value, and a later read at the tail returns the old one',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       cluster.request('n1', write(session, 2, 2));
       cluster.deliver('n1', 'n2', 'update');
       return [readOnly(cluster, 'n2'), readOnly(cluster, 'n3')];
@@ -29,9 +29,9 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'version-query-to-neighbour',
-    claim: 'the neighbour has not heard that the tail has committed what was read there before',
+    claim: 'a read misses a committed write that the successor still considers dirty',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       cluster.request('n1', write(session, 2, 2));
       cluster.deliver('n1', 'n2', 'update');
       cluster.deliver('n2', 'n3', 'update');
@@ -42,49 +42,49 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'ack-at-head',
-    claim: 'a write is acknowledged, and a read at the tail after that does not see it',
+    claim: 'a read at the tail misses an acknowledged write',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       const writing = cluster.request('n1', write(session, 2, 2));
-      return [cluster.said(writing), readOnly(cluster, 'n3')];
+      return [cluster.result(writing), readOnly(cluster, 'n3')];
     },
     right: [null, 1],
     wrong: ['write_ok', 1],
   },
   {
     bug: 'skip-resend-after-repair',
-    claim: 'what the failed node had not passed on never comes, and the new chain never gets to serve',
+    claim: 'a write that the failed node had not forwarded is never resent, so the new chain never becomes active',
     options: { nodes: 4 },
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       const writing = cluster.request('n1', write(session, 2, 2));
       cluster.deliver('n1', 'n2', 'update');
       cluster.crash('n2');
       cluster.inFlight.length = 0;
       cluster.advance(5_000);
-      return [cluster.said(writing), cluster.chain('n1')];
+      return [cluster.result(writing), cluster.chain('n1')];
     },
     right: ['write_ok', 'n1-n3-n4'],
     wrong: [null, '(n1-n3-n4)'],
   },
   {
     bug: 'removed-node-serves',
-    claim: 'a tail that is cut off, and was replaced meanwhile, answers what has been overwritten',
+    claim: 'a partitioned tail that has been replaced serves a stale read',
     options: { nodes: 5 },
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       cluster.isolate('n5');
       cluster.advance(4_000);
-      return [cluster.says('n1', write(session, 2, 2)), cluster.read('n5')];
+      return [cluster.call('n1', write(session, 2, 2)), cluster.read('n5')];
     },
     right: ['write_ok', 'code 11'],
     wrong: ['write_ok', 1],
   },
   {
     bug: 'forget-dirty-on-restart',
-    claim: 'what the tail has committed is gone when all nodes crash before they know of it',
+    claim: 'a committed write is lost when all nodes crash before recording the commit',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       cluster.request('n1', write(session, 2, 2));
       cluster.deliver('n1', 'n2', 'update');
       cluster.deliver('n2', 'n3', 'update');
@@ -100,43 +100,43 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'apply-out-of-order',
-    claim: 'an update that was lost is acknowledged with the one behind it, and nobody has it but the head',
+    claim: 'a lost update is acknowledged along with the next one, although only the head has it',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       const lost = cluster.request('n1', write(session, 2, 2));
       cluster.intercept('n1', 'n2');
       cluster.request('n1', write(session, 3, 3, 'b'));
       cluster.settle();
-      return [cluster.said(lost), cluster.read('n3')];
+      return [cluster.result(lost), cluster.read('n3')];
     },
     right: ['write_ok', 2],
     wrong: ['write_ok', 1],
   },
   {
     bug: 'cas-on-dirty',
-    claim: 'a client learns a value that is not committed, and a read at the tail after that does not see it',
+    claim: 'a failed cas reveals an uncommitted value, and a later read at the tail misses it',
     script(cluster) {
-      const session = cluster.withOne();
+      const session = cluster.seed();
       const other = cluster.session();
       cluster.request('n1', write(session, 2, 2));
       const refused = cluster.request('n1', cas(other, 1, 1, 9));
-      return [cluster.said(refused), readOnly(cluster, 'n3')];
+      return [cluster.result(refused), readOnly(cluster, 'n3')];
     },
     right: [null, 1],
     wrong: ['no, 2', 1],
   },
 ];
 
-test.each(plays.map((play) => [play.bug, play.claim, play] as const))(
-  '%s: %s, and the correct twin does not',
-  async (bug, _claim, play) => {
-    const { right, wrong, trace } = runBugScript(play, bugs, TestCluster, (line) => !line.endsWith(' timer'));
+test.each(scripts.map((script) => [script.bug, script.claim, script] as const))(
+  '%s: %s, but not in the control run',
+  async (bug, _claim, script) => {
+    const { right, wrong, trace } = runBugScript(script, bugs, TestCluster, (line) => !line.endsWith(' timer'));
 
-    expect([right, wrong]).toEqual([play.right, play.wrong]);
+    expect([right, wrong]).toEqual([script.right, script.wrong]);
     await expect(trace).toMatchFileSnapshot(`testdata/bug-${bug}.txt`);
   },
 );
 
-test('every planted bug has such a play', () => {
-  expect(plays.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
+test('every planted bug has a script', () => {
+  expect(scripts.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
 });

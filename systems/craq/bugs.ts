@@ -1,6 +1,6 @@
 /**
- * The planted bugs of CRAQ: each is one condition, which asks for the bug by its name. The README says which fault
- * exposes each of them, and how.
+ * CRAQ's planted bugs. Each is a single condition in the protocol that checks for the bug by name. The README explains
+ * which fault exposes each bug.
  */
 import type { Bug } from '../../src/protocol/system.ts';
 
@@ -14,55 +14,55 @@ export type BugName =
   | 'apply-out-of-order'
   | 'cas-on-dirty';
 
-/** The nemeses that reveal them. The catalogue checks that they exist. */
+/** The nemeses that expose these bugs. The catalog checks that they exist. */
 type NemesisName = 'kill' | 'packets' | 'partition' | 'pause';
 
 export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = [
   {
     name: 'serve-dirty',
-    summary: 'A node answers a read with its newest version, although that may not have reached the tail yet.',
+    summary: 'A node serves its newest version even if it is dirty, that is, not yet committed by the tail.',
     nemeses: ['partition', 'packets'],
     options: {},
   },
   {
     name: 'version-query-to-neighbour',
-    summary: 'A node asks its successor which version is committed, and not the tail, which may know of a newer one.',
+    summary: 'Version queries go to the successor instead of the tail, so reads can miss a committed version.',
     nemeses: ['partition', 'packets'],
     options: {},
   },
   {
     name: 'ack-at-head',
-    summary: 'The head acknowledges a write when it holds it itself, before the tail does.',
+    summary: 'The head acknowledges a write before it reaches the tail.',
     nemeses: ['partition', 'kill'],
     options: {},
   },
   {
     name: 'skip-resend-after-repair',
-    summary: 'Who gets a new successor sends it what comes from now on, and not what the old one had not acknowledged.',
+    summary: 'After a chain repair, unacknowledged writes are not resent to the new successor.',
     nemeses: ['partition', 'kill'],
     options: {},
   },
   {
     name: 'removed-node-serves',
-    summary: 'Nodes serve without a lease: one that was taken out of the chain, and does not know, answers the past.',
+    summary: 'Nodes ignore their lease, so a removed node serves stale reads.',
     nemeses: ['partition', 'pause'],
     options: {},
   },
   {
     name: 'forget-dirty-on-restart',
-    summary: 'A node begins its next life without the versions that it did not know to be committed.',
+    summary: 'Uncommitted versions are lost on restart.',
     nemeses: ['kill:all', 'kill:majority'],
     options: {},
   },
   {
     name: 'apply-out-of-order',
-    summary: 'A node takes an update in although it lacks the one before, and acknowledges both.',
+    summary: 'A node accepts an update although the previous one is missing, and acknowledges both.',
     nemeses: ['packets', 'partition'],
     options: {},
   },
   {
     name: 'cas-on-dirty',
-    summary: 'The head says that a cas was refused before the version that it compared is committed.',
+    summary: 'The head rejects a cas before the version that it was compared with is committed.',
     nemeses: ['partition', 'packets'],
     options: {},
   },

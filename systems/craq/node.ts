@@ -1,6 +1,7 @@
 /**
- * The state of one node and what its parts share. What it knows of its neighbours, its lease, and whether it is current
- * belong to one epoch and to one life: they are in memory only, and are reset with either (chain.ts).
+ * The state of a CRAQ node. The message handlers are in protocol.ts, and the durable state is in store.ts. The lease,
+ * the successor's progress and the `isReconciled` and `isCurrent` flags are volatile: every restart and new epoch
+ * resets them.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Inspection } from '../../src/core/inspection.ts';
@@ -8,62 +9,53 @@ import type { Instant, Now } from '../../src/core/time.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import type { Effects, NodeContext, RequestId } from '../../src/protocol/protocol.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
-import type { Fetching, FrozenCopy } from './catch-up.ts';
-import { headOf, initialConfiguration, isMember, neighbourOf, tailOf } from './configuration.ts';
-import type { Configuration } from './configuration.ts';
-import type { CraqDialect, CraqMessage, CraqRecord } from './dialect.ts';
-import { Lease } from './lease.ts';
-import { newLink } from './link.ts';
-import type { Link } from './link.ts';
-import { newCounts } from './reads.ts';
-import type { PendingRead, ReadCounts } from './reads.ts';
-import { settingsOf } from './settings.ts';
-import type { Settings } from './settings.ts';
+import { headOf, initialConfiguration, isMember, neighborOf, tailOf, type Configuration } from './configuration.ts';
+import type { CraqDialect, CraqMessage, CraqRecord, Item } from './messages.ts';
+import { parseSettings, type Settings } from './settings.ts';
 import { Store } from './store.ts';
 
 export class CraqNode {
   readonly self: NodeId;
-  /** All that may be in the chain. */
+  /** All nodes, including those outside the chain. */
   readonly nodes: readonly NodeId[];
-  readonly life: number;
+  readonly incarnation: number;
   readonly settings: Settings;
   readonly store: Store;
   readonly lease: Lease;
 
-  /** Whether this node's log is, in this epoch, a beginning of its predecessor's. */
-  isFollowing = false;
-  /** Whether it surely holds all that was committed before this epoch, too. */
+  /** Whether this node's log is known to be a prefix of its predecessor's in this epoch. */
+  isReconciled = false;
+  /** Whether this node is also known to hold all entries committed in earlier epochs. */
   isCurrent = false;
-  /** What it knows of its successor. */
   link: Link = newLink();
-  /** Who waits for the entry at a place to be committed. */
+  /** Client requests waiting for their entry to commit, by sequence number. */
   readonly waiting: Map<number, RequestId[]> = new Map();
-  /** Reads that wait for the tail's answer, by their number. */
+  /** Reads waiting for the tail's reply, by query number. */
   readonly reads: Map<number, PendingRead> = new Map();
-  readsAsked = 0;
+  versionQueries = 0;
   readonly counts: ReadCounts = newCounts();
-  /** While it is no member, or lacks what its predecessor cannot send. */
+  /** Set while this node is catching up. */
   fetching: Fetching | null = null;
-  /** What it is sending to those who fetch. */
-  readonly copies: Map<NodeId, FrozenCopy> = new Map();
-  /** Something has happened that the keeper of the configuration waits to hear. */
-  hasNews = false;
+  /** The snapshots being sent to nodes that are catching up. */
+  readonly copies: Map<NodeId, OutgoingSnapshot> = new Map();
+  /** Set to send the configuration manager a `renew` at the end of this step. */
+  shouldRenew = false;
 
-  /** The epoch in which it might serve after the latest step, or null. Only kept for its log. */
+  /** The epoch in which this node could serve after the previous step, or null. Used only for logging. */
   #served: number | null = null;
 
-  /** Those of the step in progress. */
+  /** The time and effects of the current step. */
   now: Instant;
   effects: Effects<CraqDialect>;
-  /** What this node has said to itself: the keeper of the configuration may be here, too. */
+  /** Messages to this node itself, which may also be the configuration manager. */
   readonly toSelf: CraqMessage[] = [];
 
   constructor(now: Now, context: NodeContext, records: Iterable<CraqRecord>, effects: Effects<CraqDialect>) {
     const { self, nodes, members, life, options } = context;
     this.self = self;
     this.nodes = nodes;
-    this.life = life;
-    this.settings = settingsOf(options);
+    this.incarnation = life;
+    this.settings = parseSettings(options);
     this.store = new Store(this.settings, initialConfiguration(members), records);
     this.lease = new Lease(this.settings);
     this.now = now.monotonic;
@@ -91,32 +83,32 @@ export class CraqNode {
   }
 
   get predecessor(): NodeId | null {
-    return neighbourOf(this.configuration, this.self, -1);
+    return neighborOf(this.configuration, this.self, -1);
   }
 
   get successor(): NodeId | null {
-    return neighbourOf(this.configuration, this.self, 1);
+    return neighborOf(this.configuration, this.self, 1);
   }
 
-  /** Whether this node may answer, commit and accept: now, and only in the step in progress. */
+  /** Whether this node may serve requests and commit entries. Valid only for the current step. */
   get mayServe(): boolean {
     return this.isMember && this.isCurrent && this.lease.holdsAt(this.now);
   }
 
-  /** Begins a step. */
-  enter({ monotonic }: Now, effects: Effects<CraqDialect>): void {
+  /** Sets the time and the effects for the current step. */
+  startStep({ monotonic }: Now, effects: Effects<CraqDialect>): void {
     this.now = monotonic;
     this.effects = effects;
   }
 
-  /** To be called after a step: logs whether it may serve, if that has changed. */
-  noteService(): void {
+  /** Logs when the node starts or stops serving. Called after each step. */
+  logServingStatus(): void {
     const served = this.#served;
     this.#served = this.mayServe ? this.epoch : null;
     if (served === this.#served) return;
-    const why = this.epoch === served ? 'its lease is over' : 'the chain has changed';
+    const why = this.epoch === served ? 'lease expired' : 'the chain has changed';
     this.effects.log?.(
-      this.#served === null ? `stops serving: ${why}` : `has a lease for epoch ${this.epoch}, and serves`,
+      this.#served === null ? `stopped serving: ${why}` : `serving with a lease for epoch ${this.epoch}`,
     );
   }
 
@@ -125,13 +117,13 @@ export class CraqNode {
     else this.effects.send(to, message);
   }
 
-  /** Definite: nothing was done for it here, and nothing will be. Names whom to ask instead, unless that is this node. */
+  /** Rejects a request with a definite error, and redirects the client to `instead` unless that is this node. */
   refuse(request: RequestId, text: string, instead: NodeId): void {
     const hint = instead === this.self ? {} : { leader: instead };
     this.effects.reply(request, errorBody(codes.temporarilyUnavailable, text, hint));
   }
 
-  /** The primary is the head of the latest epoch. `keeper`: who decides about the chain, if this node knows. */
+  /** Reports the head of an active chain as the primary. The field `keeper` names the configuration manager. */
   inspect(keeper: NodeId | null): Inspection {
     const { configuration, store } = this;
     const { epoch, chain, active } = configuration;
@@ -156,5 +148,98 @@ export class CraqNode {
     if (!this.isMember) return configuration.excluded.includes(self) ? 'removed' : 'joining';
     if (this.isHead) return 'head';
     return this.isTail ? 'tail' : 'middle';
+  }
+}
+
+/** The replication progress of the successor in the current epoch. */
+export interface Link {
+  /** The last entry that the successor acknowledged; null before its first acknowledgment. */
+  acked: number | null;
+  /** The next entry to send. Entries between `acked` and this one are in flight. */
+  next: number;
+  /** The value of `acked` at the previous heartbeat. */
+  ackedBefore: number | null;
+  /** The value of `acked` when a reported gap last caused a retransmission. */
+  retransmittedAt: number | null;
+  /** Heartbeats since the successor last replied. */
+  silence: number;
+}
+
+export const newLink = (): Link => ({ acked: null, next: 0, ackedBefore: null, retransmittedAt: null, silence: 0 });
+
+export interface PendingRead {
+  readonly request: RequestId;
+  readonly key: string;
+  /** The number of heartbeats that the read has waited. */
+  beats: number;
+}
+
+/** Reads served in this incarnation: by the tail, from a clean version, and after a version query. */
+export interface ReadCounts {
+  readsAtTail: number;
+  readsClean: number;
+  readsAsked: number;
+}
+
+const newCounts = (): ReadCounts => ({ readsAtTail: 0, readsClean: 0, readsAsked: 0 });
+
+/** The progress of a node that is catching up. */
+export interface Fetching {
+  from: NodeId;
+  /** Heartbeats since the source last replied. */
+  silence: number;
+  /** The snapshot chunks received so far. */
+  copy: { readonly seq: number; readonly items: Item[] } | null;
+  /** Whether this node has at some point reached the source's commit point. */
+  hasCaughtUp: boolean;
+}
+
+/** A snapshot that is being sent. It stays fixed for the whole transfer. */
+export interface OutgoingSnapshot {
+  readonly seq: number;
+  readonly items: readonly Item[];
+}
+
+/**
+ * A node's lease for the current epoch, on the monotonic clock. The lease counts from the time of the request. It
+ * therefore expires before the manager's wait ends, which starts later and allows for clock drift (settings.ts). The
+ * lease is checked in the same step that serves a request, so a node that was paused past the expiry notices.
+ */
+
+export class Lease {
+  readonly #settings: Settings;
+  /** Send times by request number, oldest first. Requests older than one lease duration are dropped. */
+  readonly #requestedAt = new Map<number, Instant>();
+  #number = 0;
+  #until: number = -Infinity;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  /** Records a lease request and returns its number. */
+  request(now: Instant): number {
+    for (const [number, requestedAt] of this.#requestedAt) {
+      if (now < requestedAt + this.#settings.lease) break;
+      this.#requestedAt.delete(number);
+    }
+    this.#number++;
+    this.#requestedAt.set(this.#number, now);
+    return this.#number;
+  }
+
+  /** Extends the lease after the manager has granted request `number` for the current epoch. */
+  extend(number: number): void {
+    const requestedAt = this.#requestedAt.get(number);
+    if (requestedAt !== undefined) this.#until = Math.max(this.#until, requestedAt + this.#settings.lease);
+  }
+
+  /** Ends the lease because its epoch has ended. */
+  end(): void {
+    this.#until = -Infinity;
+  }
+
+  holdsAt(now: Instant): boolean {
+    return now < this.#until || this.#settings.bugs.has('removed-node-serves');
   }
 }

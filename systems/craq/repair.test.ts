@@ -1,65 +1,65 @@
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
-import type { Entry } from './dialect.ts';
+import type { Entry } from './messages.ts';
 import { read, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
 const held = (cluster: TestCluster, ...names: string[]): Json[] => names.map((name) => cluster.machine(name).peek('a'));
 
-/** A write that has come as far as these nodes, and no farther. */
-function stuck(cluster: TestCluster, session: number, ...names: string[]): number {
+/** Starts a write and propagates it from n1 through the given nodes only. */
+function partialWrite(cluster: TestCluster, session: number, ...names: string[]): number {
   const request = cluster.request('n1', write(session, 2, 2));
   for (const [index, name] of names.entries()) cluster.deliver(names[index - 1] ?? 'n1', name, 'update');
   return request;
 }
 
-test('when the tail fails, the node before it becomes the tail, and commits what it has', () => {
+test('when the tail fails, its predecessor becomes the tail and commits its entries', () => {
   const cluster = new TestCluster();
-  const session = cluster.withOne();
-  const request = stuck(cluster, session, 'n2');
+  const session = cluster.seed();
+  const request = partialWrite(cluster, session, 'n2');
   cluster.crash('n3');
-  expect(cluster.said(request)).toBeNull();
+  expect(cluster.result(request)).toBeNull();
 
   cluster.until('n1', 'n1-n2');
   cluster.advance(200);
 
-  expect([cluster.said(request), cluster.read('n1'), cluster.read('n2')]).toEqual(['write_ok', 2, 2]);
+  expect([cluster.result(request), cluster.read('n1'), cluster.read('n2')]).toEqual(['write_ok', 2, 2]);
   expect(cluster.machine('n2').inspect()).toMatchObject({ role: 'tail', term: 2 });
 });
 
-test('when a middle node fails, its predecessor sends on what it had not passed on', () => {
+test('when a middle node fails, its predecessor resends the unacknowledged writes', () => {
   const cluster = new TestCluster({ nodes: 4 });
-  const session = cluster.withOne();
-  const request = stuck(cluster, session, 'n2');
+  const session = cluster.seed();
+  const request = partialWrite(cluster, session, 'n2');
   cluster.crash('n2');
   cluster.inFlight.length = 0;
 
   cluster.until('n1', 'n1-n3-n4');
   cluster.advance(200);
 
-  expect(cluster.said(request)).toBe('write_ok');
+  expect(cluster.result(request)).toBe('write_ok');
   expect(held(cluster, 'n1', 'n3', 'n4')).toEqual([2, 2, 2]);
 });
 
-test('when the head fails, the next one leads; what it never got is lost, and was acknowledged to nobody', () => {
+test('when the head fails, its successor takes over and unpropagated writes are lost without being acknowledged', () => {
   const cluster = new TestCluster();
-  const session = cluster.withOne();
-  const lost = stuck(cluster, session);
+  const session = cluster.seed();
+  const lost = partialWrite(cluster, session);
   cluster.inFlight.length = 0;
   cluster.crash('n1');
 
   cluster.until('n2', 'n2-n3');
 
-  expect(cluster.said(lost)).toBeNull();
+  expect(cluster.result(lost)).toBeNull();
   expect(cluster.read('n2')).toBe(1);
-  expect(cluster.says('n2', write(session, 2, 2))).toBe('write_ok');
+  expect(cluster.call('n2', write(session, 2, 2))).toBe('write_ok');
 });
 
-test('a head that returns forgets what nobody else got, joins at the end and catches up', () => {
+test('a returning head truncates its unpropagated entries, catches up and joins as the tail', () => {
   const cluster = new TestCluster();
-  const session = cluster.withOne();
-  stuck(cluster, session);
+  const session = cluster.seed();
+  partialWrite(cluster, session);
   cluster.inFlight.length = 0;
   cluster.crash('n1');
   cluster.until('n2', 'n2-n3');
@@ -72,9 +72,9 @@ test('a head that returns forgets what nobody else got, joins at the end and cat
   expect([cluster.read('n1'), ...held(cluster, 'n1', 'n2', 'n3')]).toEqual([3, 3, 3, 3]);
 });
 
-test('one that was away for long gets a copy of the state in parts before it joins', async () => {
+test('a node that is far behind receives a snapshot in chunks before it joins', async () => {
   const cluster = new TestCluster({ values: { compactEvery: 4, snapshotChunk: 2 } });
-  const session = cluster.withOne();
+  const session = cluster.seed();
   cluster.crash('n3');
   cluster.until('n1', 'n1-n2');
   for (let count = 2; count <= 20; count++) cluster.ask('n1', write(session, count, count, `k${count % 5}`));
@@ -85,14 +85,14 @@ test('one that was away for long gets a copy of the state in parts before it joi
 
   const copied = cluster
     .takeTrace()
-    .filter((line) => line.startsWith('n2 > n3: cop') || line.startsWith('n3 > n2: wants'));
+    .filter((line) => line.startsWith('n2 > n3: cop') || line.startsWith('n3 > n2: fetch'));
   await expect(`${copied.join('\n')}\n`).toMatchFileSnapshot('testdata/copy.txt');
   expect([...held(cluster, 'n3'), cluster.read('n3', 'k0'), cluster.read('n3', 'k4')]).toEqual([1, 20, 19]);
 });
 
-test('a part of the copy that comes twice or late changes nothing', () => {
+test('a duplicated or delayed snapshot chunk is ignored', () => {
   const cluster = new TestCluster({ values: { compactEvery: 4, snapshotChunk: 1 } });
-  const session = cluster.withOne();
+  const session = cluster.seed();
   cluster.crash('n3');
   cluster.until('n1', 'n1-n2');
   for (let count = 2; count <= 20; count++) cluster.ask('n1', write(session, count, count, `k${count % 3}`));
@@ -106,16 +106,16 @@ test('a part of the copy that comes twice or late changes nothing', () => {
   expect([cluster.read('n3'), cluster.read('n3', 'k0'), cluster.read('n3', 'k1')]).toEqual([1, 18, 19]);
 });
 
-/** n3 was away while the others wrote and forgot the entries, and has just heard that it is out of the chain. */
-function left(): {
+/** Returns a cluster in which n3 has missed entries that are now compacted, and has just learned of its removal. */
+function setUpRemovedNode(): {
   readonly cluster: TestCluster;
-  /** Writes once more, with nothing else delivered. */
+  /** Performs another write, delivering only the messages between n1 and n2. */
   readonly writeOne: () => void;
-  /** What n3 has missed. */
+  /** The entries that n3 has missed. */
   readonly missed: Entry[];
 } {
   const cluster = new TestCluster({ values: { compactEvery: 2, snapshotChunk: 1 } });
-  const session = cluster.withOne();
+  const session = cluster.seed();
   cluster.crash('n3');
   cluster.until('n1', 'n1-n2');
   const missed: Entry[] = [];
@@ -135,10 +135,10 @@ function left(): {
   return { cluster, writeOne, missed };
 }
 
-test('one that asks twice for a copy gets one, although much is written between question and answer', () => {
-  const { cluster, writeOne } = left();
+test('a snapshot transfer completes despite duplicate requests and concurrent writes', () => {
+  const { cluster, writeOne } = setUpRemovedNode();
   const before = cluster.node('n3').store.last;
-  // The first answer takes longer than a beat, so that it asks again.
+  // The first reply takes longer than a heartbeat, so n3 repeats the request.
   cluster.fire('n3', 'tick');
   cluster.fire('n3', 'tick');
   expect(cluster.inFlight.filter(({ text }) => text.includes('"fetch"'))).toHaveLength(2);
@@ -154,8 +154,8 @@ test('one that asks twice for a copy gets one, although much is written between 
   expect(cluster.node('n3').store.last).toBeGreaterThan(before);
 });
 
-test('one that has come beyond a copy, by entries that were late, does not go on with it', () => {
-  const { cluster, writeOne, missed } = left();
+test('a node abandons a partial snapshot that delayed entries have made obsolete', () => {
+  const { cluster, writeOne, missed } = setUpRemovedNode();
   cluster.fire('n3', 'tick');
   cluster.release(cluster.intercept('n3', 'n2'));
   cluster.release(cluster.intercept('n2', 'n3'));
@@ -172,27 +172,27 @@ test('one that has come beyond a copy, by entries that were late, does not go on
   expect(cluster.node('n3').store.last).toBe(seq + 1);
 });
 
-test('a member that restarts serves only when it knows that it is still in the chain', () => {
+test('a restarted member serves only after it has renewed its lease', () => {
   const cluster = new TestCluster();
-  cluster.withOne();
+  cluster.seed();
   cluster.crash('n2');
   cluster.start('n2');
 
-  expect(cluster.says('n2', read())).toBe('code 11');
+  expect(cluster.call('n2', read())).toBe('code 11');
   cluster.advance(300);
-  expect(cluster.says('n2', read())).toBe(1);
+  expect(cluster.call('n2', read())).toBe(1);
   expect(cluster.chain('n1')).toBe('n1-n2-n3');
 });
 
-test('after all have crashed, what was committed is there, and so is what the tail had', () => {
+test('an entry that reached the tail survives a crash of all nodes', () => {
   const cluster = new TestCluster({ values: { compactEvery: 3 } });
-  const session = cluster.withOne();
-  stuck(cluster, session, 'n2', 'n3');
+  const session = cluster.seed();
+  partialWrite(cluster, session, 'n2', 'n3');
   for (const name of nodeNames(3)) cluster.crash(name);
   cluster.inFlight.length = 0;
   for (const name of nodeNames(3)) cluster.start(name);
 
-  cluster.begin();
+  cluster.startChain();
 
   expect(nodeNames(3).map((name) => cluster.read(name))).toEqual([2, 2, 2]);
 });
@@ -200,26 +200,23 @@ test('after all have crashed, what was committed is there, and so is what the ta
 test.each([
   ['n1', 'n2'],
   ['n2', 'n1'],
-])(
-  'a node that its predecessor misses is taken out, although others hear it: from %s to %s nothing comes',
-  (from, to) => {
-    const cluster = new TestCluster({ nodes: 5 });
-    const session = cluster.withOne();
-    // Whom the keeper itself misses goes first.
-    expect(['n1', 'n2']).not.toContain(cluster.keeper());
-    cluster.cut(from, to);
-
-    cluster.until('n1', 'n1-n3-n4-n5');
-
-    expect(cluster.says('n1', write(session, 2, 2))).toBe('write_ok');
-    cluster.heal();
-    cluster.until('n1', 'n1-n3-n4-n5-n2');
-  },
-);
-
-test('no chain is shorter than what every majority has a part in', () => {
+])('a node that is unreachable only from its predecessor is removed (link from %s to %s is cut)', (from, to) => {
   const cluster = new TestCluster({ nodes: 5 });
-  cluster.withOne();
+  const session = cluster.seed();
+  // If the manager were at either end of the link, its own failure detection would decide.
+  expect(['n1', 'n2']).not.toContain(cluster.manager());
+  cluster.cut(from, to);
+
+  cluster.until('n1', 'n1-n3-n4-n5');
+
+  expect(cluster.call('n1', write(session, 2, 2))).toBe('write_ok');
+  cluster.heal();
+  cluster.until('n1', 'n1-n3-n4-n5-n2');
+});
+
+test('the chain always overlaps every majority', () => {
+  const cluster = new TestCluster({ nodes: 5 });
+  cluster.seed();
   cluster.crash('n1');
   cluster.until('n2', 'n2-n3-n4-n5');
   cluster.crash('n2');
@@ -227,7 +224,7 @@ test('no chain is shorter than what every majority has a part in', () => {
   cluster.start('n1');
   cluster.crash('n5');
 
-  // n1 takes the place of n5 in one change: n3-n4 alone would be too few.
+  // n1 replaces n5 in a single change, because n3-n4 alone would be too short.
   cluster.until('n3', 'n3-n4-n1');
 
   expect(cluster.read('n1')).toBe(1);

@@ -6,32 +6,32 @@ import type { ErrorBody, RequestBody } from '../../src/protocol/wire.ts';
 
 export type Operation = { readonly key: string; readonly session: number; readonly sequence: number } & (
   | { readonly type: 'write'; readonly value: Json }
-  /** `creates`: writes `to` if the key does not exist. */
+  /** With `creates`, writes `to` if the key does not exist. */
   | { readonly type: 'cas'; readonly from: Json; readonly to: Json; readonly creates?: true }
 );
 
 export type ChangeType = 'remove_node' | 'add_node';
 
-export type Wish =
+export type ParsedRequest =
   | { readonly kind: 'read'; readonly key: string }
   | { readonly kind: 'open-session' }
   | { readonly kind: 'operation'; readonly operation: Operation }
   | { readonly kind: 'change'; readonly type: ChangeType; readonly node: NodeId };
 
 /**
- * What a client may ask: Maelstrom's lin-kv, where write and cas name the session that `open_session` gave. And an
- * operator: `remove_node`, `add_node`.
+ * Validates a request. Clients use Maelstrom's lin-kv operations; write and cas must name a session from
+ * `open_session`. Operators use `remove_node` and `add_node`.
  */
-export function parse(nodes: readonly NodeId[], body: RequestBody): Wish | ErrorBody {
+export function parseRequest(nodes: readonly NodeId[], body: RequestBody): ParsedRequest | ErrorBody {
   const { type, key } = body;
   switch (type) {
     case 'open_session':
       return { kind: 'open-session' };
     case 'read':
-      return typeof key === 'string' ? { kind: 'read', key } : malformed(type, 'a key that is text');
+      return typeof key === 'string' ? { kind: 'read', key } : malformed(type, 'a string key');
     case 'write':
     case 'cas':
-      return operationOf(type, body);
+      return parseOperation(type, body);
     case 'remove_node':
     case 'add_node': {
       const node = nodes.find((name) => name === body['node']);
@@ -40,15 +40,15 @@ export function parse(nodes: readonly NodeId[], body: RequestBody): Wish | Error
     default:
       return errorBody(
         codes.notSupported,
-        `craq does not know ${type}; it knows read, write, cas, open_session, remove_node, add_node`,
+        `craq does not support ${type}. Supported: read, write, cas, open_session, remove_node, add_node`,
       );
   }
 }
 
-function operationOf(type: 'write' | 'cas', body: RequestBody): Wish | ErrorBody {
+function parseOperation(type: 'write' | 'cas', body: RequestBody): ParsedRequest | ErrorBody {
   const { key, value, from, to, session, sequence } = body;
-  if (typeof key !== 'string') return malformed(type, 'a key that is text');
-  if (!isCount(session) || !isCount(sequence)) return malformed(type, 'session and sequence, from 1 on');
+  if (typeof key !== 'string') return malformed(type, 'a string key');
+  if (!isCount(session) || !isCount(sequence)) return malformed(type, 'positive integers for session and sequence');
   const common = { key, session, sequence };
   if (type === 'write')
     return value === undefined

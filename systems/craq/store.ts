@@ -1,27 +1,25 @@
 /**
- * What a node holds: the log of entries, the versions and sessions that they come to, and the newest configuration that it
- * has heard of. All of it survives a crash: it is persisted in the step that changes it, and the host releases
- * nothing of that step before it is durable. So whoever learns that this node holds an entry learns it when the entry
- * is on its disk. How far the tail has come is persisted with the next entries only: a restart may know less of that than
- * was known, which makes it ask.
+ * A node's durable state: the log, the versions and sessions derived from it, and the latest known configuration.
+ *
+ * State is persisted in the step that changes it, and the host holds back that step's messages until it is durable. An
+ * acknowledged entry is therefore always on disk. The commit point is persisted only with the next entries, so after a
+ * restart some committed versions may appear dirty and cause version queries.
  */
+import type { Json } from '../../src/core/json.ts';
 import { assertion } from '../../src/protocol/assertion.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import type { Configuration } from './configuration.ts';
-import type { CraqDialect, CraqRecord, Entry, Item } from './dialect.ts';
-import { Sessions } from './sessions.ts';
+import type { CraqDialect, CraqRecord, Entry, Item } from './messages.ts';
 import type { Settings } from './settings.ts';
-import { Versions } from './versions.ts';
-import type { Version } from './versions.ts';
 
 type Disk = Pick<Effects<CraqDialect>, 'persist' | 'compact' | 'log'>;
 
-/** What is known of an operation that a client asks for. */
-export type Memory =
+/** The deduplication status of a client operation. */
+export type OperationStatus =
   | { readonly kind: 'new' }
   | { readonly kind: 'done'; readonly seq: number; readonly response: ResponseBody }
-  /** The session has gone on to a later operation. */
+  /** The session has moved on to a later operation. */
   | { readonly kind: 'passed' }
   | { readonly kind: 'no-session' };
 
@@ -29,15 +27,15 @@ export class Store {
   readonly #settings: Settings;
   readonly #entries = new Map<number, Entry>();
   readonly #versions = new Versions();
-  /** As of the committed entries. */
+  /** The sessions as of the commit point. */
   readonly #sessions: Sessions;
-  /** Of each session, its latest entry that is not known to be committed. */
+  /** Each session's latest uncommitted entry. */
   readonly #pending = new Map<number, Entry>();
   #configuration: Configuration;
   #base = 0;
   #last = 0;
   #committed = 0;
-  /** What the disk's log begins with. */
+  /** The last entry covered by the snapshot on disk. */
   #compactedAt = 0;
 
   constructor(settings: Settings, initial: Configuration, records: Iterable<CraqRecord>) {
@@ -45,14 +43,14 @@ export class Store {
     this.#sessions = new Sessions(settings.maxSessions);
     this.#configuration = initial;
     for (const record of records) this.#recover(record);
-    if (settings.bugs.has('forget-dirty-on-restart')) this.#cut(this.#committed);
+    if (settings.bugs.has('forget-dirty-on-restart')) this.#truncate(this.#committed);
   }
 
   get configuration(): Configuration {
     return this.#configuration;
   }
 
-  /** Up to here entries are forgotten: who lacks them needs a copy of the state. */
+  /** The last compacted entry. A node that lacks entries up to here needs a snapshot. */
   get base(): number {
     return this.#base;
   }
@@ -61,12 +59,12 @@ export class Store {
     return this.#last;
   }
 
-  /** Up to here the tail is known to have come. */
+  /** The commit point: the last entry known to have reached the tail. */
   get committed(): number {
     return this.#committed;
   }
 
-  /** The next configuration. */
+  /** Stores a new configuration. */
   configure(configuration: Configuration, disk: Disk): void {
     this.#configuration = configuration;
     disk.persist({ kind: 'configuration', configuration });
@@ -76,10 +74,10 @@ export class Store {
     return this.#entries.get(seq) ?? null;
   }
 
-  /** At most `most` entries from the place on, up to another one. */
-  slice(from: number, until: number, most: number): readonly Entry[] {
+  /** Returns at most `limit` entries from `from` to `until`, inclusive. */
+  slice(from: number, until: number, limit: number): readonly Entry[] {
     const entries: Entry[] = [];
-    for (let seq = from; seq <= until && entries.length < most; seq++) {
+    for (let seq = from; seq <= until && entries.length < limit; seq++) {
       const entry = this.#entries.get(seq);
       if (entry !== undefined) entries.push(entry);
     }
@@ -92,7 +90,7 @@ export class Store {
     disk.persist({ kind: 'entries', entries, committed: this.#committed });
   }
 
-  /** The tail has come so far. Beyond what this node holds it says nothing. Returns what is newly committed. */
+  /** Advances the commit point to `seq`, but not past the last entry. Returns the newly committed entries. */
   commitTo(seq: number, disk: Disk): readonly Entry[] {
     const from = this.#committed + 1;
     this.#commit(Math.min(seq, this.#last));
@@ -100,19 +98,25 @@ export class Store {
     return this.slice(from, this.#committed, Infinity);
   }
 
-  /** Forgets what is behind the place, none of which is committed. */
-  cut(after: number, disk: Disk): void {
-    assertion(after >= this.#committed, () => `what is committed up to ${this.#committed} would be cut at ${after}`);
+  /** Removes the entries after `after`, which must not be committed. */
+  truncate(after: number, disk: Disk): void {
+    assertion(
+      after >= this.#committed,
+      () => `cannot truncate after entry ${after}: committed up to entry ${this.#committed}`,
+    );
     if (this.#last <= after) return;
-    disk.log?.(`removes what comes after entry ${after}, up to entry ${this.#last}`);
-    this.#cut(after);
+    disk.log?.(`truncated the log from entry ${this.#last} back to entry ${after}`);
+    this.#truncate(after);
     disk.persist({ kind: 'cut', after });
   }
 
-  /** Becomes the committed state of another node. */
+  /** Replaces the whole state with another node's snapshot. */
   install(seq: number, items: readonly Item[], disk: Disk): void {
-    assertion(seq >= this.#last, () => `a copy as of ${seq} would replace a log that ends with ${this.#last}`);
-    disk.log?.(`replaces all that it has by a copy up to entry ${seq}`);
+    assertion(
+      seq >= this.#last,
+      () => `cannot install a snapshot up to entry ${seq}: the log already ends at entry ${this.#last}`,
+    );
+    disk.log?.(`installed a snapshot up to entry ${seq}`);
     this.#restore(seq, items);
     this.#compact(disk);
   }
@@ -129,13 +133,13 @@ export class Store {
     return (this.#versions.newest(key)?.seq ?? 0) > this.#committed;
   }
 
-  /** The newest version of each key that the tail is known to hold, and the sessions. */
+  /** Returns a snapshot: each key's committed version, and the sessions. */
   items(): readonly Item[] {
     return [...this.#versions.items(this.#committed), ...this.#sessions.items()];
   }
 
-  /** What the session's operation of this number has come to, also if that may still be lost with this head. */
-  recall(session: number, sequence: number): Memory {
+  /** Looks up an operation in the session table and in the uncommitted entries. */
+  lookUp(session: number, sequence: number): OperationStatus {
     const pending = this.#pending.get(session);
     if (pending !== undefined && pending.change.kind !== 'open-session' && pending.change.sequence >= sequence) {
       if (pending.change.sequence > sequence) return { kind: 'passed' };
@@ -153,10 +157,10 @@ export class Store {
     this.#entries.set(seq, entry);
     this.#last = seq;
     if (change.kind === 'version') this.#versions.add(change.key, { seq, value: change.value });
-    this.#await(entry);
+    this.#trackPending(entry);
   }
 
-  #await(entry: Entry): void {
+  #trackPending(entry: Entry): void {
     if (entry.change.kind !== 'open-session') this.#pending.set(entry.change.session, entry);
   }
 
@@ -165,20 +169,20 @@ export class Store {
       this.#committed++;
       const entry = this.#entries.get(this.#committed);
       if (entry === undefined) continue;
-      this.#sessions.take(entry);
+      this.#sessions.apply(entry);
       const { change } = entry;
       if (change.kind === 'open-session') continue;
       if (this.#pending.get(change.session) === entry) this.#pending.delete(change.session);
-      if (change.kind === 'version') this.#versions.settle(change.key, entry.seq);
+      if (change.kind === 'version') this.#versions.discardOlder(change.key, entry.seq);
     }
   }
 
-  #cut(after: number): void {
+  #truncate(after: number): void {
     for (let seq = after + 1; seq <= this.#last; seq++) this.#entries.delete(seq);
-    this.#versions.cut(after);
+    this.#versions.truncate(after);
     this.#last = Math.min(this.#last, after);
     this.#pending.clear();
-    for (const entry of this.slice(this.#committed + 1, this.#last, Infinity)) this.#await(entry);
+    for (const entry of this.slice(this.#committed + 1, this.#last, Infinity)) this.#trackPending(entry);
   }
 
   #restore(seq: number, items: readonly Item[]): void {
@@ -200,7 +204,7 @@ export class Store {
         this.#configuration = record.configuration;
         return;
       case 'cut':
-        return this.#cut(record.after);
+        return this.#truncate(record.after);
       case 'entries':
         for (const entry of record.entries) this.#add(entry);
         return this.#commit(Math.min(record.committed, this.#last));
@@ -224,5 +228,125 @@ export class Store {
     ];
     if (entries.length > 0) records.push({ kind: 'entries', entries, committed: this.#committed });
     disk.compact(records);
+  }
+}
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Versions (Terrace & Freedman 2009, section 2.3)
+//
+// Each key keeps its newest committed version and all later ones. A key is clean if its newest version is committed,
+// and dirty otherwise.
+
+export interface Version {
+  /** The sequence number of the entry that wrote this version. */
+  readonly seq: number;
+  readonly value: Json;
+}
+
+class Versions {
+  /** The versions of each key, oldest first. */
+  readonly #versions = new Map<string, Version[]>();
+
+  add(key: string, version: Version): void {
+    const known = this.#versions.get(key);
+    if (known === undefined) this.#versions.set(key, [version]);
+    else known.push(version);
+  }
+
+  newest(key: string): Version | null {
+    return this.#versions.get(key)?.at(-1) ?? null;
+  }
+
+  /** Returns the key's newest version at or before `seq`. */
+  asOf(key: string, seq: number): Version | null {
+    return this.#versions.get(key)?.findLast((version) => version.seq <= seq) ?? null;
+  }
+
+  /** Discards the key's versions that are older than the newly committed version `seq`. */
+  discardOlder(key: string, seq: number): void {
+    const known = this.#versions.get(key);
+    const at = known?.findLastIndex((version) => version.seq <= seq) ?? -1;
+    if (at > 0) known?.splice(0, at);
+  }
+
+  /** Discards all versions after `after`. */
+  truncate(after: number): void {
+    for (const [key, known] of this.#versions) {
+      const kept = known.filter(({ seq }) => seq <= after);
+      if (kept.length > 0) this.#versions.set(key, kept);
+      else this.#versions.delete(key);
+    }
+  }
+
+  /** Returns the committed version of each key that has one. */
+  items(committed: number): readonly Item[] {
+    return [...this.#versions.keys()].flatMap((key): Item[] => {
+      const version = this.asOf(key, committed);
+      return version === null ? [] : [{ kind: 'version', key, ...version }];
+    });
+  }
+
+  /** Replaces all versions with those in a snapshot. */
+  restore(items: readonly Item[]): void {
+    this.#versions.clear();
+    for (const item of items) if (item.kind === 'version') this.add(item.key, { seq: item.seq, value: item.value });
+  }
+}
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Client sessions
+//
+// A session stores its client's latest sequence number and response, so that retries can be deduplicated (as in
+// Ongaro's dissertation, 6.3). Sessions and their eviction depend only on committed entries, so a new head has the same
+// table as the old one.
+
+interface Session {
+  readonly sequence: number;
+  /** Null until the session's first operation. */
+  readonly response: ResponseBody | null;
+}
+
+class Sessions {
+  /** Least recently used first. A Map iterates in insertion order. */
+  readonly #sessions = new Map<number, Session>();
+  readonly #maxSessions: number;
+
+  constructor(maxSessions: number) {
+    this.#maxSessions = maxSessions;
+  }
+
+  get(session: number): Session | undefined {
+    return this.#sessions.get(session);
+  }
+
+  /** Applies a committed entry. Entries must be applied in log order. */
+  apply({ seq, change }: Entry): void {
+    if (change.kind === 'open-session') return this.#use(seq, { sequence: 0, response: null });
+    this.#use(change.session, { sequence: change.sequence, response: change.response });
+  }
+
+  items(): readonly Item[] {
+    return [...this.#sessions].map(([session, { sequence, response }]) => ({
+      kind: 'session',
+      session,
+      sequence,
+      response,
+    }));
+  }
+
+  /** Replaces all sessions with those in a snapshot. */
+  restore(items: readonly Item[]): void {
+    this.#sessions.clear();
+    for (const item of items)
+      if (item.kind === 'session')
+        this.#sessions.set(item.session, { sequence: item.sequence, response: item.response });
+  }
+
+  #use(id: number, session: Session): void {
+    this.#sessions.delete(id);
+    this.#sessions.set(id, session);
+    if (this.#sessions.size <= this.#maxSessions) return;
+    const [oldest] = this.#sessions.keys();
+    if (oldest !== undefined) this.#sessions.delete(oldest);
   }
 }

@@ -3,7 +3,7 @@ import { nodeNames } from '../../src/core/ids.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
 import type { RequestBody } from '../../src/protocol/wire.ts';
-import { settingsOf } from './settings.ts';
+import { parseSettings } from './settings.ts';
 import { craq } from './system.ts';
 import { TestCluster } from './testing/cluster.ts';
 
@@ -13,7 +13,7 @@ const given = (values: SystemOptions['values']) => ({ bug: null, values });
 
 const claimed = (values: SystemOptions['values']) => craq.claims(given(values), nodes)[0];
 
-test('it promises linearizability while clocks keep pace, and progress while a majority is well', () => {
+test('craq claims linearizability under bounded clock drift, and progress while a majority is healthy', () => {
   const claim = claimed({});
 
   expect(claim).toMatchObject({ model: 'linearizable', assumes: { maxDrift: 0.05 } });
@@ -28,14 +28,14 @@ test('it promises linearizability while clocks keep pace, and progress while a m
   expect(claimed({ maxSessions: 23 })?.live(nodes, nodes)).toEqual(['read']);
 });
 
-test('timeouts that contradict each other are refused with the reason', () => {
+test('inconsistent timeouts are rejected with an explanation', () => {
   expect(() => claimed({ lease: 100 })).toThrow(
-    'craq: heartbeat must be shorter than lease, or leases would end before they are renewed.',
+    'craq: heartbeat must be shorter than lease, or leases would expire before they are renewed.',
   );
   expect(() => claimed({ heartbeat: 550 })).toThrow('raft: heartbeat must be shorter than electionMin');
 });
 
-test('how soon it serves again follows from the timeouts, and nothing is said where slow answers outlast them', () => {
+test('the recovery bound follows from the timeouts, and is omitted if slow replies can exceed them', () => {
   const within = (values: SystemOptions['values']) => (claimed(values)?.recoversWithin ?? Number.NaN) / 1e9;
 
   expect(within({})).toBeCloseTo(30 + 20 * (1 + 1.05 / 0.95), 6);
@@ -43,14 +43,14 @@ test('how soon it serves again follows from the timeouts, and nothing is said wh
   expect(within({ failureTimeout: 100 })).toBeNaN();
 });
 
-test('the keeper waits for longer than any lease lasts, however clocks drift within what is assumed', () => {
+test('the manager outwaits any lease under the maximum clock drift', () => {
   for (const maxDrift of [0, 0.01, 0.2, 0.5]) {
-    const { lease, leaseEnds } = settingsOf(given({ maxDrift }));
+    const { lease, leaseExpiryWait: leaseEnds } = parseSettings(given({ maxDrift }));
     expect(leaseEnds / (1 + maxDrift)).toBeGreaterThanOrEqual(lease / (1 - maxDrift));
   }
 });
 
-test('what exploring draws changes no model that is claimed, and leaves the recovery promised', () => {
+test('explored option values change neither the claimed model nor the liveness claims', () => {
   for (const { name, explored = [] } of craq.options)
     for (const value of explored) {
       const claim = claimed({ [name]: value });
@@ -60,17 +60,17 @@ test('what exploring draws changes no model that is claimed, and leaves the reco
     }
 });
 
-test('every bug names options that exist, so that the correct twin can run with the same', () => {
+test('every bug uses valid options, so that its control run can use them too', () => {
   const names = craq.options.map(({ name }) => name);
   for (const { options } of craq.bugs) expect(names).toEqual(expect.arrayContaining(Object.keys(options)));
 });
 
-test('members are changed by requests and seen by inspection, and roles are those that it names', () => {
+test('the membership adapter adds, removes and lists members, and nodes report the declared roles', () => {
   const cluster = new TestCluster();
-  cluster.begin();
-  const keeper = cluster.keeper();
+  cluster.startChain();
+  const manager = cluster.manager();
   const ask = (type: 'add' | 'remove'): unknown => {
-    const request = cluster.request(keeper, craq.membership?.change({ type, node: 'n2' as NodeId }) as RequestBody);
+    const request = cluster.request(manager, craq.membership?.change({ type, node: 'n2' as NodeId }) as RequestBody);
     cluster.advance(1_000);
     return cluster.response(request)?.type;
   };
@@ -87,10 +87,10 @@ test('members are changed by requests and seen by inspection, and roles are thos
   expect(cluster.machine('n3').inspect()).toMatchObject({ leads: false, term: 3 });
 });
 
-test('what nodes count becomes the share of reads for which the tail was not asked', () => {
+test('the read counters are summarized as percentages', () => {
   expect(craq.figures?.({ readsAtTail: 20, readsClean: 70, readsAsked: 10 })).toMatchInlineSnapshot(`
     [
-      "Of 100 reads 20.0% were answered at the tail, 70.0% elsewhere without asking it, and 10.0% elsewhere after asking it.",
+      "Of 100 reads, 20.0% were served by the tail, 70.0% by other nodes from a clean version, and 10.0% by other nodes after a version query.",
     ]
   `);
   expect(craq.figures?.({})).toEqual([]);

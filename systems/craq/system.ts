@@ -1,65 +1,66 @@
-import { type Duration, nanoseconds } from '../../src/core/time.ts';
 import type { NodeId } from '../../src/core/ids.ts';
-import { slowExchange } from '../../src/protocol/system.ts';
-import type { Claim, ProtocolSystem } from '../../src/protocol/system.ts';
+import { type Duration, nanoseconds } from '../../src/core/time.ts';
+import { slowExchange, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { RaftClient } from '../raft/client.ts';
 import { bugs } from './bugs.ts';
-import type { CraqDialect } from './dialect.ts';
-import { craqProtocol } from './protocol.ts';
-import { readFigures } from './reads.ts';
-import { options, settingsOf } from './settings.ts';
-import type { Settings } from './settings.ts';
+import type { CraqDialect } from './messages.ts';
+import { craqProtocol, readFigures } from './protocol.ts';
+import { options, parseSettings, type Settings } from './settings.ts';
 
 const operations = ['read', 'write', 'cas'];
 
-/** Of operations that change something; with fewer sessions, clients may go on robbing each other of theirs for ever. */
-const fewestSessions = 24;
+/** Writes are live only with at least this many sessions. With fewer, clients can evict each other's forever. */
+const minSessions = 24;
 
-/** A split election of the configuration service is repeated; that many in a row are not. */
-const elections = 30;
+/** The number of consecutive split votes in the configuration service that the recovery bound allows for. */
+const maxElections = 30;
 
-/** One after the other every node may be missed, and its lease waited for; that many times in a row it is not. */
-const repairs = 20;
+/** The number of consecutive chain repairs that the bound allows for. Each takes a failure timeout and a lease. */
+const maxRepairs = 20;
 
-/** A majority can change the configuration, and one of its nodes holds all that is committed (configuration.ts). */
-const liveWith =
+/** Any majority can reconfigure the chain and includes a node with all committed entries (configuration.ts). */
+const liveOperations =
   ({ maxSessions }: Settings): Claim['live'] =>
   (healthy: readonly NodeId[], nodes: readonly NodeId[]) => {
     if (2 * healthy.length <= nodes.length) return [];
-    return maxSessions < fewestSessions ? ['read'] : operations;
+    return maxSessions < minSessions ? ['read'] : operations;
   };
 
-/** Nothing is said where a renewal that is merely slow comes after the end of the lease. */
+/** Returns the recovery bound. None is claimed if a slow round trip can outlast the lease or the failure timeout. */
 function recoversWithin(
-  { lease, leaseEnds, beat, maxSilentBeats, electionMax }: Settings,
+  { lease, leaseExpiryWait, heartbeat, maxSilentBeats, electionMax }: Settings,
   exchange: Duration,
 ): Pick<Claim, 'recoversWithin'> {
-  if (lease - beat < exchange || maxSilentBeats * beat < beat + exchange) return {};
-  return { recoversWithin: nanoseconds(elections * electionMax + repairs * (maxSilentBeats * beat + leaseEnds)) };
+  if (lease - heartbeat < exchange || maxSilentBeats * heartbeat < heartbeat + exchange) return {};
+  return {
+    recoversWithin: nanoseconds(
+      maxElections * electionMax + maxRepairs * (maxSilentBeats * heartbeat + leaseExpiryWait),
+    ),
+  };
 }
 
-/** A node that comes back gets a copy before it belongs to the chain again. */
-const agreesLike = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
+/** Replicas converge later than the service recovers, because a returning node must catch up before it rejoins. */
+const convergenceBound = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
   within === undefined ? {} : { agreesWithin: () => (2 * within) as Duration };
 
 export const craq: ProtocolSystem<CraqDialect> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
   name: 'craq',
-  summary: 'A chain that writes go down and every node of which answers reads: linearizable while clocks keep pace.',
+  summary: 'Chain replication in which any node can serve reads: linearizable while clock drift is bounded.',
   protocol: craqProtocol,
   client: (context) => new RaftClient(context),
   claims: (given, _nodes, exchange = slowExchange) => {
-    const settings = settingsOf(given);
+    const settings = parseSettings(given);
     const { reads, maxDrift } = settings;
     const recovery = recoversWithin(settings, exchange);
-    const promise = {
+    const guarantees = {
       operations,
       assumes: { maxDrift },
       ...recovery,
-      ...agreesLike(recovery),
-      live: liveWith(settings),
+      ...convergenceBound(recovery),
+      live: liveOperations(settings),
     };
-    return [{ model: reads === 'eventual' ? 'eventual' : 'linearizable', ...promise }];
+    return [{ model: reads === 'eventual' ? 'eventual' : 'linearizable', ...guarantees }];
   },
   options,
   bugs,

@@ -6,15 +6,18 @@ import { openSession, read, remove, txn, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 import { runBugScript, type BugScript } from '../testing/bug-scripts.ts';
 
-/** n1 leads, session 2 is open, and a holds 1 by entry 3; the followers do not know yet that it is committed. The trace begins here. */
-function begin(cluster: TestCluster): void {
+/**
+ * Elects n1, opens session 2, writes a = 1 as entry 3, and clears the trace. The followers do not yet know that entry 3
+ * is committed.
+ */
+function setUp(cluster: TestCluster): void {
   cluster.elect('n1');
   cluster.ask('n1', openSession);
   cluster.ask('n1', write(2, 1, 1));
   cluster.takeTrace();
 }
 
-/** What n1 answers to a read when it is cut off and the others have elected n2 or n3 and written 2. */
+/** Isolates n1, waits for the others to elect a leader, writes 2 there, and returns n1's response to a read. */
 function readBehindPartition(cluster: TestCluster, time: number): Json {
   cluster.isolate('n1');
   cluster.advance(time);
@@ -25,12 +28,12 @@ function readBehindPartition(cluster: TestCluster, time: number): Json {
   return cluster.response(id)?.['value'] ?? null;
 }
 
-const plays: readonly BugScript<TestCluster, BugName>[] = [
+const scripts: readonly BugScript<TestCluster, BugName>[] = [
   {
     bug: 'stale-read',
-    claim: 'a leader that was cut off answers the past',
+    claim: 'a partitioned leader serves a stale read',
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       return readBehindPartition(cluster, 2_000);
     },
     right: null,
@@ -38,9 +41,9 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'forget-vote',
-    claim: 'a voter that was killed votes again, and two nodes are elected in one term',
+    claim: 'a restarted node votes twice, and two leaders are elected in one term',
     script(cluster) {
-      for (const name of ['n1', 'n3']) cluster.loseLeader(name);
+      for (const name of ['n1', 'n3']) cluster.expireElectionTimer(name);
       for (const name of ['n1', 'n3']) cluster.deliver(name, 'n2', 'pre-vote');
       for (const name of ['n1', 'n3']) cluster.deliver('n2', name, 'pre-vote-reply');
       cluster.deliver('n1', 'n2', 'vote');
@@ -56,26 +59,26 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'old-term-commit',
-    claim: 'an entry is applied that the next leader does not have (paper, figure 8)',
+    claim: 'a node applies an entry that the next leader lacks (paper, figure 8)',
     options: { values: { maxEntriesPerAppend: 1, maxInFlight: 1 } },
     script(cluster) {
       // (a) n1 alone has entries 4 and 5 of term 1.
-      begin(cluster);
+      setUp(cluster);
       cluster.isolate('n1');
       cluster.request('n1', write(2, 2, 2));
       cluster.request('n1', openSession);
       cluster.settle();
-      // (b) n3 is elected for term 2, and alone has another entry 4.
-      cluster.loseLeader('n3');
+      // (b) n3 is elected for term 2 and appends a different entry 4, which it does not replicate.
+      cluster.expireElectionTimer('n3');
       cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
       cluster.inFlight.length = 0;
-      // (c) n1 is elected for term 3, and brings entry 4 of term 1 to n2, but nothing of its own term.
+      // (c) n1 is elected for term 3 and replicates entry 4 of term 1 to n2, but no entry of its own term.
       cluster.crash('n1');
       cluster.start('n1');
       cluster.heal();
       cluster.isolate('n3');
       for (let attempts = 0; attempts < 2; attempts++) {
-        cluster.loseLeader('n1'); // The first time, it only learns the term.
+        cluster.expireElectionTimer('n1'); // The first attempt only updates its term.
         cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
       }
       cluster.intercept('n1', 'n3');
@@ -83,7 +86,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
         cluster.deliver('n1', 'n2', 'append');
         if (appends < 3) cluster.deliver('n2', 'n1', 'append-reply');
       }
-      const applied = [cluster.node('n2').commit, cluster.machine('n2').peek('a')];
+      const applied = [cluster.node('n2').commitIndex, cluster.machine('n2').peek('a')];
       // (d) n3 is elected for term 4.
       cluster.inFlight.length = 0;
       cluster.crash('n1');
@@ -91,7 +94,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
       cluster.fire('n3', 'heartbeat');
       cluster.inFlight.length = 0;
       for (let attempts = 0; attempts < 2; attempts++) {
-        cluster.loseLeader('n3');
+        cluster.expireElectionTimer('n3');
         cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
       }
       return [applied, cluster.node('n3').role.kind, cluster.terms('n3')];
@@ -101,14 +104,14 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'vote-for-shorter-log',
-    claim: 'a node without an acknowledged entry is elected, and replaces it',
+    claim: 'a node that lacks an acknowledged entry is elected and overwrites it',
     script(cluster) {
       cluster.elect('n1');
       cluster.isolate('n3');
       const acknowledged = cluster.ask('n1', openSession)?.type ?? null;
       cluster.crash('n1');
       cluster.heal();
-      cluster.loseLeader('n3');
+      cluster.expireElectionTimer('n3');
       cluster.settle();
       return [acknowledged, cluster.node('n3').role.kind, cluster.terms('n2')];
     },
@@ -117,9 +120,9 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'apply-retry-twice',
-    claim: 'a write that is sent twice undoes what was written between',
+    claim: 'a retried write overwrites a later write',
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.ask('n1', openSession);
       cluster.ask('n1', write(4, 1, 2));
       cluster.ask('n1', write(2, 1, 1));
@@ -133,7 +136,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
     claim: 'a leader whose wall clock was set back relies on an expired lease and does not step down',
     options: { values: { reads: 'lease', electionMin: 500, electionMax: 1000 } },
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.fire('n1', 'heartbeat');
       cluster.settle();
       cluster.bump('n1', -5_000);
@@ -144,10 +147,10 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'lease-ignores-drift',
-    claim: 'a leader whose clock is slow believes in its lease when the others are no longer loyal',
+    claim: 'a leader with a slow clock trusts its lease after the followers have elected another',
     options: { values: { reads: 'lease', maxDrift: 0.5, electionMin: 1000, electionMax: 1020 } },
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.drift('n1', -0.5);
       cluster.fire('n1', 'heartbeat');
       cluster.settle();
@@ -158,23 +161,23 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'snapshot-loses-session',
-    claim: 'after a restart, a retry of an acknowledged write is refused as a stranger',
+    claim: 'after a restart, the retry of an acknowledged write is rejected for an unknown session',
     options: { values: { snapshotEvery: 3 } },
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.crash('n1');
       cluster.start('n1');
       cluster.elect('n1');
-      return cluster.ask('n1', write(2, 1, 1))?.['code'] ?? 'carried out once';
+      return cluster.ask('n1', write(2, 1, 1))?.['code'] ?? 'applied once';
     },
-    right: 'carried out once',
+    right: 'applied once',
     wrong: 14,
   },
   {
     bug: 'no-leader-noop',
-    claim: 'a new leader does not know of what its predecessor has acknowledged',
+    claim: 'a new leader misses a write that its predecessor acknowledged',
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.crash('n1');
       cluster.elect('n2');
       return cluster.ask('n2', read)?.['value'] ?? 'no such key';
@@ -184,10 +187,10 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'commit-without-new-config',
-    claim: 'a server that was removed makes up a majority, beside that of the members',
+    claim: 'a removed server forms a second majority',
     options: { nodes: 4 },
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.ask('n1', remove('n4'));
       cluster.isolate('n1', 'n4');
       const writes = [cluster.ask('n1', write(2, 2, 2))];
@@ -200,7 +203,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'truncate-committed',
-    claim: 'an old heartbeat takes away what was acknowledged',
+    claim: 'a delayed heartbeat truncates an acknowledged entry',
     script(cluster) {
       cluster.elect('n1');
       cluster.fire('n1', 'heartbeat');
@@ -215,10 +218,10 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'drop-session-token',
-    claim: 'a client reads at a node that is behind what it has just written itself',
+    claim: 'a client misses its own write on a lagging node',
     options: { values: { reads: 'local' } },
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       cluster.fire('n1', 'heartbeat');
       cluster.settle();
       cluster.isolate('n3');
@@ -234,7 +237,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
     bug: 'repeat-transaction',
     claim: 'a transaction that is sent twice appends twice',
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       for (const _ of [1, 2]) cluster.request('n1', txn(2, 2, ['append', 'b', 1]));
       cluster.settle();
       return cluster.machine('n1').peek('b');
@@ -244,9 +247,9 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'read-before-log',
-    claim: 'two transactions are committed one after the other, and the second does not see the first',
+    claim: 'a transaction misses the effect of the previous one in the log',
     script(cluster) {
-      begin(cluster);
+      setUp(cluster);
       const session = Number(cluster.ask('n1', openSession)?.['session']);
       cluster.request('n1', txn(2, 2, ['append', 'b', 1]));
       const second = cluster.request('n1', txn(session, 1, ['read', 'b', null], ['append', 'b', 2]));
@@ -270,17 +273,17 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
 ];
 
-test.each(plays.map((play) => [play.bug, play.claim, play] as const))(
-  '%s: %s, and the correct twin does not',
-  async (bug, _claim, play) => {
-    const { right, wrong, trace } = runBugScript(play, bugs, TestCluster);
+test.each(scripts.map((script) => [script.bug, script.claim, script] as const))(
+  '%s: %s, but not in the control run',
+  async (bug, _claim, script) => {
+    const { right, wrong, trace } = runBugScript(script, bugs, TestCluster);
 
-    expect([right, wrong]).toEqual([play.right, play.wrong]);
+    expect([right, wrong]).toEqual([script.right, script.wrong]);
     await expect(trace).toMatchFileSnapshot(`testdata/bug-${bug}.txt`);
   },
 );
 
-test('every planted bug has such a play, but for the one that is in the host', () => {
-  const played = plays.map(({ bug }) => bug);
-  expect(bugs.filter(({ sync }) => sync === undefined).map(({ name }) => name)).toEqual(played);
+test('every planted bug has a script, except no-fsync, which is implemented by the host', () => {
+  const scripted = scripts.map(({ bug }) => bug);
+  expect(bugs.filter(({ sync }) => sync === undefined).map(({ name }) => name)).toEqual(scripted);
 });

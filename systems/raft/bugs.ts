@@ -1,6 +1,6 @@
 /**
- * The planted bugs of Raft: each is one condition in the protocol, which asks for it by name. The README says which
- * fault exposes each of them, and how.
+ * Raft's planted bugs. Each is a single condition in the protocol that checks for the bug by name. The README explains
+ * which fault exposes each bug.
  */
 import type { Bug } from '../../src/protocol/system.ts';
 
@@ -21,20 +21,20 @@ export type BugName =
   | 'repeat-transaction'
   | 'read-before-log';
 
-/** The nemeses that reveal them. The catalogue checks that they exist. */
+/** The nemeses that expose these bugs. The catalog checks that they exist. */
 type NemesisName = 'clock' | 'kill' | 'membership' | 'packets' | 'partition' | 'pause';
 
 export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = [
   {
     name: 'stale-read',
     summary:
-      'A leader answers reads from its own state without asking whether it still leads, and does not step down when it hears from nobody.',
+      'A leader serves reads without confirming its leadership, and does not step down when it loses contact with the majority.',
     nemeses: ['partition'],
     options: {},
   },
   {
     name: 'no-fsync',
-    summary: 'Votes and entries are acknowledged up to a second before they are on disk; a kill forgets them.',
+    summary: 'Votes and entries are acknowledged up to a second before they are durable, so a kill loses them.',
     nemeses: ['kill'],
     options: {},
     sync: 'every-second',
@@ -42,7 +42,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   {
     name: 'forget-vote',
     summary:
-      'A vote for another node, and the term that it is for, are not written down; after a restart the node votes once more.',
+      'A vote for another node and its term are not persisted, so the node can vote twice in one term after a restart.',
     nemeses: ['kill:majority', 'kill:all'],
     options: {},
     nodeCount: 3,
@@ -50,7 +50,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   {
     name: 'old-term-commit',
     summary:
-      'A leader counts copies of an entry of an earlier term, and takes for committed what another leader may yet replace.',
+      'A leader commits an entry from an earlier term by counting replicas, although another leader may still overwrite it.',
     nemeses: ['partition:primary', 'pause:primary'],
     options: { maxEntriesPerAppend: 1, maxInFlight: 1, heartbeat: 30, electionMin: 150, electionMax: 180 },
     nodeCount: 3,
@@ -58,67 +58,63 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   },
   {
     name: 'vote-for-shorter-log',
-    summary: 'A vote goes to whoever has the last term in its log, even if entries of that term are missing.',
+    summary: 'Voters compare only the last log term, so a candidate that is missing entries from that term can win.',
     nemeses: ['partition', 'kill'],
     options: {},
   },
   {
     name: 'apply-retry-twice',
-    summary:
-      'A command that a client sent twice is carried out twice: the number that its session remembers is ignored.',
+    summary: 'Session sequence numbers are ignored, so a retried command is applied twice.',
     nemeses: ['kill', 'partition'],
     options: {},
   },
   {
     name: 'wall-clock-lease',
-    summary: 'A leader measures its lease, and since when it has heard nothing, on the wall clock, which may jump.',
+    summary: 'A leader measures its lease and its quorum check on the wall clock, which can jump.',
     nemeses: ['clock:bump', 'clock:strobe', 'clock:rewind', 'partition:primary'],
     options: { reads: 'lease', electionMin: 1000, electionMax: 1100 },
   },
   {
     name: 'lease-ignores-drift',
-    summary: 'A lease lasts as long as the followers are loyal by their own clocks, as if all clocks ran alike.',
+    summary: 'The lease lasts a full election timeout, with no margin for clock drift.',
     nemeses: ['clock:drift', 'partition:primary'],
     options: { reads: 'lease', maxDrift: 0.5, electionMin: 1000, electionMax: 1020 },
   },
   {
     name: 'snapshot-loses-session',
-    summary: 'Snapshots leave the sessions out, so that replicas differ in which retries they carry out.',
+    summary: 'Snapshots omit the client sessions, so replicas disagree about which commands to apply.',
     nemeses: ['kill'],
     options: { snapshotEvery: 20 },
   },
   {
     name: 'no-leader-noop',
-    summary:
-      'A new leader begins without an entry of its own term, and answers reads from before it knows what is committed.',
+    summary: 'A new leader appends no no-op entry, so it serves reads before it knows which entries are committed.',
     nemeses: ['kill'],
     options: {},
   },
   {
     name: 'commit-without-new-config',
-    summary: 'A leader goes on counting a server that it has removed towards the majority of those who are left.',
+    summary: 'A leader still counts a removed server toward the majority of the new configuration.',
     nemeses: ['membership', 'partition:halves'],
     options: {},
     nodeCount: 4,
   },
   {
     name: 'truncate-committed',
-    summary:
-      'A follower cuts its log off behind every append, also when that is an old one and the log rightly longer.',
+    summary: 'A follower truncates its log after every append, so a delayed append removes acknowledged entries.',
     nemeses: ['packets', 'kill'],
     options: {},
   },
   {
     name: 'drop-session-token',
     summary:
-      'A local read is answered at once, even if its client has seen or written newer values: the session token is ignored.',
+      'Local reads ignore the session token, so a client can read values older than those it has already read or written.',
     nemeses: ['partition'],
     options: { reads: 'local' },
   },
   {
     name: 'repeat-transaction',
-    summary:
-      'Sessions remember single operations only: a transaction that a client sent twice appends everything twice.',
+    summary: 'Sessions deduplicate only single-key operations, so a retried transaction appends its elements twice.',
     nemeses: ['kill', 'partition'],
     options: {},
     workload: 'append',
@@ -126,7 +122,7 @@ export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = 
   {
     name: 'read-before-log',
     summary:
-      'A leader carries out the reads of a transaction when it arrives, and not where the transaction stands in the log.',
+      "A leader executes the reads of a transaction on arrival, instead of at the transaction's position in the log.",
     nemeses: ['packets', 'partition'],
     options: {},
     workload: 'append',

@@ -1,13 +1,11 @@
 import { expect, test } from 'vitest';
 import { countUpTo } from '../testing/count-up-to.ts';
 import type { BugName } from './bugs.ts';
-import { Chaos } from './testing/chaos.ts';
-import type { ChaosOptions } from './testing/chaos.ts';
-import { wrong } from './testing/trial.ts';
+import { Chaos, type ChaosOptions, findViolation } from './testing/chaos.ts';
 
 const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
 
-/** Of the planted bugs, those that so small a world shows; with how many of the seeds, at least. */
+/** The planted bugs that this small test can expose, each with the minimum number of seeds that must find it. */
 test.each<[BugName, ChaosOptions['values'], number]>([
   ['stale-read', {}, 5],
   ['forget-vote', {}, 5],
@@ -16,16 +14,16 @@ test.each<[BugName, ChaosOptions['values'], number]>([
   ['snapshot-loses-session', {}, 30],
   ['no-leader-noop', {}, 10],
   ['truncate-committed', {}, 30],
-])('chaos finds the bug %s', (bug, values = {}, least) => {
-  const isFound = (seed: number): boolean => wrong(new Chaos(seed, { bug, values }), 'linearizable') !== null;
-  expect(countUpTo(least, seeds, isFound)).toBe(least);
+])('chaos finds the bug %s', (bug, values = {}, minSeeds) => {
+  const isFound = (seed: number): boolean => findViolation(new Chaos(seed, { bug, values }), 'linearizable') !== null;
+  expect(countUpTo(minSeeds, seeds, isFound)).toBe(minSeeds);
 });
 
 test.each<[BugName, number]>([
   ['repeat-transaction', 2],
   ['read-before-log', 30],
-])('chaos over transactions finds the bug %s', (bug, least) => {
+])('chaos over transactions finds the bug %s', (bug, minSeeds) => {
   const isFound = (seed: number): boolean =>
-    wrong(new Chaos(seed, { bug, transactional: true }), 'strict-serializable') !== null;
-  expect(countUpTo(least, seeds, isFound)).toBe(least);
+    findViolation(new Chaos(seed, { bug, transactional: true }), 'strict-serializable') !== null;
+  expect(countUpTo(minSeeds, seeds, isFound)).toBe(minSeeds);
 });

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleSize } from '../../knossos-ts/src/testing/sample-size.ts';
-import { Chaos } from './testing/chaos.ts';
-import { contradiction } from './testing/invariants.ts';
-import { wrong } from './testing/trial.ts';
+import { Chaos, findViolation } from './testing/chaos.ts';
+import { findContradiction } from './testing/invariants.ts';
 
 const seeds = Array.from({ length: sampleSize(40, 40, 80) }, (_, index) => index + 1);
 
@@ -17,20 +16,23 @@ test.each([
     const answers = new Map<string, number>();
     for (const seed of seeds) {
       const chaos = new Chaos(seed, { values: { reads } });
-      expect([seed, wrong(chaos, model)]).toEqual([seed, null]);
+      expect([seed, findViolation(chaos, model)]).toEqual([seed, null]);
       const nodes = chaos.nodes();
-      // And all come right in the end: one leader, everybody a member, and everybody goes on behind it.
+      // The cluster recovers: it has one leader, every node is a member, and every node makes progress.
       const leaders = nodes.filter(({ role }) => role.kind === 'leader');
       expect([seed, leaders.length, leaders[0]?.membership.members.length]).toEqual([seed, 1, nodes.length]);
-      expect([seed, Math.min(...nodes.map(({ applied }) => applied)) > chaos.committedInTrouble]).toEqual([seed, true]);
-      if (contradiction(chaos.invariants.committed, chaos.maxSessions, chaos.events) !== null) sums.old++;
+      expect([
+        seed,
+        Math.min(...nodes.map(({ lastApplied: applied }) => applied)) > chaos.committedDuringFaults,
+      ]).toEqual([seed, true]);
+      if (findContradiction(chaos.invariants.committed, chaos.maxSessions, chaos.events) !== null) sums.old++;
       sums.terms += chaos.invariants.terms;
       sums.committed += chaos.invariants.committed.length;
       sums.snapshots += chaos.snapshots;
       for (const { outcome } of chaos.events) if (outcome !== null) sums[outcome.type]++;
       for (const [type, count] of chaos.answers) answers.set(type, (answers.get(type) ?? 0) + count);
     }
-    // And something was at stake.
+    // Check that the runs exercised the protocol.
     expect(sums.terms).toBeGreaterThan(3 * seeds.length);
     expect(sums.ok).toBeGreaterThan(100 * seeds.length);
     expect(sums.fail).toBeGreaterThan(seeds.length);
@@ -38,19 +40,19 @@ test.each([
     expect(sums.snapshots).toBeGreaterThan(10 * seeds.length);
     for (const type of ['transfer_ok', 'add_server_ok', 'remove_server_ok'])
       expect([type, answers.get(type) ?? 0]).toEqual([type, expect.toSatisfy((count) => count > seeds.length / 4)]);
-    // Local reads are not linearizable, and that shows.
+    // Only local reads produce non-linearizable histories.
     expect(sums.old > 0).toBe(reads === 'local');
   },
 );
 
-test('Raft keeps its promises when clients keep losing their sessions because too few are remembered', () => {
+test('Raft stays linearizable when a small session table keeps evicting sessions', () => {
   let opened = 0;
   for (const seed of seeds) {
     const chaos = new Chaos(seed, { values: { maxSessions: 2 } });
-    expect([seed, wrong(chaos, 'linearizable')]).toEqual([seed, null]);
+    expect([seed, findViolation(chaos, 'linearizable')]).toEqual([seed, null]);
     opened += chaos.invariants.committed.filter(({ command }) => command.kind === 'open-session').length;
   }
-  // Without losing any, the clients of a run open a few.
+  // Without evictions, a run would open only a few sessions.
   expect(opened).toBeGreaterThan(30 * seeds.length);
 });
 
@@ -59,7 +61,7 @@ test('transactions are strictly serializable under the same faults', () => {
   const some = seeds.slice(0, seeds.length / 2);
   for (const seed of some) {
     const chaos = new Chaos(seed, { transactional: true });
-    expect([seed, wrong(chaos, 'strict-serializable')]).toEqual([seed, null]);
+    expect([seed, findViolation(chaos, 'strict-serializable')]).toEqual([seed, null]);
     for (const { outcome } of chaos.events) if (outcome !== null) counts[outcome.type]++;
   }
   expect(counts.ok).toBeGreaterThan(100 * some.length);

@@ -45,7 +45,7 @@ beforeEach(() => {
   });
 });
 
-/** What the client says to this. */
+/** Steps the client and returns its requests and outcomes as lines. */
 function on(input: ClientInput): string[] {
   lines = [];
   client.step({ wall: instant(0), monotonic: instant(0) }, input, effects);
@@ -54,7 +54,7 @@ function on(input: ClientInput): string[] {
 
 const invoke = (f: string, value: Json = null): string[] => on({ kind: 'invoke', call: { f, key: 'a', value } });
 const reply = (attempt: number, body: ResponseBody): string[] => on({ kind: 'reply', attempt, body });
-const ring = (timer: string): string[] => {
+const fire = (timer: string): string[] => {
   expect([...timers]).toContain(timer);
   timers.delete(timer);
   return on({ kind: 'timer', timer });
@@ -68,7 +68,7 @@ const noLeader = errorBody(11, 'no leader');
 const leaderIs = (leader: NodeId): ResponseBody => errorBody(11, 'elsewhere', { leader });
 const deposed = errorBody(13, 'deposed');
 
-test('a read asks the home node, follows its hint, and starts at home again the next time', () => {
+test('a read goes to the home node and follows its redirect, and the next read starts at home again', () => {
   expect(invoke('read')).toEqual(['#1 to n1: read a']);
   expect(reply(1, leaderIs(n3))).toEqual(['#2 to n3: read a']);
   expect(reply(2, { type: 'read_ok', value: 7 })).toEqual(['ok 7 from n3']);
@@ -81,7 +81,7 @@ test('a read asks the home node, follows its hint, and starts at home again the 
   `);
 });
 
-test('the first write opens a session, and each later one takes the next number', () => {
+test('the first write opens a session, and each later write uses the next sequence number', () => {
   expect(invoke('write', 5)).toEqual(['#1 to n1: open_session']);
   expect(reply(1, leaderIs(n2))).toEqual(['#2 to n2: open_session']);
   expect(reply(2, opened(9))).toEqual(['#3 to n2: write a 5 9 1']);
@@ -92,12 +92,12 @@ test('the first write opens a session, and each later one takes the next number'
   expect(reply(5, errorBody(22, 'other', { current: 6 }))).toEqual(['ok {"swapped":false,"current":6} from n1']);
 });
 
-test('a write that nobody answers goes elsewhere under the same number, and a late answer to any attempt ends it', () => {
+test('a write that times out is retried with the same sequence number, and a late response completes it', () => {
   invoke('write', 5);
   reply(1, opened(9));
-  expect(ring('attempt')).toEqual(['#3 to n2: write a 5 9 1']);
+  expect(fire('attempt')).toEqual(['#3 to n2: write a 5 9 1']);
   expect(reply(3, deposed)).toEqual([]);
-  expect(ring('pause')).toEqual(['#4 to n3: write a 5 9 1']);
+  expect(fire('pause')).toEqual(['#4 to n3: write a 5 9 1']);
   expect(reply(2, { type: 'write_ok' })).toEqual(['ok 5 from n1']);
   expect(reply(4, { type: 'write_ok' })).toEqual([]);
 });
@@ -106,88 +106,88 @@ test('a write fails only when every attempt of it was definite', () => {
   invoke('write', 5);
   reply(1, opened(9));
   expect(lost(2, 'before')).toEqual([]);
-  expect(ring('pause')).toEqual(['#3 to n2: write a 5 9 1']);
+  expect(fire('pause')).toEqual(['#3 to n2: write a 5 9 1']);
   reply(3, noLeader);
-  expect(ring('operation')).toEqual(['fail 11 No result within 5 s; the last answer: no leader']);
+  expect(fire('operation')).toEqual(['fail 11 No result within 5 s; last error: no leader']);
 });
 
 test.each<[string, () => string[]]>([
-  ['is lost on the way', () => lost(2, 'after')],
-  ['gets an indefinite answer', () => reply(2, deposed)],
-  ['gets an answer that makes no sense', () => reply(2, { type: 'read_ok', value: 1 })],
+  ['is lost in transit', () => lost(2, 'after')],
+  ['gets an indefinite error', () => reply(2, deposed)],
+  ['gets a response of the wrong type', () => reply(2, { type: 'read_ok', value: 1 })],
 ])('a write ends as info when one of its attempts %s', (_what, happens) => {
   invoke('write', 5);
   reply(1, opened(9));
   happens();
-  ring('pause');
+  fire('pause');
   reply(3, noLeader);
-  expect(ring('operation')).toEqual(['info 11 No result within 5 s; the last answer: no leader']);
+  expect(fire('operation')).toEqual(['info 11 No result within 5 s; last error: no leader']);
 });
 
-test('a write that is never answered ends as info, and a late definite answer can still settle an attempt', () => {
+test('an unanswered write ends as info, unless late definite errors arrive for all attempts', () => {
   invoke('write', 5);
   reply(1, opened(9));
-  ring('attempt');
+  fire('attempt');
   reply(2, noLeader);
   reply(3, noLeader);
-  expect(ring('operation')).toEqual(['fail 11 No result within 5 s; the last answer: no leader']);
+  expect(fire('operation')).toEqual(['fail 11 No result within 5 s; last error: no leader']);
 
   expect(invoke('write', 6)).toEqual(['#4 to n1: write a 6 9 2']);
-  expect(ring('operation')).toEqual(['info - No result within 5 s']);
+  expect(fire('operation')).toEqual(['info - No result within 5 s']);
 });
 
-test('a write whose session could not be opened surely did not happen, and a read never did', () => {
+test('a timeout is definite for a read, and for a write whose session was never opened', () => {
   invoke('write', 5);
-  ring('attempt');
+  fire('attempt');
   expect(lost(2, 'after')).toEqual([]);
-  expect(ring('operation')).toEqual(['fail - No result within 5 s; the last answer: gone']);
+  expect(fire('operation')).toEqual(['fail - No result within 5 s; last error: gone']);
 
   invoke('read');
-  expect(ring('operation')).toEqual(['fail - No result within 5 s']);
+  expect(fire('operation')).toEqual(['fail - No result within 5 s']);
 });
 
-test('a forgotten session is replaced when no attempt is in doubt', () => {
+test('an expired session is replaced if no attempt is in doubt', () => {
   invoke('write', 5);
   reply(1, opened(9));
   expect(reply(2, refused)).toEqual(['#3 to n1: open_session']);
   expect(reply(3, opened(12))).toEqual(['#4 to n1: write a 5 12 1']);
 });
 
-test('a forgotten session ends the operation as info when an earlier attempt may have been carried out', () => {
+test('an expired session ends the operation as info if an earlier attempt may have taken effect', () => {
   invoke('write', 5);
   reply(1, opened(9));
-  expect(ring('attempt')).toEqual(['#3 to n2: write a 5 9 1']);
+  expect(fire('attempt')).toEqual(['#3 to n2: write a 5 9 1']);
   expect(reply(3, refused)).toEqual(['info 14 unknown session']);
 });
 
-test('a late session is taken, and a second one that comes later still is not', () => {
+test('the first session to arrive is used, even if it is late', () => {
   invoke('write', 5);
-  expect(ring('attempt')).toEqual(['#2 to n2: open_session']);
+  expect(fire('attempt')).toEqual(['#2 to n2: open_session']);
   expect(reply(1, opened(9))).toEqual(['#3 to n1: write a 5 9 1']);
   expect(reply(2, opened(10))).toEqual([]);
   expect(reply(3, { type: 'write_ok' })).toEqual(['ok 5 from n1']);
 });
 
-test('nodes that point at each other do not keep the client asking in a loop without a pause', () => {
+test('the client backs off when nodes redirect to each other', () => {
   invoke('read');
   let sent = 0;
   for (let attempt = 1; attempt < 20; attempt++) sent += reply(attempt, leaderIs(attempt % 2 === 1 ? n2 : n1)).length;
   expect(sent).toBe(3);
-  expect(ring('pause')).toHaveLength(1);
+  expect(fire('pause')).toHaveLength(1);
 });
 
-test('a request that the node does not understand is given up at once', () => {
+test('an unsupported request fails immediately', () => {
   invoke('read');
   expect(reply(1, errorBody(10, 'no such thing'))).toEqual(['fail 10 no such thing']);
 });
 
-test('where answers carry the index that they show, a later read asks for no older state, at any node', () => {
+test('reads carry the highest index seen so far as their session token', () => {
   invoke('write', 5);
   reply(1, opened(9));
   expect(reply(2, { type: 'write_ok', index: 11 })).toEqual(['ok 5 from n1']);
   expect(invoke('read')).toEqual(['#3 to n1: read a 11']);
   expect(reply(3, errorBody(11, 'not yet'))).toEqual([]);
-  expect(ring('pause')).toEqual(['#4 to n2: read a 11']);
+  expect(fire('pause')).toEqual(['#4 to n2: read a 11']);
   expect(reply(4, { type: 'read_ok', value: 5, index: 14 })).toEqual(['ok 5 from n2']);
   expect(invoke('cas', [4, 6])).toEqual(['#5 to n1: cas a 4 6 9 3']);
   reply(5, { ...errorBody(22, 'other', { current: 5 }), index: 12 });

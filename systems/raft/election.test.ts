@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { TestCluster } from './testing/cluster.ts';
 
-test('a node asks before it campaigns, is elected by a majority and begins its term with a no-op', () => {
+test('a node runs a pre-vote, wins the election and appends a no-op', () => {
   const cluster = new TestCluster();
 
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
   cluster.settle();
 
   expect(cluster.takeTrace()).toMatchInlineSnapshot(`
@@ -53,7 +53,7 @@ test('a node asks before it campaigns, is elected by a majority and begins its t
   });
 });
 
-test('a node behind a partition never raises its term, and deposes nobody when it comes back', () => {
+test('a partitioned node never increments its term, and does not disrupt the leader when it rejoins', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.isolate('n3');
@@ -77,7 +77,7 @@ test('a node behind a partition never raises its term, and deposes nobody when i
   expect(cluster.machine('n3').inspect()).toMatchObject({ role: 'follower', term: 1, leader: 'n1' });
 });
 
-test('who has just heard from a leader takes no notice of a vote, and not of its term either', () => {
+test('a node with an active leader ignores a vote request and its term', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.advance(1_000);
@@ -94,7 +94,7 @@ test('who has just heard from a leader takes no notice of a vote, and not of its
   expect(cluster.machine('n2').inspect()).toMatchObject({ term: 1, leader: 'n1' });
 });
 
-test('a leader without followers is replaced by the others, and follows when it hears of it', () => {
+test('an isolated leader is replaced, and follows the new leader after the partition heals', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.isolate('n1');
@@ -109,7 +109,7 @@ test('a leader without followers is replaced by the others, and follows when it 
   expect(cluster.node('n1').term).toBe(cluster.node(elected[0] ?? '').term);
 });
 
-test('a leader steps down when it has not heard from a majority for an election timeout, and a minority is enough to stay', () => {
+test('a leader tolerates losing a minority, but steps down an election timeout after losing the majority', () => {
   const cluster = new TestCluster({ nodes: 5 });
   cluster.elect('n1');
 
@@ -129,7 +129,7 @@ test('a leader steps down when it has not heard from a majority for an election 
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'follower', term: 1, leader: null });
 });
 
-test('a log that lacks what others hold gets no vote', () => {
+test('a candidate whose log is not up to date gets no votes', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.isolate('n3');
@@ -137,7 +137,7 @@ test('a log that lacks what others hold gets no vote', () => {
   cluster.crash('n1');
   cluster.heal();
 
-  cluster.loseLeader('n3');
+  cluster.expireElectionTimer('n3');
   cluster.settle();
   expect(cluster.machine('n3').inspect()).toMatchObject({ role: 'pre-candidate', term: 1 });
 
@@ -146,11 +146,11 @@ test('a log that lacks what others hold gets no vote', () => {
   expect(cluster.terms('n3')).toEqual([1, 1, 2]);
 });
 
-test('a vote survives a restart: nobody votes twice in a term', () => {
+test('a vote survives a restart, so a node never votes twice in a term', () => {
   const cluster = new TestCluster();
-  cluster.loseLeader('n1');
-  cluster.loseLeader('n3');
-  // Both hear yes to their pre-votes, n1 from n2 and n3 from n2.
+  cluster.expireElectionTimer('n1');
+  cluster.expireElectionTimer('n3');
+  // n2 grants both pre-votes.
   cluster.deliver('n1', 'n2');
   cluster.deliver('n3', 'n2');
   cluster.deliver('n2', 'n1');
@@ -169,12 +169,12 @@ test('a vote survives a restart: nobody votes twice in a term', () => {
       "n2 > n3: no to vote, my term is 1",
     ]
   `);
-  expect(cluster.node('n2').vote).toBe('n1');
+  expect(cluster.node('n2').votedFor).toBe('n1');
 });
 
-test('a single node elects itself, commits and answers at once', () => {
+test('a single node elects itself and commits immediately', () => {
   const cluster = new TestCluster({ nodes: 1 });
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
 
   expect(cluster.ask('n1', { type: 'open_session' })).toEqual({ type: 'open_session_ok', session: 2 });
   expect(cluster.ask('n1', { type: 'write', key: 'a', value: 1, session: 2, sequence: 1 })).toEqual({
@@ -185,9 +185,9 @@ test('a single node elects itself, commits and answers at once', () => {
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'leader', commit: 3 });
 });
 
-test('a node that has given its vote waits for another election timeout before it campaigns', () => {
+test('granting a vote resets the election timeout', () => {
   const cluster = new TestCluster();
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   cluster.inFlight.length = 0;
 

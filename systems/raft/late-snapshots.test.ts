@@ -1,10 +1,10 @@
-/** Snapshots that come late, in pieces of two, or to a node whose log says something else. */
+/** Delayed snapshots, interleaved snapshots, and snapshots that conflict with the follower's log. */
 import { expect, test } from 'vitest';
-import type { InstallSnapshot, SnapshotReply } from './dialect.ts';
+import type { InstallSnapshot, SnapshotReply } from './messages.ts';
 import { openSession, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** n1 leads; n3 has missed so much that n1 has forgotten it, is well again, and n1 is about to send it a snapshot. */
+/** Returns a cluster in which the leader n1 has compacted entries that n3 lacks, and has just sent it a snapshot. */
 function lagging(values: { readonly [name: string]: number } = {}): TestCluster {
   const cluster = new TestCluster({ values: { snapshotEvery: 4, ...values }, traceActions: true });
   cluster.elect('n1');
@@ -18,7 +18,7 @@ function lagging(values: { readonly [name: string]: number } = {}): TestCluster 
   return cluster;
 }
 
-test('a snapshot in one part that comes once more, when its follower has gone on, takes nothing back', () => {
+test('a late duplicate of a snapshot does not roll the follower back', () => {
   const cluster = lagging();
   const snapshot = cluster.intercept('n1', 'n3');
   cluster.release(snapshot);
@@ -36,8 +36,8 @@ test('a snapshot in one part that comes once more, when its follower has gone on
   expect(cluster.machine('n3').peek('a')).toBe(15);
 });
 
-test('a snapshot replaces a longer log that says something else, on disk, too', async () => {
-  // Given n1, which has appended much that nobody else has; and n2, which leads after it and has forgotten the beginning.
+test('a snapshot replaces a longer conflicting log, also on disk', async () => {
+  // Given that n1 has many unreplicated entries, and its successor n2 has compacted its log.
   const cluster = new TestCluster({ values: { snapshotEvery: 4 }, traceActions: true });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -62,25 +62,25 @@ test('a snapshot replaces a longer log that says something else, on disk, too', 
   await expect(`${cluster.takeTrace().join('\n')}\n`).toMatchFileSnapshot('testdata/snapshot-over-a-longer-log.txt');
 });
 
-test('parts of two snapshots of one term are not put together', () => {
-  // Given n3, which has the first part of one snapshot.
+test('chunks of two snapshots from one term are not mixed', () => {
+  // Given that n3 has the first chunk of one snapshot.
   const cluster = lagging({ snapshotChunk: 1 });
   const [letter] = cluster.intercept('n1', 'n3');
   const first = JSON.parse(letter?.text ?? '') as InstallSnapshot;
   cluster.inject('n1', 'n3', first);
   cluster.inFlight.length = 0;
 
-  // When the second and last part of a later one comes.
+  // When it receives the second and last chunk of a later snapshot.
   cluster.inject('n1', 'n3', { ...first, index: first.index + 1, offset: 1, isLast: true });
 
-  // Then it asks for that one from its beginning.
+  // Then it requests the later snapshot from the start.
   expect(cluster.machine('n3').inspect()).toMatchObject({ snapshot: 0 });
   expect(cluster.inFlight.map(({ text }) => JSON.parse(text) as SnapshotReply)).toMatchObject([
     { type: 'snapshot-reply', index: first.index + 1, received: 0 },
   ]);
 });
 
-test('an answer to a part of another snapshot moves nothing on', () => {
+test('the leader ignores a reply to a chunk of another snapshot', () => {
   const cluster = lagging({ snapshotChunk: 1 });
   const [letter] = cluster.intercept('n1', 'n3');
   const { term, round, index } = JSON.parse(letter?.text ?? '') as InstallSnapshot;

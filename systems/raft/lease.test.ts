@@ -5,8 +5,8 @@ import type { ClusterOptions } from '../testing/cluster.ts';
 
 const preVote = { type: 'pre-vote', term: 2, lastIndex: 9, lastTerm: 1 } as const;
 
-/** n1 leads, the key holds 1, and a heartbeat has just been confirmed. The lease is 452 ms. */
-function scene(options: ClusterOptions = {}): TestCluster {
+/** Returns a cluster in which n1 leads, a = 1, and a heartbeat was just confirmed. The lease lasts 452 ms. */
+function setUp(options: ClusterOptions = {}): TestCluster {
   const cluster = new TestCluster({ traceActions: true, ...options, values: { reads: 'lease', ...options.values } });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -19,8 +19,8 @@ function scene(options: ClusterOptions = {}): TestCluster {
 
 const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
 
-test('a leader with a lease asks nobody, and one whose lease is over asks a majority', async () => {
-  const cluster = scene();
+test('a leader serves reads locally during its lease, and uses ReadIndex after it expires', async () => {
+  const cluster = setUp();
 
   cluster.request('n1', read);
   cluster.wait(452);
@@ -33,7 +33,7 @@ test('a leader with a lease asks nobody, and one whose lease is over asks a majo
 });
 
 test('a lease counts from when the round was sent, not from when it was answered', () => {
-  const cluster = scene();
+  const cluster = setUp();
   cluster.fire('n1', 'heartbeat');
   cluster.wait(400);
   cluster.settle();
@@ -44,10 +44,10 @@ test('a lease counts from when the round was sent, not from when it was answered
   expect(cluster.response(cluster.request('n1', read))).toBeNull();
 });
 
-test('a new leader reads nothing by its lease before its no-op is committed', () => {
-  const cluster = scene();
+test('a new leader does not use its lease before its no-op is committed', () => {
+  const cluster = setUp();
   cluster.crash('n1');
-  cluster.loseLeader('n2');
+  cluster.expireElectionTimer('n2');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   // Its no-op is lost, but n3 confirms the round after it.
   cluster.inFlight.length = 0;
@@ -61,8 +61,8 @@ test('a new leader reads nothing by its lease before its no-op is committed', ()
   expect(cluster.response(id)).toEqual({ type: 'read_ok', value: 1 });
 });
 
-test('followers are loyal for an election timeout, also when they have reached a later term meanwhile', async () => {
-  const cluster = scene();
+test('followers reject candidates for an election timeout, even after moving to a later term', async () => {
+  const cluster = setUp();
   cluster.inject('n3', 'n2', { type: 'outdated', term: 2 });
   expect(cluster.machine('n2').inspect()).toMatchObject({ term: 2, leader: null });
 
@@ -77,8 +77,8 @@ test('followers are loyal for an election timeout, also when they have reached a
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/lease-loyalty.txt');
 });
 
-test('a follower that has restarted does not know what it has promised, and votes for nobody for as long', async () => {
-  const cluster = scene();
+test('a restarted follower rejects candidates for an election timeout, since it may have confirmed a lease', async () => {
+  const cluster = setUp();
   cluster.wait(100);
   cluster.crash('n2');
   cluster.start('n2');
@@ -94,29 +94,29 @@ test('a follower that has restarted does not know what it has promised, and vote
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/lease-restarted-follower.txt');
 });
 
-test('a transfer ends the lease for the rest of the term, because its message may be late', async () => {
-  const cluster = scene();
+test('a transfer ends the lease for the rest of the term, because timeout-now may be delayed', async () => {
+  const cluster = setUp();
   const id = cluster.request('n1', transfer('n2'));
   const late = cluster.intercept('n1', 'n2');
   cluster.advance(700);
   expect(cluster.response(id)).toMatchObject({ code: 13 });
   cluster.takeTrace();
 
-  // Given that n1 leads on, and asks a majority for each read.
+  // Given that n1 is still the leader and uses ReadIndex for every read.
   expect(cluster.ask('n1', read)).toEqual({ type: 'read_ok', value: 1 });
-  // When the late message makes n2 the leader, although everybody has just heard from n1.
+  // When the delayed message makes n2 the leader, although all nodes have just heard from n1.
   cluster.release(late);
   cluster.isolate('n1');
   cluster.settle();
   expect(cluster.ask('n2', write(2, 2, 2))).toEqual({ type: 'write_ok' });
 
-  // Then n1, whose lease would still hold, answers nothing.
+  // Then n1 does not serve the read, although its lease would still be valid.
   expect(cluster.ask('n1', read)).toBeNull();
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/lease-transfer.txt');
 });
 
-test('a server that is only listening gives no lease', () => {
-  const cluster = scene({ nodes: 4, members: 3 });
+test('a non-voting server does not extend the lease', () => {
+  const cluster = setUp({ nodes: 4, members: 3 });
   cluster.isolate('n2', 'n3');
   cluster.wait(400);
   cluster.request('n1', add('n4'));
@@ -128,10 +128,10 @@ test('a server that is only listening gives no lease', () => {
   expect(cluster.response(cluster.request('n1', read))).toBeNull();
 });
 
-test('no other leader can be elected while a lease holds, if clocks drift no more than they may', () => {
-  /** Whether n2 would vote for another, and whether n1 relies on its lease, `time` milliseconds after a heartbeat. */
+test('no other leader can be elected during a lease, if clock drift stays within maxDrift', () => {
+  /** Returns whether n2 grants a pre-vote and whether n1 trusts its lease, `time` ms after a heartbeat. */
   const after = (time: number, drift: number): [votes: boolean, leads: boolean] => {
-    const cluster = scene({ values: { maxDrift: 0.1 } });
+    const cluster = setUp({ values: { maxDrift: 0.1 } });
     cluster.drift('n1', -drift);
     cluster.drift('n2', drift);
     cluster.fire('n1', 'heartbeat');
@@ -145,6 +145,6 @@ test('no other leader can be elected while a lease holds, if clocks drift no mor
   expect(after(454, 0.1)).toEqual([false, true]);
   expect(after(455, 0.1)).toEqual([true, false]);
   expect(after(455, 0)).toEqual([false, false]);
-  // More than the claim assumes.
+  // This drift exceeds maxDrift.
   expect(after(455, 0.2)).toEqual([true, true]);
 });

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { openSession, read, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** n1 leads; a holds 1 by entry 3, and n2 and n3 know it. */
-function scene(): TestCluster {
+/** Returns a cluster in which n1 leads and all nodes have applied a = 1 as entry 3. */
+function setUp(): TestCluster {
   const cluster = new TestCluster({ traceActions: true, values: { reads: 'local' } });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -16,8 +16,8 @@ function scene(): TestCluster {
 
 const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
 
-test('any node answers at once from what it has applied, be it old, and says how far that is', async () => {
-  const cluster = scene();
+test('any node serves a possibly stale read immediately, and reports its applied index', async () => {
+  const cluster = setUp();
   cluster.isolate('n3');
   cluster.ask('n1', write(2, 2, 2));
 
@@ -27,8 +27,8 @@ test('any node answers at once from what it has applied, be it old, and says how
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/local-reads.txt');
 });
 
-test('a node that has not applied what the client has seen waits for it', async () => {
-  const cluster = scene();
+test('a node that is behind the session token delays the read', async () => {
+  const cluster = setUp();
   cluster.isolate('n3');
   cluster.ask('n1', write(2, 2, 2));
   const id = cluster.request('n3', { ...read, after: 4 });
@@ -42,8 +42,8 @@ test('a node that has not applied what the client has seen waits for it', async 
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/local-reads-wait.txt');
 });
 
-test('it waits for an election timeout at most, counted for each read separately', () => {
-  const cluster = scene();
+test('each read waits for at most an election timeout', () => {
+  const cluster = setUp();
   cluster.isolate('n3');
   cluster.ask('n1', write(2, 2, 2));
   const first = cluster.request('n3', { ...read, after: 4 });
@@ -51,13 +51,17 @@ test('it waits for an election timeout at most, counted for each read separately
   const second = cluster.request('n3', { ...read, after: 4 });
 
   cluster.advance(200);
-  expect(cluster.response(first)).toEqual({ type: 'error', code: 11, text: 'n3 has applied 3 and not yet 4' });
+  expect(cluster.response(first)).toEqual({
+    type: 'error',
+    code: 11,
+    text: 'n3 has applied up to entry 3, but the read needs entry 4',
+  });
   expect(cluster.response(second)).toBeNull();
   cluster.advance(300);
   expect(cluster.response(second)).toMatchObject({ code: 11 });
 });
 
-test('a snapshot serves those who wait, too', () => {
+test('installing a snapshot releases the waiting reads', () => {
   const cluster = new TestCluster({ values: { reads: 'local', snapshotEvery: 3 } });
   cluster.elect('n1');
   cluster.ask('n1', openSession);

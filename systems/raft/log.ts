@@ -1,17 +1,16 @@
 import { assertion } from '../../src/protocol/assertion.ts';
-import type { Entry } from './dialect.ts';
+import type { Entry } from './messages.ts';
 
 /**
- * The replicated log in memory, from `base` on: what came before, and the entry at `base` itself, is in a snapshot
- * (paper, 7). Indexes begin at 1. Terms never fall along a log (Log Matching, paper 5.3), so the border of a term is
- * found by bisection, and no step ever copies the log.
+ * The in-memory log. Entries up to and including `base` have been compacted into a snapshot (paper, 7). Indexes start
+ * at 1. Terms never decrease along the log (Log Matching, paper 5.3), so term boundaries are found by binary search.
  */
 export class Log {
   #entries: Entry[] = [];
   #base = 0;
   #baseTerm = 0;
 
-  /** The index before the first entry that is held. All up to there is committed. */
+  /** The index before the first retained entry. All entries up to it are committed. */
   get base(): number {
     return this.#base;
   }
@@ -24,22 +23,22 @@ export class Log {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
-  /** Throws on an index that the log does not hold. */
+  /** Returns the entry at `index`. Throws if the log does not hold it. */
   at(index: number): Entry {
     const entry = this.#entries[index - this.#base - 1];
     assertion(
       entry !== undefined,
-      () => `the log holds ${this.#base + 1} to ${this.lastIndex}, entry ${index} was asked for`,
+      () => `entry ${index} is outside the log, which holds entries ${this.#base + 1} to ${this.lastIndex}`,
     );
     return entry;
   }
 
-  /** The term of the entry there, or of the base; undefined before it and beyond the end. */
+  /** Returns the term at `index`, or undefined if `index` is before the base or past the end. */
   termAt(index: number): number | undefined {
     return index === this.#base ? this.#baseTerm : this.#entries[index - this.#base - 1]?.term;
   }
 
-  /** At most `limit` entries from the index on, which lies behind the base. */
+  /** Returns at most `limit` entries starting at `from`, which must be greater than the base. */
   slice(from: number, limit: number): readonly Entry[] {
     const start = from - this.#base - 1;
     return this.#entries.slice(start, start + limit);
@@ -50,18 +49,18 @@ export class Log {
     return this.lastIndex;
   }
 
-  /** Replaces everything from the index on. */
+  /** Replaces all entries from index `from` onward. */
   replaceFrom(from: number, entries: readonly Entry[]): void {
     assertion(
       from > this.#base && from <= this.lastIndex + 1,
-      () => `a gap: the log holds ${this.#base + 1} to ${this.lastIndex}, and is to go on at ${from}`,
+      () => `cannot write at index ${from}: the log holds entries ${this.#base + 1} to ${this.lastIndex}`,
     );
     this.#entries.length = from - this.#base - 1;
     for (const entry of entries) this.#entries.push(entry);
   }
 
-  /** Forgets the entries up to the index, which a snapshot covers. */
-  forgetUpTo(index: number): void {
+  /** Discards the entries up to `index`, which a snapshot must cover. */
+  compactUpTo(index: number): void {
     if (index <= this.#base) return;
     this.#baseTerm = this.at(index).term;
     this.#entries = this.#entries.slice(index - this.#base);
@@ -69,22 +68,22 @@ export class Log {
   }
 
   /**
-   * Restarts behind a snapshot. Entries behind it stay if the log holds the snapshot's last entry (paper, figure 13,
-   * step 6).
+   * Resets the log to start after a snapshot. Later entries are retained if the log contains the snapshot's last entry
+   * (paper, figure 13, step 6).
    */
-  beginAt(index: number, term: number): void {
-    if (index >= this.#base && this.termAt(index) === term) return this.forgetUpTo(index);
+  resetTo(index: number, term: number): void {
+    if (index >= this.#base && this.termAt(index) === term) return this.compactUpTo(index);
     this.#entries = [];
     this.#base = index;
     this.#baseTerm = term;
   }
 
-  /** Whether a log that ends like this is at least as complete as this one (paper, 5.4.1). */
+  /** Whether a log with this last term and index is at least as up to date as this log (paper, 5.4.1). */
   isUpToDate(lastTerm: number, lastIndex: number): boolean {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex);
   }
 
-  /** The first index behind the base whose term is at least this one; one beyond the end if there is none. */
+  /** Returns the first index after the base whose term is at least `term`, or `lastIndex + 1` if there is none. */
   firstIndexOf(term: number): number {
     let low = this.#base + 1;
     let high = this.lastIndex + 1;
@@ -96,7 +95,7 @@ export class Log {
     return low;
   }
 
-  /** The last index of exactly this term, or null. */
+  /** Returns the last index whose term is `term`, or null. */
   lastIndexOf(term: number): number | null {
     const index = this.firstIndexOf(term + 1) - 1;
     return index > 0 && this.termAt(index) === term ? index : null;

@@ -1,21 +1,21 @@
 /**
- * Who the members are. A configuration is an entry of the log and counts from the moment it is appended, committed or
- * not (dissertation, 4.1). So the present one is the last in the log; if its entry is replaced by another leader's,
- * the one before counts again; and a snapshot carries the one at its index.
+ * Tracks the cluster configuration. A configuration is a log entry and takes effect as soon as it is appended, even
+ * before it commits (dissertation, 4.1). If another leader overwrites that entry, the previous configuration applies
+ * again. A snapshot stores the configuration as of its last index.
  */
 import { assertion } from '../../src/protocol/assertion.ts';
 import type { NodeId } from '../../src/core/ids.ts';
-import type { Entry } from './dialect.ts';
+import type { Entry } from './messages.ts';
 
 interface Configuration {
-  /** Of its entry, or of a snapshot that holds it; 0 for the one that the cluster began with. */
+  /** The index of the configuration's entry or snapshot; 0 for the initial configuration. */
   readonly index: number;
   readonly members: readonly NodeId[];
 }
 
 export class Membership {
   readonly #self: NodeId;
-  /** In the order of the log. The first one is known to be committed. */
+  /** Configurations in log order. The first is known to be committed. */
   #history: Configuration[];
   #members: readonly NodeId[];
   #others: readonly NodeId[];
@@ -25,14 +25,14 @@ export class Membership {
     this.#history = [{ index: 0, members: initial }];
     this.#members = initial;
     this.#others = initial;
-    this.#settle();
+    this.#refresh();
   }
 
   get members(): readonly NodeId[] {
     return this.#members;
   }
 
-  /** The members but this node. */
+  /** All members except this node. */
   get others(): readonly NodeId[] {
     return this.#others;
   }
@@ -45,7 +45,7 @@ export class Membership {
     return this.#others.length < this.#members.length;
   }
 
-  /** The index of the entry that made these the members. */
+  /** The log index of the current configuration. */
   get index(): number {
     return this.#last.index;
   }
@@ -54,18 +54,21 @@ export class Membership {
     return this.#members.includes(node);
   }
 
-  /** The members as of an index that is not before the latest snapshot. */
+  /** Returns the members as of `index`, which must not precede the latest snapshot. */
   at(index: number): readonly NodeId[] {
     const configuration = this.#history.findLast((candidate) => candidate.index <= index);
-    assertion(configuration !== undefined, () => `the members at ${index} are forgotten`);
+    assertion(configuration !== undefined, () => `the configuration at index ${index} has been compacted`);
     return configuration.members;
   }
 
-  /** To be called with all that is written to the log from the index on. */
+  /** Mirrors `Log.replaceFrom`. Must be called whenever configuration entries are added or removed. */
   replaceFrom(from: number, entries: readonly Entry[]): void {
     let changes = false;
     while (this.#last.index >= from) {
-      assertion(this.#history.length > 1, () => `the committed members of index ${this.#last.index} are replaced`);
+      assertion(
+        this.#history.length > 1,
+        () => `cannot overwrite the committed configuration at index ${this.#last.index}`,
+      );
       this.#history.pop();
       changes = true;
     }
@@ -74,19 +77,19 @@ export class Membership {
         this.#history.push({ index: from + offset, members: command.members });
         changes = true;
       }
-    if (changes) this.#settle();
+    if (changes) this.#refresh();
   }
 
-  /** Forgets what was before the index, up to which all is committed. */
-  forgetUpTo(index: number): void {
+  /** Discards the configurations that were superseded by `index`, which must be committed. */
+  compactUpTo(index: number): void {
     const at = this.#history.findLastIndex((candidate) => candidate.index <= index);
     if (at > 0) this.#history.splice(0, at);
   }
 
-  /** Restarts from a snapshot's members; `kept` are the entries behind it that the log still holds. */
-  beginAt(index: number, members: readonly NodeId[], kept: readonly Entry[]): void {
+  /** Resets to a snapshot's configuration. `kept` holds the log entries after the snapshot. */
+  resetTo(index: number, members: readonly NodeId[], kept: readonly Entry[]): void {
     this.#history = [{ index, members }];
-    this.#settle();
+    this.#refresh();
     this.replaceFrom(index + 1, kept);
   }
 
@@ -94,7 +97,7 @@ export class Membership {
     return this.#history.at(-1) as Configuration;
   }
 
-  #settle(): void {
+  #refresh(): void {
     this.#members = this.#last.members;
     this.#others = this.#members.filter((member) => member !== this.#self);
   }

@@ -1,46 +1,43 @@
 /**
- * The state of one Raft node (paper, figure 2) and the few moves that change its term, its role or its log. Everything
- * that must survive a crash is persisted in the step that changes it.
+ * The state of a Raft node (paper, figure 2) and the transitions that change its term, role or log. The message
+ * handlers are in protocol.ts. Persistent state is written in the same step that changes it.
  *
- * Why a node may count on its own entry or vote at once, although it is not on disk yet: every send and reply of this
- * step and of later ones is held by the host until the records persisted so far are durable. So another node, or a
- * client, can learn of a vote, of an entry, of a commit index that counted this node's own entry, or of the answer to
- * a command only when this node's part of it is on disk; and if the crash comes first, nobody ever heard of it. A vote
- * or an acknowledgement from elsewhere that made up the majority was given in answer to a message of ours, and so
- * after the records that it is about were durable here.
+ * A node may count its own entry or vote before it is on disk, because the host holds back every message and response
+ * until all earlier records are durable. No other node or client can observe a vote, an entry, a commit index or a
+ * result until this node's share of it is on disk, and after an earlier crash there is nothing to observe. Any vote or
+ * acknowledgment that completes a majority replies to a message from this node, so it also follows the sync.
  */
-import { assertion } from '../../src/protocol/assertion.ts';
 import type { NodeId } from '../../src/core/ids.ts';
-import { nanoseconds } from '../../src/core/time.ts';
-import type { Duration, Instant, Now } from '../../src/core/time.ts';
+import { nanoseconds, type Duration, type Instant, type Now, since } from '../../src/core/time.ts';
+import { assertion } from '../../src/protocol/assertion.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import type { Effects, NodeContext, RequestId } from '../../src/protocol/protocol.ts';
-import { errorBody } from '../../src/protocol/wire.ts';
-import type { ErrorBody, ResponseBody } from '../../src/protocol/wire.ts';
-import { answerToRead, commitment, removal } from './events.ts';
-import type { Entry, RaftDialect, RaftRecord, Snapshot } from './dialect.ts';
-import { answerWaiting } from './local-reads.ts';
-import type { WaitingRead } from './local-reads.ts';
+import { errorBody, type ErrorBody, type ResponseBody } from '../../src/protocol/wire.ts';
+import type { Entry, RaftDialect, RaftRecord, Snapshot, SnapshotItem } from './messages.ts';
+import { formatRead, formatCommit, formatTruncation } from './logging.ts';
 import { Log } from './log.ts';
 import { Membership } from './membership.ts';
-import type { LeaderState } from './leader-state.ts';
-import { settingsOf } from './settings.ts';
-import type { Settings } from './settings.ts';
-import { compactIfDue } from './snapshots.ts';
-import type { IncomingSnapshot } from './snapshots.ts';
+import { parseSettings, type Settings } from './settings.ts';
 import { StateMachine } from './state-machine.ts';
 
 export type Role =
   | { readonly kind: 'follower' }
   | { readonly kind: 'pre-candidate'; readonly grants: Set<NodeId> }
   | { readonly kind: 'candidate'; readonly votes: Set<NodeId> }
-  | { readonly kind: 'leader'; readonly office: LeaderState };
+  | { readonly kind: 'leader'; readonly leadership: LeaderState };
+
+/** A partly received snapshot, identified by the leader's term and the snapshot's last index. */
+export interface IncomingSnapshot {
+  readonly term: number;
+  readonly index: number;
+  readonly items: SnapshotItem[];
+}
 
 const follower: Role = { kind: 'follower' };
 
 export class RaftNode {
   readonly self: NodeId;
-  /** All nodes that may become members. */
+  /** All nodes, including spares that are not members. */
   readonly nodes: readonly NodeId[];
   readonly settings: Settings;
   readonly membership: Membership;
@@ -48,47 +45,44 @@ export class RaftNode {
   readonly stateMachine: StateMachine;
 
   role: Role = follower;
-  /** Whom this node follows in its present term. */
+  /** The leader of the current term, if known. */
   leader: NodeId | null = null;
-  commit = 0;
-  applied = 0;
-  /**
-   * When this node last heard from its leader, gave a vote or began to campaign: the election timeout runs from then
-   * on.
-   */
-  quietSince: Instant;
-  /** When it last heard from any leader, or, where leases rely on it, may have: from then on it is loyal. */
+  commitIndex = 0;
+  lastApplied = 0;
+  /** The start of the election timeout: when this node last heard from a leader, voted or campaigned. */
+  electionTimerStart: Instant;
+  /** When this node last heard from any leader. With reads=lease, starting up counts as such a contact. */
   heardAt: Instant | null = null;
-  /** What the latest snapshot on disk covers. The log in memory goes back to the one before, for who lags a little. */
+  /** The last index of the snapshot on disk. The in-memory log reaches back one snapshot further. */
   snapshotIndex = 0;
   incoming: IncomingSnapshot | null = null;
-  /** Local reads of a state that this node has not reached yet. */
-  waiting: WaitingRead[] = [];
+  /** Local reads waiting for this node to catch up with their session token. */
+  localReads: LocalRead[] = [];
 
-  /** Whether its log names every read and every command. */
+  /** Whether to log every read and committed command. */
   logsOperations = true;
 
-  /** These are those of the step in progress. */
+  /** The monotonic time of the current step. */
   now: Instant;
-  /** By which clock a leader measures how long ago it heard from others. */
-  officeNow: Instant;
+  /** The time used for leases and quorum checks. Equals `now`, except with the bug wall-clock-lease. */
+  leaderClock: Instant;
   effects: Effects<RaftDialect>;
 
   readonly #context: NodeContext;
   #term = 0;
-  #vote: NodeId | null = null;
+  #votedFor: NodeId | null = null;
   #electionTimeout: Duration = nanoseconds(0);
 
   constructor(now: Now, context: NodeContext, records: Iterable<RaftRecord>, effects: Effects<RaftDialect>) {
     this.#context = context;
     this.self = context.self;
     this.nodes = context.nodes;
-    this.settings = settingsOf(context.options);
+    this.settings = parseSettings(context.options);
     this.membership = new Membership(context.self, context.members);
     this.stateMachine = new StateMachine(this.settings.maxSessions, this.settings.bugs);
     this.now = now.monotonic;
-    this.officeNow = now.monotonic;
-    this.quietSince = this.now;
+    this.leaderClock = now.monotonic;
+    this.electionTimerStart = this.now;
     if (this.settings.reads === 'lease') this.heardAt = this.now;
     this.effects = effects;
     for (const record of records) this.#recover(record);
@@ -98,61 +92,62 @@ export class RaftNode {
     return this.#term;
   }
 
-  get vote(): NodeId | null {
-    return this.#vote;
+  get votedFor(): NodeId | null {
+    return this.#votedFor;
   }
 
-  /** When this node campaigns unless it hears from a leader. */
+  /** The time at which this node starts an election unless it hears from a leader. */
   get electionDue(): Instant {
-    return (this.quietSince + this.#electionTimeout) as Instant;
+    return (this.electionTimerStart + this.#electionTimeout) as Instant;
   }
 
   /**
-   * True while this node leads, or heard from a leader so lately that no other may be elected (dissertation, 4.2.3 and
-   * 9.6). It does not matter whether that leader's term is over: its lease may not be (lease.ts).
+   * Whether this node is the leader or has heard from one within the minimum election timeout, and so must reject
+   * candidates (dissertation, 4.2.3 and 9.6). This applies even if that leader's term has ended, since its lease may
+   * not have.
    */
-  get isSheltered(): boolean {
+  get hasActiveLeader(): boolean {
     if (this.role.kind === 'leader') return true;
     return this.heardAt !== null && this.now - this.heardAt < this.settings.electionMin;
   }
 
-  /** Begins a step. */
-  enter({ wall, monotonic }: Now, effects: Effects<RaftDialect>): void {
+  /** Sets the time and the effects for the current step. */
+  startStep({ wall, monotonic }: Now, effects: Effects<RaftDialect>): void {
     this.now = monotonic;
-    this.officeNow = this.settings.bugs.has('wall-clock-lease') ? wall : monotonic;
+    this.leaderClock = this.settings.bugs.has('wall-clock-lease') ? wall : monotonic;
     this.effects = effects;
   }
 
-  save(term: number, vote: NodeId | null): void {
-    assertion(term >= this.#term, () => `term ${term} after ${this.#term}`);
+  saveTermAndVote(term: number, vote: NodeId | null): void {
+    assertion(term >= this.#term, () => `term went backward from ${this.#term} to ${term}`);
     this.#term = term;
-    this.#vote = vote;
+    this.#votedFor = vote;
     const forgets = this.settings.bugs.has('forget-vote') && vote !== this.self;
     if (!forgets) this.effects.persist({ kind: 'state', term, vote });
   }
 
   append(entry: Entry): number {
     const index = this.log.append(entry);
-    if (entry.command.kind === 'members') this.#reformFrom(index, [entry]);
+    if (entry.command.kind === 'members') this.#updateMembership(index, [entry]);
     this.effects.persist({ kind: 'entries', from: index, entries: [entry] });
     return index;
   }
 
   replaceFrom(from: number, entries: readonly Entry[]): void {
     const { lastIndex } = this.log;
-    if (from <= lastIndex) this.effects.log?.(removal(from, lastIndex));
-    assertion(from > this.commit, () => `entry ${from} would be replaced, but all up to ${this.commit} are committed`);
+    if (from <= lastIndex) this.effects.log?.(formatTruncation(from, lastIndex));
+    assertion(from > this.commitIndex, () => `cannot overwrite entry ${from}: the commit index is ${this.commitIndex}`);
     this.log.replaceFrom(from, entries);
-    this.#reformFrom(from, entries);
+    this.#updateMembership(from, entries);
     this.effects.persist({ kind: 'entries', from, entries });
   }
 
-  /** Rewrites the durable state, with the snapshot in place of all that it covers. */
+  /** Rewrites the disk as the snapshot, the term and vote, and the entries after the snapshot. */
   rewriteDisk(snapshot: Snapshot): void {
     this.snapshotIndex = snapshot.index;
     const records: RaftRecord[] = [
       { kind: 'snapshot', snapshot },
-      { kind: 'state', term: this.#term, vote: this.#vote },
+      { kind: 'state', term: this.#term, vote: this.#votedFor },
     ];
     const from = snapshot.index + 1;
     if (this.log.lastIndex >= from)
@@ -160,112 +155,113 @@ export class RaftNode {
     this.effects.compact(records);
   }
 
-  /** Becomes what a snapshot says; the log keeps what rightly follows it. */
+  /** Restores the state from a snapshot. Later log entries are retained if they match it. */
   restore({ index, term, members, items }: Snapshot): void {
-    this.log.beginAt(index, term);
-    this.membership.beginAt(index, members, this.log.slice(index + 1, this.log.lastIndex));
+    this.log.resetTo(index, term);
+    this.membership.resetTo(index, members, this.log.slice(index + 1, this.log.lastIndex));
     this.stateMachine.restore(items);
-    this.commit = index;
-    this.applied = index;
+    this.commitIndex = index;
+    this.lastApplied = index;
     this.snapshotIndex = index;
   }
 
-  /** Restarts the election timeout with a new random length, so that two nodes seldom campaign at once (paper, 5.2). */
+  /** Restarts the election timer with a random timeout, which makes split votes rare (paper, 5.2). */
   restartElectionTimer(): void {
     const { electionMin, electionMax } = this.settings;
-    this.quietSince = this.now;
+    this.electionTimerStart = this.now;
     this.#electionTimeout = nanoseconds(
       electionMin + Math.floor(this.#context.random.unit() * (electionMax - electionMin)),
     );
     this.effects.setTimer('election', this.#electionTimeout);
   }
 
-  /** A leader of this term or a higher one has spoken. */
-  hear(term: number, leader: NodeId): void {
+  /** Handles contact from the leader of the current term or a later one. */
+  onLeaderContact(term: number, leader: NodeId): void {
     assertion(
       term > this.#term || this.role.kind !== 'leader',
-      () => `${leader} leads term ${term}, and so do I, ${this.self}`,
+      () => `two leaders in term ${term}: ${leader} and ${this.self}`,
     );
-    if (term > this.#term || this.leader !== leader)
-      this.effects.log?.(`follows ${leader}, the leader of term ${term}`);
-    this.follow(term, leader);
-    this.quietSince = this.now;
+    if (term > this.#term || this.leader !== leader) this.effects.log?.(`following ${leader} in term ${term}`);
+    this.becomeFollower(term, leader);
+    this.electionTimerStart = this.now;
     this.heardAt = this.now;
   }
 
-  /** Learns from another node that its term is over. */
-  fallBehind(term: number, from: NodeId): void {
-    this.effects.log?.(`learns from ${from} of term ${term}`);
-    this.follow(term, null);
+  /** Becomes a follower after seeing a higher term in a reply. */
+  onHigherTerm(term: number, from: NodeId): void {
+    this.effects.log?.(`received higher term ${term} from ${from}`);
+    this.becomeFollower(term, null);
   }
 
-  /** Becomes or stays a follower, in this term or a higher one, of the given leader if there is one. */
-  follow(term: number, leader: NodeId | null): void {
-    if (term > this.#term) this.save(term, null);
+  /** Becomes or remains a follower in `term`, which is the current term or a later one. */
+  becomeFollower(term: number, leader: NodeId | null): void {
+    if (term > this.#term) this.saveTermAndVote(term, null);
     this.leader = leader;
     const { role } = this;
     if (role.kind === 'follower') return;
     this.role = follower;
-    if (role.kind === 'leader') this.#resign(role.office);
+    if (role.kind === 'leader') this.#stepDown(role.leadership);
   }
 
-  /** Applies everything up to the index, which the caller knows to be committed; a leader answers its clients. */
+  /** Advances the commit index and applies the newly committed entries. A leader also responds to their clients. */
   commitTo(index: number): void {
-    if (index <= this.commit) return;
-    this.commit = index;
-    while (this.applied < this.commit) {
-      const entry = this.log.at(this.applied + 1);
-      const response = this.stateMachine.apply(this.applied + 1, entry.command);
-      this.applied++;
+    if (index <= this.commitIndex) return;
+    this.commitIndex = index;
+    while (this.lastApplied < this.commitIndex) {
+      const entry = this.log.at(this.lastApplied + 1);
+      const response = this.stateMachine.apply(this.lastApplied + 1, entry.command);
+      this.lastApplied++;
       if (this.role.kind !== 'leader') continue;
       if (this.logsOperations)
-        this.effects.log?.(commitment(this.applied, entry, response, this.stateMachine.hasRepeated));
+        this.effects.log?.(formatCommit(this.lastApplied, entry, response, this.stateMachine.wasDuplicate));
       if (response === null) continue;
-      const request = this.role.office.commands.get(this.applied);
+      const request = this.role.leadership.commands.get(this.lastApplied);
       if (request === undefined) continue;
-      this.role.office.commands.delete(this.applied);
+      this.role.leadership.commands.delete(this.lastApplied);
       this.answer(request, response);
     }
     compactIfDue(this);
-    answerWaiting(this);
+    answerLocalReads(this);
   }
 
-  /** Answers from the applied state; where any node may do so, with the index that the client has seen by it. */
+  /** Sends a state machine result. With reads=local, adds the applied index as the client's session token. */
   answer(request: RequestId, response: ResponseBody): void {
     const isLocal = this.settings.reads === 'local';
-    this.effects.reply(request, isLocal ? { ...response, index: this.applied } : response);
+    this.effects.reply(request, isLocal ? { ...response, index: this.lastApplied } : response);
   }
 
   answerRead(request: RequestId, key: string): void {
-    if (this.logsOperations) this.effects.log?.(answerToRead(this, key));
+    if (this.logsOperations) this.effects.log?.(formatRead(this, key));
     this.answer(request, this.stateMachine.read(key));
   }
 
-  /** Sends a client on. Definite: nothing was done for it here, and nothing will be. */
-  notLeader(request: RequestId): void {
-    this.effects.reply(request, redirection(this.leader));
+  /** Redirects the client to the leader. The error is definite: the request had no effect. */
+  redirectToLeader(request: RequestId): void {
+    this.effects.reply(request, notLeaderError(this.leader));
   }
 
-  /** The members follow from the log, which has changed from this index on. */
-  #reformFrom(from: number, entries: readonly Entry[]): void {
+  /** Updates the configuration after the log has changed from index `from` onward. */
+  #updateMembership(from: number, entries: readonly Entry[]): void {
     const { index } = this.membership;
     this.membership.replaceFrom(from, entries);
     if (this.membership.index !== index)
-      this.effects.log?.(`members are ${this.membership.members.join(' ')}, by entry ${this.membership.index}`);
+      this.effects.log?.(
+        `switched to configuration ${this.membership.members.join(' ')} at entry ${this.membership.index}`,
+      );
   }
 
-  #resign({ commands, reads, change, transfer }: LeaderState): void {
+  #stepDown({ commands, reads, change, transfer }: LeaderState): void {
     this.effects.clearTimer('heartbeat');
     this.restartElectionTimer();
     const appended = [...commands.values()];
     if (change?.kind === 'appended') appended.push(change.request);
-    // These entries stand in logs and may still be committed by a later leader, so that no definite code is true.
-    const text = `${this.self} lost its office before the command was committed`;
+    // A later leader may still commit these entries, so the error must be indefinite.
+    const text = `${this.self} stepped down before the command was committed`;
     for (const request of appended) this.effects.reply(request, errorBody(codes.crash, text));
-    for (const { request } of reads) this.notLeader(request);
-    if (change?.kind === 'catching-up') this.notLeader(change.request);
-    if (transfer !== null && transfer.isHeirAsked) this.effects.reply(transfer.request, { type: 'transfer_ok' });
-    else if (transfer !== null) this.notLeader(transfer.request);
+    for (const { request } of reads) this.redirectToLeader(request);
+    if (change?.kind === 'catching-up') this.redirectToLeader(change.request);
+    if (transfer !== null && transfer.timeoutNowSent) this.effects.reply(transfer.request, { type: 'transfer_ok' });
+    else if (transfer !== null) this.redirectToLeader(transfer.request);
   }
 
   #recover(record: RaftRecord): void {
@@ -275,11 +271,203 @@ export class RaftNode {
       return this.membership.replaceFrom(record.from, record.entries);
     }
     this.#term = record.term;
-    this.#vote = record.vote;
+    this.#votedFor = record.vote;
   }
 }
 
-const redirection = (leader: NodeId | null): ErrorBody =>
+const notLeaderError = (leader: NodeId | null): ErrorBody =>
   leader === null
-    ? errorBody(codes.temporarilyUnavailable, 'No leader is known here')
+    ? errorBody(codes.temporarilyUnavailable, 'No known leader')
     : errorBody(codes.temporarilyUnavailable, `${leader} is the leader`, { leader });
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Leader state
+
+/** Volatile state on leaders. It is discarded when the leader steps down. */
+export interface LeaderState {
+  /** The index of this term's no-op, which is the first entry of the term to commit. */
+  readonly noOp: number;
+  /** The other members, plus any server that is catching up or was removed in this term. */
+  readonly followers: Follower[];
+  /** Client requests waiting for their entry to be applied, by log index. All were appended in this term. */
+  readonly commands: Map<number, RequestId>;
+  /** Pending ReadIndex reads, oldest first. */
+  readonly reads: PendingRead[];
+  /** The latest heartbeat round sent, and the latest round confirmed by a majority. */
+  round: number;
+  confirmed: number;
+  /** Send times of recent rounds, oldest first. Used only with reads=lease. */
+  readonly sent: SentRound[];
+  /** Set when a leadership transfer starts. The leader does not use its lease for the rest of the term. */
+  leaseEnded: boolean;
+  change: MembershipChange | null;
+  transfer: Transfer | null;
+}
+
+/** A leader's view of one follower (etcd-io/raft calls it progress). */
+export interface Follower {
+  readonly id: NodeId;
+  /** Whether the follower counts toward majorities. */
+  isVoter: boolean;
+  /** The highest index known to be replicated on the follower. */
+  matchIndex: number;
+  /** The index of the next entry to send. Entries between `matchIndex` and this index may be in flight. */
+  nextIndex: number;
+  /** False while the leader probes for the last matching index with empty appends. */
+  streaming: boolean;
+  /** The last index of each unacknowledged append that carried entries. */
+  inFlight: number[];
+  /** The snapshot transfer in progress, if any. */
+  sending: { readonly snapshot: Snapshot; offset: number; sentAt: Instant } | null;
+  /**
+   * Set from the start of a snapshot transfer until the follower has all committed entries. The leader retains the
+   * entries after this index; otherwise the follower could need another snapshot as soon as it has installed one.
+   */
+  recoversFrom: number | null;
+  /** The latest round that the follower confirmed, and the time at which the leader sent it. */
+  round: number;
+  roundSentAt: number;
+  heardAt: Instant;
+}
+
+export interface PendingRead {
+  readonly request: RequestId;
+  readonly key: string;
+  /** The read index: the read waits until this entry is applied. */
+  readonly index: number;
+  /** The read also waits until a majority confirms this round or a later one. */
+  readonly round: number;
+}
+
+export interface SentRound {
+  readonly round: number;
+  readonly at: Instant;
+}
+
+export type ChangeType = 'add_server' | 'remove_server';
+
+export type MembershipChange =
+  /** The new server is catching up (dissertation, 4.2.1). The current round ends when it reaches `target`. */
+  | {
+      readonly kind: 'catching-up';
+      readonly node: NodeId;
+      readonly request: RequestId;
+      round: number;
+      target: number;
+      roundStartedAt: Instant;
+    }
+  | { readonly kind: 'appended'; readonly type: ChangeType; readonly index: number; readonly request: RequestId };
+
+export interface Transfer {
+  readonly to: NodeId;
+  readonly request: RequestId;
+  readonly startedAt: Instant;
+  /** Whether `timeout-now` was sent to the target. */
+  timeoutNowSent: boolean;
+}
+
+export const newFollower = (id: NodeId, next: number, now: Instant, isVoter: boolean): Follower => ({
+  id,
+  isVoter,
+  matchIndex: 0,
+  nextIndex: next,
+  streaming: true,
+  inFlight: [],
+  sending: null,
+  recoversFrom: null,
+  round: 0,
+  roundSentAt: -Infinity,
+  heardAt: now,
+});
+
+/** Returns the highest value that a majority of members has reached. `own` counts only if this node is a member. */
+export function majorityValue(
+  { membership }: RaftNode,
+  { followers }: LeaderState,
+  own: number,
+  of: (follower: Follower) => number,
+): number {
+  const values = membership.includesSelf ? [own] : [];
+  for (const follower of followers) if (follower.isVoter) values.push(of(follower));
+  values.sort((one, other) => other - one);
+  return values[membership.majority - 1] ?? -Infinity;
+}
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Log compaction (paper, 7; dissertation, 5)
+//
+// Every `snapshotEvery` applied entries, a node replaces its log on disk with a snapshot and the entries after it. It
+// keeps the entries since the previous snapshot in memory, so a follower that lags slightly needs no snapshot.
+// Snapshots include the configuration and the client sessions; without the sessions, replicas would disagree about
+// which commands to apply.
+
+function compactIfDue(node: RaftNode): void {
+  if (node.lastApplied - node.snapshotIndex < node.settings.snapshotEvery) return;
+  node.effects.log?.(`compacted the log up to entry ${node.lastApplied}`);
+  const discardUpTo = Math.min(node.snapshotIndex, ...retainedIndexes(node));
+  node.rewriteDisk(takeSnapshot(node));
+  node.log.compactUpTo(discardUpTo);
+  node.membership.compactUpTo(discardUpTo);
+}
+
+/** Returns the indexes after which the log must be retained for responsive followers that are catching up. */
+const retainedIndexes = (node: RaftNode): readonly number[] =>
+  node.role.kind !== 'leader'
+    ? []
+    : node.role.leadership.followers.flatMap(({ recoversFrom, heardAt }) =>
+        recoversFrom !== null && node.leaderClock - heardAt < node.settings.electionMin ? [recoversFrom] : [],
+      );
+
+export function takeSnapshot(node: RaftNode): Snapshot {
+  const index = node.lastApplied;
+  const term = node.log.termAt(index) as number;
+  return { index, term, members: node.membership.at(index), items: node.stateMachine.items() };
+}
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Local reads (reads=local)
+//
+// Any node serves reads from its own state machine. All nodes apply the same entries in the same order, so a client
+// that never moves backward in the log sees a sequentially consistent store ("fast reads" in Attiya & Welch 1994). Each
+// read carries a session token: the highest index that the client has seen. A node that is behind the token waits up to
+// `electionMin` and then rejects the read. Reads may miss other clients' recent writes.
+
+export interface LocalRead {
+  readonly request: RequestId;
+  readonly key: string;
+  /** The session token: the read waits until this entry is applied. */
+  readonly after: number;
+  readonly until: Instant;
+}
+
+export function onLocalRead(node: RaftNode, request: RequestId, key: string, after: number): void {
+  const isFresh = node.lastApplied >= after || node.settings.bugs.has('drop-session-token');
+  if (isFresh) return node.answerRead(request, key);
+  node.localReads.push({ request, key, after, until: (node.now + node.settings.electionMin) as Instant });
+  if (node.localReads.length === 1) node.effects.setTimer('reads', node.settings.electionMin);
+}
+
+/** Serves the waiting reads whose session token has been applied. */
+export function answerLocalReads(node: RaftNode): void {
+  if (node.localReads.length === 0) return;
+  const ready = node.localReads.filter(({ after }) => after <= node.lastApplied);
+  if (ready.length === 0) return;
+  node.localReads = node.localReads.filter(({ after }) => after > node.lastApplied);
+  for (const { request, key } of ready) node.answerRead(request, key);
+}
+
+/** Rejects reads that have waited too long, so that their clients try another node. */
+export function onReadsTimer(node: RaftNode): void {
+  const overdue = node.localReads.filter(({ until }) => until <= node.now);
+  node.localReads = node.localReads.filter(({ until }) => until > node.now);
+  for (const { request, after } of overdue)
+    node.effects.reply(
+      request,
+      errorBody(
+        codes.temporarilyUnavailable,
+        `${node.self} has applied up to entry ${node.lastApplied}, but the read needs entry ${after}`,
+      ),
+    );
+  const [next] = node.localReads;
+  if (next !== undefined) node.effects.setTimer('reads', since(node.now, next.until));
+}

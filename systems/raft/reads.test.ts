@@ -4,8 +4,8 @@ import { TestCluster } from './testing/cluster.ts';
 const write = (sequence: number, value: number) => ({ type: 'write', key: 'a', value, session: 2, sequence });
 const read = { type: 'read', key: 'a' };
 
-/** n1 leads, and the key holds 1. */
-function scene(options: { nodes?: number; bug?: string } = {}): TestCluster {
+/** Returns a cluster in which n1 leads and a = 1. */
+function setUp(options: { nodes?: number; bug?: string } = {}): TestCluster {
   const cluster = new TestCluster(options);
   cluster.elect('n1');
   cluster.ask('n1', { type: 'open_session' });
@@ -14,8 +14,8 @@ function scene(options: { nodes?: number; bug?: string } = {}): TestCluster {
   return cluster;
 }
 
-test('a read waits for a round that began after it, however many answers to the round before still come', () => {
-  const cluster = scene();
+test('a read waits for a round that started after it, ignoring replies to earlier rounds', () => {
+  const cluster = setUp();
   cluster.fire('n1', 'heartbeat');
   cluster.takeTrace();
 
@@ -38,8 +38,8 @@ test('a read waits for a round that began after it, however many answers to the 
   `);
 });
 
-test('reads that arrive while a round is on its way share the next one', () => {
-  const cluster = scene();
+test('reads that arrive while a round is in flight share the next round', () => {
+  const cluster = setUp();
 
   const reads = Array.from({ length: 5 }, () => cluster.request('n1', read));
   cluster.settle();
@@ -51,31 +51,31 @@ test('reads that arrive while a round is on its way share the next one', () => {
   ]);
 });
 
-test('a new leader answers no read before its no-op is committed', () => {
-  // Given a write that n1 acknowledged, of whose commitment n2 has not heard.
-  const cluster = scene();
+test('a new leader serves no reads before its no-op is committed', () => {
+  // Given a write that n1 acknowledged, but that n2 does not know to be committed.
+  const cluster = setUp();
   cluster.crash('n1');
-  cluster.loseLeader('n2');
+  cluster.expireElectionTimer('n2');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   expect(cluster.machine('n2').inspect()).toMatchObject({ role: 'leader', commit: 2 });
 
-  // When it is asked, and n3 confirms its office, but the no-op was lost.
+  // When n2 receives a read and n3 confirms its leadership, but the no-op was lost.
   cluster.inFlight.length = 0;
   const id = cluster.request('n2', read);
   cluster.deliver('n2', 'n3');
   cluster.deliver('n3', 'n2');
-  expect(cluster.node('n2').role).toMatchObject({ kind: 'leader', office: { confirmed: 1, round: 1 } });
+  expect(cluster.node('n2').role).toMatchObject({ kind: 'leader', leadership: { confirmed: 1, round: 1 } });
   expect(cluster.response(id)).toBeNull();
 
-  // Then the answer waits for the no-op, and holds the write.
+  // Then the read waits for the no-op and sees the write.
   cluster.settle();
   expect(cluster.response(id)).toEqual({ type: 'read_ok', value: 1 });
 });
 
-test('a deposed leader never answers a read, and a leader with the bug stale-read answers the past', () => {
-  const answerOf = (bug?: string) => {
-    // Given n1, which does not hear that n2 leads and that the key holds 2.
-    const cluster = scene(bug === undefined ? {} : { bug });
+test('a deposed leader serves a stale read only with the bug stale-read', () => {
+  const readResult = (bug?: string) => {
+    // Given that n1 is partitioned while n2 is elected and writes 2.
+    const cluster = setUp(bug === undefined ? {} : { bug });
     cluster.isolate('n1');
     cluster.elect('n2');
     cluster.ask('n2', write(2, 2));
@@ -86,22 +86,22 @@ test('a deposed leader never answers a read, and a leader with the bug stale-rea
     return [cluster.response(id), cluster.machine('n1').inspect().role];
   };
 
-  expect(answerOf()).toMatchInlineSnapshot(`
+  expect(readResult()).toMatchInlineSnapshot(`
     [
       {
         "code": 11,
-        "text": "No leader is known here",
+        "text": "No known leader",
         "type": "error",
       },
       "pre-candidate",
     ]
   `);
-  expect(answerOf('stale-read')).toEqual([{ type: 'read_ok', value: 1 }, 'leader']);
+  expect(readResult('stale-read')).toEqual([{ type: 'read_ok', value: 1 }, 'leader']);
 });
 
-test('an answer to an append of a former term confirms no round of the present one', () => {
-  // Given n1, which led term 1 up to round 3, with appends of these rounds still on their way to n2.
-  const cluster = scene();
+test('a reply to an append from an earlier term does not confirm a current round', () => {
+  // Given that n1 is re-elected while three heartbeats from term 1 are still in flight to n2.
+  const cluster = setUp();
   for (let count = 0; count < 3; count++) cluster.fire('n1', 'heartbeat');
   const late = cluster.intercept('n1', 'n2');
   cluster.settle();
@@ -110,7 +110,7 @@ test('an answer to an append of a former term confirms no round of the present o
   cluster.elect('n1');
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'leader', term: 2 });
 
-  // When n1 is asked in term 2, its round is lost, and these arrive.
+  // When n1 receives a read in term 2, its round is lost, and an old heartbeat arrives.
   const id = cluster.request('n1', read);
   cluster.inFlight.length = 0;
   cluster.takeTrace();
@@ -126,22 +126,22 @@ test('an answer to an append of a former term confirms no round of the present o
   expect(cluster.response(id)).toBeNull();
 });
 
-test('a follower names the leader, and a node that knows of none says so', () => {
+test('a follower redirects to the leader, or reports that it knows of none', () => {
   const cluster = new TestCluster();
   expect(cluster.ask('n2', read)).toMatchInlineSnapshot(`
     {
       "code": 11,
-      "text": "No leader is known here",
+      "text": "No known leader",
       "type": "error",
     }
   `);
   cluster.elect('n1');
   expect(cluster.ask('n2', read)).toEqual({ type: 'error', code: 11, text: 'n1 is the leader', leader: 'n1' });
-  cluster.loseLeader('n2');
+  cluster.expireElectionTimer('n2');
   expect(cluster.ask('n2', write(1, 1))).toMatchInlineSnapshot(`
     {
       "code": 11,
-      "text": "No leader is known here",
+      "text": "No known leader",
       "type": "error",
     }
   `);

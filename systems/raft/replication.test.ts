@@ -10,8 +10,8 @@ const write = (session: number, sequence: number, value: number, key = 'a') => (
   sequence,
 });
 
-test('a log that went astray is repaired, a term at a time and not an entry at a time', () => {
-  // Given n3, which led term 1 and then, alone, appended what nobody else has.
+test('a conflicting log is repaired one term at a time, not one entry at a time', () => {
+  // Given that n3 led term 1 and appended entries while it was isolated.
   const cluster = new TestCluster();
   cluster.elect('n3');
   cluster.isolate('n3');
@@ -24,13 +24,13 @@ test('a log that went astray is repaired, a term at a time and not an entry at a
     [1, 1, 1, 1, 1, 1, 1],
   ]);
 
-  // When it hears from the leader of term 2 again.
+  // When it reconnects to the leader of term 2.
   cluster.heal();
   cluster.takeTrace();
   cluster.fire('n1', 'heartbeat');
   cluster.settle();
 
-  // Then one probe is rejected, the next finds the end of the common log, and the rest comes in one append.
+  // Then one probe is rejected, the next finds the last matching index, and one append carries the rest.
   expect(cluster.takeTrace().filter((line) => line.startsWith('n1 > n3') || line.startsWith('n3'))).toEqual([
     'n1 > n3: append nothing after 5 of term 2, term 2, commit 6, round 1',
     'n3 saves term 2, vote -',
@@ -45,8 +45,8 @@ test('a log that went astray is repaired, a term at a time and not an entry at a
   expect(cluster.terms('n3')).toEqual([1, 2, 2, 2, 2, 2]);
 });
 
-test('an entry of an earlier term is not committed by counting, but by one of the present term behind it (figure 8)', () => {
-  // Given n1, which led term 1 and got entry 2 to n2 only, and n5, which led term 2 and appended its no-op alone.
+test('an entry from an earlier term is committed only through an entry of the current term (figure 8)', () => {
+  // Given that n1 replicated entry 2 only to n2 in term 1, and n5 won term 2 but replicated nothing.
   const cluster = new TestCluster({ nodes: 5, values: { maxEntriesPerAppend: 1 } });
   cluster.elect('n1');
   cluster.isolate('n1', 'n2');
@@ -55,18 +55,18 @@ test('an entry of an earlier term is not committed by counting, but by one of th
   cluster.crash('n1');
   cluster.crash('n2');
   cluster.heal();
-  cluster.loseLeader('n5');
+  cluster.expireElectionTimer('n5');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   cluster.crash('n5');
   cluster.inFlight.length = 0;
-  expect(['n3', 'n4'].map((name) => cluster.node(name).vote)).toEqual(['n5', 'n5']);
+  expect(['n3', 'n4'].map((name) => cluster.node(name).votedFor)).toEqual(['n5', 'n5']);
 
-  // When n1 is elected again, in term 3, and entry 2 reaches a majority, but not the no-op behind it.
+  // When n1 is re-elected in term 3, and entry 2 reaches a majority but the new no-op does not.
   cluster.start('n1');
   cluster.start('n2');
-  cluster.loseLeader('n1'); // This only teaches it term 2.
+  cluster.expireElectionTimer('n1'); // The first attempt only updates its term.
   cluster.settle();
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   cluster.inFlight.length = 0;
   cluster.fire('n1', 'heartbeat');
@@ -84,13 +84,13 @@ test('an entry of an earlier term is not committed by counting, but by one of th
     [1, 1],
     [1, 1],
   ]);
-  expect(cluster.node('n1').commit).toBe(0);
-  // And the no-op commits all of it.
+  expect(cluster.node('n1').commitIndex).toBe(0);
+  // Replicating the no-op commits all three entries.
   cluster.settle();
-  expect(cluster.node('n1').commit).toBe(3);
+  expect(cluster.node('n1').commitIndex).toBe(3);
 });
 
-test('new entries leave at once, four appends ahead of the answers, and what comes later travels together', () => {
+test('up to four appends are sent immediately, and later entries are batched', () => {
   const cluster = new TestCluster({ nodes: 2 });
   cluster.elect('n1');
   cluster.takeTrace();
@@ -103,7 +103,7 @@ test('new entries leave at once, four appends ahead of the answers, and what com
   const sent = cluster.inFlight.map(({ text }) => (JSON.parse(text) as { entries: unknown[] }).entries.length);
   expect(sent).toEqual([1, 1, 1, 5]);
   cluster.settle();
-  expect(cluster.node('n1').commit).toBe(10);
+  expect(cluster.node('n1').commitIndex).toBe(10);
 });
 
 test('an append carries no more entries than maxEntriesPerAppend', () => {
@@ -120,10 +120,10 @@ test('an append carries no more entries than maxEntriesPerAppend', () => {
   }
 
   expect(sizes).toEqual([1, 1, 1, 1, 2, 2, 1]);
-  expect(cluster.node('n1').commit).toBe(10);
+  expect(cluster.node('n1').commitIndex).toBe(10);
 });
 
-test('a lost append is noticed by the next heartbeat and sent again', () => {
+test('the next heartbeat detects a lost append, which is then retransmitted', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.request('n1', { type: 'open_session' });
@@ -146,7 +146,7 @@ test('a lost append is noticed by the next heartbeat and sent again', () => {
   `);
 });
 
-test('an old append that comes late or twice takes nothing away', () => {
+test('a delayed or duplicated append does not truncate the log', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.request('n1', { type: 'open_session' });
@@ -164,7 +164,7 @@ test('an old append that comes late or twice takes nothing away', () => {
   expect(cluster.node('n2').leader).toBe(nodeId('n1'));
 });
 
-test('a restart reads back term, vote and log, and applies nothing before it hears what is committed', () => {
+test('a restart recovers the term, vote and log, and applies nothing until the commit index is known', () => {
   const cluster = new TestCluster();
   cluster.elect('n1');
   cluster.ask('n1', { type: 'open_session' });
@@ -187,13 +187,13 @@ test('a restart reads back term, vote and log, and applies nothing before it hea
     members: ['n1', 'n2', 'n3'],
   });
   expect(cluster.machine('n2').peek('a')).toBeNull();
-  expect(cluster.node('n2').vote).toBe('n1');
+  expect(cluster.node('n2').votedFor).toBe('n1');
   cluster.fire('n1', 'heartbeat');
   cluster.settle();
   expect(cluster.machine('n2').peek('a')).toBe(7);
 });
 
-test('a probe moves back after every rejection, even one that makes no sense', () => {
+test('the probe moves back after every rejection, even an inconsistent one', () => {
   const cluster = new TestCluster({ nodes: 2 });
   cluster.elect('n1');
   cluster.ask('n1', { type: 'open_session' });
@@ -207,7 +207,7 @@ test('a probe moves back after every rejection, even one that makes no sense', (
   ]);
 });
 
-test('a rejection that comes late or twice sends nothing again', () => {
+test('a delayed or duplicated rejection causes no retransmission', () => {
   const cluster = new TestCluster({ nodes: 2 });
   cluster.elect('n1');
   cluster.request('n1', { type: 'open_session' });
@@ -215,12 +215,12 @@ test('a rejection that comes late or twice sends nothing again', () => {
   cluster.request('n1', { type: 'open_session' });
   cluster.deliver('n1', 'n2');
   const [rejection] = cluster.intercept('n2', 'n1');
-  if (rejection === undefined) throw new Error('n2 was to miss entry 2');
+  if (rejection === undefined) throw new Error('expected n2 to reject the append after the lost entry 2');
 
   cluster.release([rejection, rejection]);
   expect(cluster.inFlight).toHaveLength(1);
   cluster.settle();
-  expect(cluster.node('n1').commit).toBe(3);
+  expect(cluster.node('n1').commitIndex).toBe(3);
 
   cluster.release([rejection]);
   expect(cluster.inFlight).toEqual([]);

@@ -18,7 +18,7 @@ const cas = (session: number, sequence: number, from: number, to: number) => ({
   sequence,
 });
 
-function scene(values: { readonly [name: string]: number } = {}): { cluster: TestCluster; session: number } {
+function setUp(values: { readonly [name: string]: number } = {}): { cluster: TestCluster; session: number } {
   const cluster = new TestCluster({ values });
   cluster.elect('n1');
   const opened = cluster.ask('n1', { type: 'open_session' });
@@ -26,7 +26,7 @@ function scene(values: { readonly [name: string]: number } = {}): { cluster: Tes
 }
 
 test('cas swaps on a match, returns the value on a mismatch, and reports a missing key', () => {
-  const { cluster, session } = scene();
+  const { cluster, session } = setUp();
 
   expect(cluster.ask('n1', cas(session, 1, 1, 2))).toEqual({ type: 'error', code: 20, text: 'Key a does not exist' });
   expect(cluster.ask('n1', write(session, 2, 1))).toEqual({ type: 'write_ok' });
@@ -34,7 +34,7 @@ test('cas swaps on a match, returns the value on a mismatch, and reports a missi
   expect(cluster.ask('n1', cas(session, 4, 1, 3))).toEqual({
     type: 'error',
     code: 22,
-    text: 'Key a holds another value',
+    text: 'Key a has a different value',
     current: 2,
   });
   expect(cluster.ask('n1', { type: 'read', key: 'a' })).toEqual({ type: 'read_ok', value: 2 });
@@ -45,8 +45,8 @@ test('cas swaps on a match, returns the value on a mismatch, and reports a missi
   });
 });
 
-test('a request that arrives twice is carried out once, and both are answered alike', () => {
-  const { cluster, session } = scene();
+test('a duplicate request is applied once, and both copies get the same response', () => {
+  const { cluster, session } = setUp();
   cluster.ask('n1', write(session, 1, 1));
 
   const twice = [cluster.request('n1', cas(session, 2, 1, 2)), cluster.request('n1', cas(session, 2, 1, 2))];
@@ -56,8 +56,8 @@ test('a request that arrives twice is carried out once, and both are answered al
   expect(cluster.node('n1').log.lastIndex).toBe(5);
 });
 
-test('a transaction that arrives twice is carried out once, all its parts at one place in the log', () => {
-  const { cluster, session } = scene();
+test('a duplicate transaction is applied once, atomically', () => {
+  const { cluster, session } = setUp();
   const txn = (sequence: number, ...parts: readonly Json[]) => ({ type: 'txn', txn: parts, session, sequence });
   cluster.ask('n1', txn(1, ['append', 'a', 1]));
 
@@ -76,16 +76,16 @@ test('a transaction that arrives twice is carried out once, all its parts at one
   expect(cluster.ask('n1', txn(3, ['w', 'a', 1]))).toMatchObject({ code: 12 });
 });
 
-test('a retry is carried out once also by another leader, and after every node has restarted', () => {
-  const { cluster, session } = scene();
+test('retries are deduplicated across leader changes and full restarts', () => {
+  const { cluster, session } = setUp();
   cluster.ask('n1', write(session, 1, 1));
   cluster.request('n1', cas(session, 2, 1, 2));
-  cluster.deliver('n1', 'n2'); // n2 has it, and nobody else hears of it.
+  cluster.deliver('n1', 'n2'); // Only n2 receives the entry.
   cluster.inFlight.length = 0;
   cluster.crash('n1');
   cluster.elect('n2');
   cluster.ask('n2', { type: 'open_session' });
-  cluster.ask('n2', write(6, 1, 1)); // Somebody else writes 1 again, so that a second cas would swap.
+  cluster.ask('n2', write(6, 1, 1)); // Another client writes 1 again, so a repeated cas would succeed.
 
   expect(cluster.ask('n2', cas(session, 2, 1, 2))).toEqual({ type: 'cas_ok' });
   expect(cluster.machine('n2').peek('a')).toBe(1);
@@ -99,8 +99,8 @@ test('a retry is carried out once also by another leader, and after every node h
   expect(cluster.ask('n3', { type: 'read', key: 'a' })).toEqual({ type: 'read_ok', value: 1 });
 });
 
-test('an operation that its session has left behind is not carried out any more', () => {
-  const { cluster, session } = scene();
+test('an operation with an old sequence number is not applied', () => {
+  const { cluster, session } = setUp();
   cluster.ask('n1', write(session, 1, 1));
   cluster.ask('n1', write(session, 2, 2));
 
@@ -108,9 +108,9 @@ test('an operation that its session has left behind is not carried out any more'
   expect(cluster.machine('n1').peek('a')).toBe(2);
 });
 
-test('the session whose last command lies furthest back is forgotten, and its commands are refused on every replica', () => {
-  // Given room for two sessions, and the first used after the second was opened.
-  const { cluster, session: first } = scene({ maxSessions: 2 });
+test('the least recently used session is evicted, and every replica rejects its commands', () => {
+  // Given a limit of two sessions, of which the first was used most recently.
+  const { cluster, session: first } = setUp({ maxSessions: 2 });
   const second = Number(cluster.ask('n1', { type: 'open_session' })?.['session']);
   cluster.ask('n1', write(first, 1, 1));
   cluster.ask('n1', { type: 'open_session' });
@@ -118,7 +118,7 @@ test('the session whose last command lies furthest back is forgotten, and its co
   expect(cluster.ask('n1', write(second, 1, 2))).toEqual({
     type: 'error',
     code: 14,
-    text: `Session ${second} is not known; open a new one`,
+    text: `Unknown session ${second}; open a new one`,
   });
   expect(cluster.ask('n1', write(first, 2, 3, 'b'))).toEqual({ type: 'write_ok' });
   expect(cluster.ask('n1', write(77, 1, 4))).toMatchObject({ code: 14 });
@@ -132,8 +132,8 @@ test('the session whose last command lies furthest back is forgotten, and its co
   ]);
 });
 
-test('a leader that loses its office answers 13 for what it appended, since that may still happen', () => {
-  const { cluster, session } = scene();
+test('a leader that steps down returns the indefinite error 13 for its uncommitted entries', () => {
+  const { cluster, session } = setUp();
   const id = cluster.request('n1', write(session, 1, 1));
   cluster.deliver('n1', 'n2');
   cluster.isolate('n1');
@@ -142,12 +142,12 @@ test('a leader that loses its office answers 13 for what it appended, since that
   cluster.advance(3_000);
 
   expect(cluster.response(id)).toMatchObject({ type: 'error', code: 13 });
-  // n2 had the entry, so that n2 was the one to be elected, and it did happen.
+  // n2 had the entry, so it won the election and committed the write.
   expect(['n1', 'n2', 'n3'].map((name) => cluster.machine(name).peek('a'))).toEqual([1, 1, 1]);
 });
 
-test('a request that makes no sense is refused before anything is written', () => {
-  const { cluster } = scene();
+test('an invalid request is rejected before anything is written', () => {
+  const { cluster } = setUp();
   cluster.takeTrace();
 
   expect(cluster.ask('n1', { type: 'delete', key: 'a' })).toMatchObject({ code: 10 });

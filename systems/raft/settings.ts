@@ -10,56 +10,56 @@ import type { BugName } from './bugs.ts';
 export const options: readonly OptionDefinition[] = [
   {
     name: 'heartbeat',
-    summary: 'Milliseconds between two heartbeats of a leader.',
+    summary: 'Heartbeat interval in milliseconds.',
     fallback: 100,
     unit: 'ms',
     range: [1, 60_000],
   },
   {
     name: 'electionMin',
-    summary: 'Milliseconds without a leader before the first node may campaign.',
+    summary: 'Minimum election timeout in milliseconds.',
     fallback: 500,
     unit: 'ms',
     range: [2, 600_000],
   },
   {
     name: 'electionMax',
-    summary: 'Milliseconds without a leader after which every node campaigns.',
+    summary: 'Maximum election timeout in milliseconds.',
     fallback: 1000,
     unit: 'ms',
     range: [3, 600_000],
   },
   {
     name: 'maxEntriesPerAppend',
-    summary: 'How many log entries one append message may carry.',
+    summary: 'Maximum number of log entries in one append message.',
     fallback: 64,
     range: [1, 10_000],
     explored: [1, 3],
   },
   {
     name: 'maxInFlight',
-    summary: 'How many append messages with entries may be on their way to a follower.',
+    summary: 'Maximum number of unacknowledged append messages per follower, excluding heartbeats.',
     fallback: 4,
     range: [1, 1_000],
     explored: [1],
   },
   {
     name: 'maxSessions',
-    summary: 'How many client sessions are remembered; the least recently used one is forgotten first.',
+    summary: 'Maximum number of client sessions; the least recently used session is evicted first.',
     fallback: 1024,
     range: [1, 1_000_000],
     explored: [24, 60],
   },
   {
     name: 'snapshotEvery',
-    summary: 'After how many applied entries a node replaces its log by a snapshot.',
+    summary: 'Number of applied entries between snapshots.',
     fallback: 1000,
     range: [1, 1_000_000],
     explored: [5, 30, 150],
   },
   {
     name: 'snapshotChunk',
-    summary: 'How many values and sessions of a snapshot one message may carry.',
+    summary: 'Maximum number of values and sessions in one snapshot message.',
     fallback: 1000,
     range: [1, 1_000_000],
     explored: [1, 4],
@@ -67,14 +67,14 @@ export const options: readonly OptionDefinition[] = [
   {
     name: 'reads',
     summary:
-      'How reads are made: index asks a majority each time, lease relies on clocks instead, local answers at any node from what it has applied and is sequential only.',
+      'Read mode: index confirms the leader with a majority (ReadIndex); lease relies on clocks instead; local reads from any node and is only sequentially consistent.',
     fallback: 'index',
     choices: ['index', 'lease', 'local'],
     explored: ['lease'],
   },
   {
     name: 'maxDrift',
-    summary: 'By which share any clock may run too fast or too slow; only reads=lease relies on it.',
+    summary: 'Maximum clock drift, as a fraction. Only reads=lease relies on it.',
     fallback: 0.05,
     range: [0, 0.5],
     fractions: true,
@@ -84,7 +84,7 @@ export const options: readonly OptionDefinition[] = [
 
 export type ReadMode = 'index' | 'lease' | 'local';
 
-/** The options of a run, read and checked once. */
+/** The parsed and validated options of a run. */
 export interface Settings {
   readonly heartbeat: Duration;
   readonly electionMin: Duration;
@@ -96,13 +96,13 @@ export interface Settings {
   readonly snapshotChunk: number;
   readonly reads: ReadMode;
   readonly maxDrift: number;
-  /** How long after the sending of a confirmed round a leader may rely on its office, by its own clock (lease.ts). */
+  /** The lease duration on the leader's clock, counted from the send time of a confirmed round. */
   readonly lease: Duration;
   readonly bugs: PlantedBugs<BugName>;
 }
 
-/** Throws a UsageError on timeouts that could never elect or keep a leader. */
-export function settingsOf(given: SystemOptions): Settings {
+/** Parses the options. Throws a UsageError if the timeouts would prevent a stable leader. */
+export function parseSettings(given: SystemOptions): Settings {
   const number = numbersIn(options, given);
   const electionMin = milliseconds(number('electionMin'));
   const maxDrift = number('maxDrift');
@@ -118,19 +118,21 @@ export function settingsOf(given: SystemOptions): Settings {
     snapshotChunk: number('snapshotChunk'),
     reads: (given.values['reads'] ?? 'index') as ReadMode,
     maxDrift,
-    lease: bugs.has('lease-ignores-drift') ? electionMin : leaseWithin(electionMin, maxDrift),
+    lease: bugs.has('lease-ignores-drift') ? electionMin : leaseDuration(electionMin, maxDrift),
     bugs,
   };
   if (settings.heartbeat >= settings.electionMin)
-    throw new UsageError('raft: heartbeat must be shorter than electionMin, or followers would campaign between two.');
+    throw new UsageError(
+      'raft: heartbeat must be shorter than electionMin, or followers would start elections between heartbeats.',
+    );
   if (settings.electionMin >= settings.electionMax)
     throw new UsageError('raft: electionMin must be below electionMax, or all nodes would campaign at once.');
   return settings;
 }
 
 /**
- * A follower whose clock gains the share d is loyal for loyalty / (1 + d); a leader whose clock loses it believes in
- * its lease for lease / (1 - d). The second must not exceed the first.
+ * Shortens the election timeout by the clock drift d. In real time, a fast follower rejects candidates for only timeout
+ * / (1 + d), while a slow leader trusts its lease for lease / (1 - d). The lease must end first.
  */
-const leaseWithin = (loyalty: Duration, drift: number): Duration =>
-  nanoseconds(Math.floor((loyalty * (1 - drift)) / (1 + drift)));
+const leaseDuration = (electionTimeout: Duration, drift: number): Duration =>
+  nanoseconds(Math.floor((electionTimeout * (1 - drift)) / (1 + drift)));

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { openSession, read, remove, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** n1 leads, has session 2, and the values 1, 2, ... were written to a. */
-function scene(writes: number, values: { readonly [name: string]: number } = {}): TestCluster {
+/** Returns a cluster in which n1 leads and session 2 has written 1, 2, ... `writes` to key a. */
+function setUp(writes: number, values: { readonly [name: string]: number } = {}): TestCluster {
   const cluster = new TestCluster({ values: { snapshotEvery: 4, ...values }, traceActions: true });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -11,9 +11,9 @@ function scene(writes: number, values: { readonly [name: string]: number } = {})
   return cluster;
 }
 
-/** n3 has missed so much that n1 has forgotten it; it is well again, and a heartbeat is on its way to it. */
+/** Returns a cluster in which n3 lacks entries that n1 has compacted, with a heartbeat in flight to it. */
 function lagging(values: { readonly [name: string]: number } = {}): TestCluster {
-  const cluster = scene(1, values);
+  const cluster = setUp(1, values);
   cluster.isolate('n3');
   for (let value = 2; value <= 12; value++) cluster.ask('n1', write(2, value, value));
   cluster.heal();
@@ -24,8 +24,8 @@ function lagging(values: { readonly [name: string]: number } = {}): TestCluster 
 
 const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
 
-test('a node compacts its log when it has applied enough, and a restart goes on from there', async () => {
-  const cluster = scene(1);
+test('a node compacts its log after snapshotEvery entries, and restarts from the snapshot', async () => {
+  const cluster = setUp(1);
   cluster.takeTrace();
 
   cluster.ask('n1', write(2, 2, 2));
@@ -41,8 +41,8 @@ test('a node compacts its log when it has applied enough, and a restart goes on 
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/snapshot-and-restart.txt');
 });
 
-test('a crash during compaction leaves the old log, and nobody has heard of what was lost with the new one', async () => {
-  const cluster = scene(1);
+test('a crash during compaction leaves the old log intact', async () => {
+  const cluster = setUp(1);
   const id = cluster.request('n1', write(2, 2, 2));
   cluster.takeTrace();
   cluster.deliver('n1', 'n2');
@@ -52,30 +52,30 @@ test('a crash during compaction leaves the old log, and nobody has heard of what
   cluster.crashBeforeSync('n1');
   cluster.start('n1');
 
-  expect(answered).toEqual({ type: 'write_ok' }); // The host would have held it, until the disk was written.
+  expect(answered).toEqual({ type: 'write_ok' }); // The real host would hold this back until the sync.
   expect(cluster.machine('n1').inspect()).toMatchObject({ commit: 0, applied: 0, length: 4, snapshot: 0, term: 1 });
-  expect(cluster.node('n1').vote).toBe('n1');
+  expect(cluster.node('n1').votedFor).toBe('n1');
   cluster.elect('n1');
   expect(cluster.ask('n1', read)).toEqual({ type: 'read_ok', value: 2 });
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/snapshot-crash.txt');
 });
 
-test('a follower that needs what is forgotten gets a snapshot in parts, with the sessions, and then entries', async () => {
+test('a follower that needs compacted entries receives a snapshot in chunks, including the sessions', async () => {
   const cluster = lagging({ snapshotChunk: 1 });
 
   cluster.settle();
 
   expect(cluster.machine('n3').inspect()).toMatchObject({ commit: 14, applied: 14, length: 14, snapshot: 14 });
   cluster.elect('n3');
-  // The answer to the retry comes from the session.
+  // The session table answers the retry.
   expect(cluster.ask('n3', write(2, 12, 12))).toEqual({ type: 'write_ok' });
   expect(cluster.ask('n3', write(2, 11, 11))).toMatchObject({ code: 13 });
   expect(cluster.ask('n3', read)).toEqual({ type: 'read_ok', value: 12 });
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/snapshot-install.txt');
 });
 
-test('a follower that lags a little gets entries only', () => {
-  const cluster = scene(1);
+test('a follower that lags slightly receives entries instead of a snapshot', () => {
+  const cluster = setUp(1);
   cluster.isolate('n3');
   for (let value = 2; value <= 5; value++) cluster.ask('n1', write(2, value, value));
   expect(cluster.node('n1').snapshotIndex).toBe(4);
@@ -87,10 +87,10 @@ test('a follower that lags a little gets entries only', () => {
   expect(cluster.takeTrace().filter((line) => line.startsWith('n1 > n3: snapshot'))).toEqual([]);
 });
 
-test('a part that is lost is sent again after a heartbeat, and a part that comes twice is taken once', async () => {
+test('a lost chunk is retransmitted after a heartbeat, and a duplicate chunk is ignored', async () => {
   const cluster = lagging({ snapshotChunk: 1 });
   cluster.settle('append', 'append-reply');
-  cluster.intercept('n1', 'n3'); // The first part is lost.
+  cluster.intercept('n1', 'n3'); // The first chunk is lost.
   cluster.fire('n1', 'heartbeat');
   cluster.settle('append', 'append-reply');
   const twice = cluster.intercept('n1', 'n3');
@@ -101,10 +101,10 @@ test('a part that is lost is sent again after a heartbeat, and a part that comes
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/snapshot-lost-part.txt');
 });
 
-test('what is committed while a snapshot is on its way follows it as entries, and not as another snapshot', () => {
+test('entries committed during a snapshot transfer follow as appends, not as another snapshot', () => {
   const cluster = lagging({ snapshotChunk: 1 });
   cluster.settle('append', 'append-reply');
-  const begun = cluster.node('n1').applied;
+  const snapshotIndex = cluster.node('n1').lastApplied;
   for (let value = 13; value <= 30; value++) {
     cluster.request('n1', write(2, value, value));
     cluster.deliver('n1', 'n2', 'append');
@@ -112,14 +112,14 @@ test('what is committed while a snapshot is on its way follows it as entries, an
   }
   cluster.settle();
 
-  expect(cluster.node('n1').snapshotIndex).toBeGreaterThan(begun + 8);
+  expect(cluster.node('n1').snapshotIndex).toBeGreaterThan(snapshotIndex + 8);
   expect(cluster.machine('n3').peek('a')).toBe(30);
   const sent = cluster.takeTrace().filter((line) => line.startsWith('n1 > n3: snapshot'));
   expect(sent.length).toBeGreaterThan(1);
-  expect(sent.filter((line) => !line.includes(`${begun}`))).toEqual([]);
+  expect(sent.filter((line) => !line.includes(`${snapshotIndex}`))).toEqual([]);
 });
 
-test('a follower that restarts between two parts gets them from the beginning', async () => {
+test('a snapshot transfer starts over if the follower restarts between two chunks', async () => {
   const cluster = lagging({ snapshotChunk: 1 });
   cluster.settle('append', 'append-reply');
   cluster.deliver('n1', 'n3', 'snapshot');
@@ -132,7 +132,7 @@ test('a follower that restarts between two parts gets them from the beginning', 
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/snapshot-restart-between.txt');
 });
 
-test('when the acknowledgement of the last part is lost, the leader goes on as soon as it hears of the end', () => {
+test('replication resumes even if the acknowledgment of the last chunk is lost', () => {
   const cluster = lagging();
   cluster.settle('append', 'append-reply');
   cluster.deliver('n1', 'n3', 'snapshot');
@@ -148,9 +148,9 @@ test('when the acknowledgement of the last part is lost, the leader goes on as s
   expect(cluster.machine('n3').peek('a')).toBe(30);
 });
 
-test('a snapshot holds the members of its index, not those of a change behind it that may be taken back', () => {
-  // Given n1, which commits entry 4, and compacts its log, while the removal of n3 stands behind it.
-  const cluster = scene(1);
+test('a snapshot holds the configuration as of its index, not a later uncommitted one', () => {
+  // Given that n1 commits entry 4 and compacts its log, while entry 5 removes n3.
+  const cluster = setUp(1);
   cluster.request('n1', write(2, 2, 2));
   cluster.request('n1', remove('n3'));
   cluster.deliver('n1', 'n2');
@@ -160,7 +160,7 @@ test('a snapshot holds the members of its index, not those of a change behind it
   cluster.start('n1');
   expect(cluster.machine('n1').inspect()).toMatchObject({ snapshot: 4, length: 5, members: ['n1', 'n2'] });
 
-  // When n2, which has not got the removal, leads and replaces it.
+  // When n2, which never received the removal, becomes leader and overwrites it.
   cluster.crash('n1');
   cluster.elect('n2');
   cluster.start('n1');
@@ -170,7 +170,7 @@ test('a snapshot holds the members of its index, not those of a change behind it
   expect(cluster.machine('n1').inspect()).toMatchObject({ length: 5, members: ['n1', 'n2', 'n3'] });
 });
 
-test('a snapshot of a leader whose term is over changes nothing', () => {
+test('a snapshot from an earlier term is ignored', () => {
   const cluster = lagging();
   cluster.settle('append', 'append-reply');
   const late = cluster.intercept('n1', 'n3');
@@ -185,8 +185,8 @@ test('a snapshot of a leader whose term is over changes nothing', () => {
   expect(cluster.takeTrace().at(-1)).toMatchInlineSnapshot(`"n3 > n1: outdated, my term is 2"`);
 });
 
-test('sessions keep their order in a snapshot, so that every replica forgets the same one', () => {
-  // Given room for two sessions, 2 and 3, of which 2 was used last.
+test('a snapshot preserves the session order, so every replica evicts the same session', () => {
+  // Given a limit of two sessions, 2 and 3, of which 2 was used most recently.
   const cluster = new TestCluster({ values: { snapshotEvery: 4, maxSessions: 2 } });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -197,11 +197,11 @@ test('sessions keep their order in a snapshot, so that every replica forgets the
     cluster.start(name);
   }
 
-  // When a third one is opened after all have read their snapshots back.
+  // When a third session is opened after all nodes have restarted.
   cluster.elect('n1');
   cluster.ask('n1', openSession);
 
-  // Then it is 3 that is forgotten.
+  // Then session 3 is evicted.
   expect(cluster.ask('n1', write(3, 1, 3))).toMatchObject({ code: 14 });
   expect(cluster.ask('n1', write(2, 2, 2))).toEqual({ type: 'write_ok' });
 });

@@ -1,105 +1,82 @@
 /**
- * Snapshots (paper, 7; dissertation, 5). When a node has applied `snapshotEvery` entries since the last one, it
- * replaces its durable log by what it has applied, followed by the entries behind it. In memory it keeps the entries
- * since the snapshot before, so that a follower that lags a little needs only these. One that lags more is sent the
- * leader's applied state, in parts of `snapshotChunk` items, each after the one before was acknowledged. The members
- * and the sessions belong to the state: without the sessions, replicas would differ in which retries they carry out.
+ * Snapshot transfer: the InstallSnapshot RPC (paper, 7; dissertation, 5). A follower that needs compacted entries
+ * receives the leader's state machine in chunks of `snapshotChunk` items. Each chunk is sent after the previous one is
+ * acknowledged. Log compaction itself is in node.ts.
  */
 import type { NodeId } from '../../src/core/ids.ts';
-import type { InstallSnapshot, Snapshot, SnapshotItem, SnapshotReply } from './dialect.ts';
-import { answerWaiting } from './local-reads.ts';
-import type { RaftNode } from './node.ts';
-import type { Follower, LeaderState } from './leader-state.ts';
+import type { InstallSnapshot, Snapshot, SnapshotItem, SnapshotReply } from './messages.ts';
+import {
+  answerLocalReads,
+  takeSnapshot,
+  type IncomingSnapshot,
+  type RaftNode,
+  type Follower,
+  type LeaderState,
+} from './node.ts';
 
-/** A snapshot of which a follower has received the beginning. Its leader's term and its index name it. */
-export interface IncomingSnapshot {
-  readonly term: number;
-  readonly index: number;
-  readonly items: SnapshotItem[];
-}
-
-/** To be called when entries were applied. */
-export function compactIfDue(node: RaftNode): void {
-  if (node.applied - node.snapshotIndex < node.settings.snapshotEvery) return;
-  node.effects.log?.(`replaces its log up to entry ${node.applied} by a snapshot`);
-  const before = Math.min(node.snapshotIndex, ...neededBehind(node));
-  node.rewriteDisk(snapshotOf(node));
-  node.log.forgetUpTo(before);
-  node.membership.forgetUpTo(before);
-}
-
-/** The entries behind which followers that recover need everything, as long as they are heard. */
-const neededBehind = (node: RaftNode): readonly number[] =>
-  node.role.kind !== 'leader'
-    ? []
-    : node.role.office.followers.flatMap(({ recoversFrom, heardAt }) =>
-        recoversFrom !== null && node.officeNow - heardAt < node.settings.electionMin ? [recoversFrom] : [],
-      );
-
-/** The follower needs entries that are forgotten. */
-export function beginSnapshot(node: RaftNode, office: LeaderState, follower: Follower): void {
-  follower.sending = { snapshot: snapshotOf(node), offset: 0, sentAt: node.now };
-  follower.recoversFrom = node.applied;
+/** Starts sending a snapshot to a follower that needs compacted entries. */
+export function startSnapshotTransfer(node: RaftNode, leadership: LeaderState, follower: Follower): void {
+  follower.sending = { snapshot: takeSnapshot(node), offset: 0, sentAt: node.now };
+  follower.recoversFrom = node.lastApplied;
   node.effects.log?.(
-    `sends ${follower.id} a snapshot up to entry ${node.applied}, as it lacks entries that are gone here`,
+    `sending ${follower.id} a snapshot up to entry ${node.lastApplied}: the entries it needs are compacted`,
   );
-  sendPart(node, office, follower);
+  sendChunk(node, leadership, follower);
 }
 
-/** The follower has said something else while parts are on their way: one may have been lost. */
-export function resumeSnapshot(node: RaftNode, office: LeaderState, follower: Follower): void {
+/** Retransmits the current chunk if it has been unacknowledged for a heartbeat interval. */
+export function resumeSnapshot(node: RaftNode, leadership: LeaderState, follower: Follower): void {
   const { sending } = follower;
-  if (sending !== null && node.now - sending.sentAt >= node.settings.heartbeat) sendPart(node, office, follower);
+  if (sending !== null && node.now - sending.sentAt >= node.settings.heartbeat) sendChunk(node, leadership, follower);
 }
 
-export function onSnapshotReply(node: RaftNode, office: LeaderState, follower: Follower, reply: SnapshotReply): void {
+export function onSnapshotReply(
+  node: RaftNode,
+  leadership: LeaderState,
+  follower: Follower,
+  reply: SnapshotReply,
+): void {
   const { sending } = follower;
   const isLatest = sending?.snapshot.index === reply.index && sending.offset === reply.offset;
   if (sending === null || !isLatest) return;
   sending.offset = reply.received;
-  sendPart(node, office, follower);
+  sendChunk(node, leadership, follower);
 }
 
-export function onInstallSnapshot(node: RaftNode, from: NodeId, part: InstallSnapshot): void {
-  const { term, round, index, offset } = part;
+export function onInstallSnapshot(node: RaftNode, from: NodeId, chunk: InstallSnapshot): void {
+  const { term, round, index, offset } = chunk;
   if (term < node.term) return node.effects.send(from, { type: 'outdated', term: node.term });
-  node.hear(term, from);
-  if (index <= node.commit) node.incoming = null;
+  node.onLeaderContact(term, from);
+  if (index <= node.commitIndex) node.incoming = null;
   else {
-    const incoming = incomingOf(node, part);
+    const incoming = incomingSnapshot(node, chunk);
     const isNext = offset === incoming.items.length;
-    if (isNext) for (const item of part.items) incoming.items.push(item);
-    if (!isNext || !part.isLast) {
+    if (isNext) for (const item of chunk.items) incoming.items.push(item);
+    if (!isNext || !chunk.isLast) {
       const received = incoming.items.length;
       return node.effects.send(from, { type: 'snapshot-reply', term, round, index, offset, received });
     }
-    install(node, part, incoming.items);
+    install(node, chunk, incoming.items);
   }
-  // What is committed here is what the leader has, up to the snapshot's end at least.
+  // The follower has committed at least up to `index`, so its log matches the leader's that far.
   node.effects.send(from, { type: 'append-reply', term, round, accepted: true, match: index });
 }
 
-function incomingOf(node: RaftNode, { term, index }: InstallSnapshot): IncomingSnapshot {
+function incomingSnapshot(node: RaftNode, { term, index }: InstallSnapshot): IncomingSnapshot {
   if (node.incoming?.term !== term || node.incoming.index !== index) node.incoming = { term, index, items: [] };
   return node.incoming;
 }
 
 function install(node: RaftNode, { index, lastTerm, members }: InstallSnapshot, items: readonly SnapshotItem[]): void {
   const snapshot: Snapshot = { index, term: lastTerm, members, items };
-  node.effects.log?.(`replaces all that it has by a snapshot up to entry ${index} from ${node.leader}`);
+  node.effects.log?.(`installed a snapshot up to entry ${index} from ${node.leader}`);
   node.incoming = null;
   node.restore(snapshot);
   node.rewriteDisk(snapshot);
-  answerWaiting(node);
+  answerLocalReads(node);
 }
 
-function snapshotOf(node: RaftNode): Snapshot {
-  const index = node.applied;
-  const term = node.log.termAt(index) as number;
-  return { index, term, members: node.membership.at(index), items: node.stateMachine.items() };
-}
-
-function sendPart(node: RaftNode, office: LeaderState, follower: Follower): void {
+function sendChunk(node: RaftNode, leadership: LeaderState, follower: Follower): void {
   const { sending } = follower;
   if (sending === null) return;
   const { snapshot, offset } = sending;
@@ -108,7 +85,7 @@ function sendPart(node: RaftNode, office: LeaderState, follower: Follower): void
   const isLast = offset + items.length === snapshot.items.length;
   sending.sentAt = node.now;
   const { term } = node;
-  const { round } = office;
+  const { round } = leadership;
   node.effects.send(follower.id, {
     type: 'snapshot',
     term,

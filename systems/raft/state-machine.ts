@@ -1,10 +1,10 @@
 /**
- * What the log is applied to: a map, and the sessions that make a retry safe (dissertation, 6.3). A session remembers
- * its client's last sequence number and the answer to it, so that a command which stands in the log twice takes effect
- * once and both are answered alike. Everything here follows from the log alone, expiry too: when there are too many
- * sessions, the one whose last command lies furthest back in the log is forgotten, on every replica at the same entry.
- * A command of a forgotten session is refused on every replica, now and for ever, since session ids are log indexes
- * and no index of a committed entry comes again.
+ * The replicated state machine: a key-value map, plus client sessions that deduplicate retries (dissertation, 6.3).
+ *
+ * A session stores its client's latest sequence number and response. A command that appears in the log twice takes
+ * effect once, and both copies get the same response. Expiry is deterministic too: when the table is full, every
+ * replica evicts the least recently used session at the same log entry. Session IDs are indexes of committed entries
+ * and are never reused, so an expired session stays expired.
  */
 import type { Json } from '../../src/core/json.ts';
 import { sameJson } from '../../src/core/json.ts';
@@ -12,7 +12,7 @@ import { type TransactionPart, carryOut } from '../../src/protocol/transactions.
 import { codes } from '../../src/protocol/outcomes.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
-import type { Command, Operation, SnapshotItem } from './dialect.ts';
+import type { Command, Operation, SnapshotItem } from './messages.ts';
 import type { PlantedBugs } from '../../src/protocol/planted-bugs.ts';
 import type { BugName } from './bugs.ts';
 
@@ -23,10 +23,10 @@ interface Session {
 
 export class StateMachine {
   readonly #values = new Map<string, Json>();
-  /** In the order of their last use: a Map keeps the order of insertion. */
+  /** Least recently used first. A Map iterates in insertion order. */
   readonly #sessions = new Map<number, Session>();
-  /** Whether the latest command was not carried out, since its session had carried it out before. */
-  hasRepeated = false;
+  /** Whether the latest operation was skipped as a duplicate. */
+  wasDuplicate = false;
   readonly #maxSessions: number;
   readonly #bugs: PlantedBugs<BugName>;
 
@@ -35,30 +35,30 @@ export class StateMachine {
     this.#bugs = bugs;
   }
 
-  /** Applies a committed command and returns its answer; null for what changes nothing here. */
+  /** Applies a committed command and returns its response, or null for no-op and configuration entries. */
   apply(index: number, command: Command): ResponseBody | null {
     if (command.kind === 'no-op' || command.kind === 'members') return null;
     if (command.kind === 'open-session') return this.#open(index);
-    return this.#once(command.session, command.sequence, command.operation);
+    return this.#applyOnce(command.session, command.sequence, command.operation);
   }
 
-  /** Answers a read from what has been applied; an absent key is code 20. */
+  /** Reads the applied value. A missing key yields error code 20. */
   read(key: string): ResponseBody {
     const value = this.#values.get(key);
     return value === undefined ? absent(key) : { type: 'read_ok', value };
   }
 
-  /** What a transaction would be answered now. Only a bug asks for it. */
-  foresee(parts: readonly TransactionPart[]): ResponseBody {
+  /** Returns a transaction's response without applying it. Used only by the bug read-before-log. */
+  dryRun(parts: readonly TransactionPart[]): ResponseBody {
     return carryOut(parts, (key) => this.peek(key)).answer;
   }
 
-  /** The applied value; null when there is none. */
+  /** Returns the applied value, or null if there is none. */
   peek(key: string): Json {
     return this.#values.get(key) ?? null;
   }
 
-  /** All that has been applied. Sessions come in their order, by which a full table forgets. */
+  /** Returns the state for a snapshot. Sessions keep their order, which determines eviction. */
   items(): readonly SnapshotItem[] {
     const items: SnapshotItem[] = [];
     for (const [key, value] of this.#values) items.push({ kind: 'value', key, value });
@@ -68,7 +68,7 @@ export class StateMachine {
     return items;
   }
 
-  /** Becomes what the items say, and nothing else. */
+  /** Replaces the whole state with the items of a snapshot. */
   restore(items: readonly SnapshotItem[]): void {
     this.#values.clear();
     this.#sessions.clear();
@@ -86,21 +86,21 @@ export class StateMachine {
     return { type: 'open_session_ok', session: index };
   }
 
-  #once(id: number, sequence: number, operation: Operation): ResponseBody {
+  #applyOnce(id: number, sequence: number, operation: Operation): ResponseBody {
     const session = this.#sessions.get(id);
-    // Definite, and therefore a separate class: this entry has no effect on any replica. What became of an earlier
-    // attempt of the same operation it does not say; the client keeps that apart.
-    if (session === undefined) return errorBody(codes.abort, `Session ${id} is not known; open a new one`);
+    // The error is definite: this entry has no effect on any replica. An earlier attempt of the same operation may
+    // still have taken effect, which the client tracks separately.
+    if (session === undefined) return errorBody(codes.abort, `Unknown session ${id}; open a new one`);
     const repeats =
       this.#bugs.has('apply-retry-twice') || (operation.type === 'txn' && this.#bugs.has('repeat-transaction'));
     const isNew = sequence > session.sequence || repeats;
-    this.hasRepeated = !isNew;
+    this.wasDuplicate = !isNew;
     const response = isNew ? this.#execute(operation) : session.response;
     this.#sessions.delete(id);
     this.#sessions.set(id, isNew ? { sequence, response } : session);
-    // A client has one operation at a time, so nobody waits for the answer to an older one any more.
+    // A client runs one operation at a time, so it no longer waits for the response to an older one.
     if (sequence < session.sequence || response === null)
-      return errorBody(codes.crash, `Session ${id} is already beyond operation ${sequence}`);
+      return errorBody(codes.crash, `Session ${id} has already moved past operation ${sequence}`);
     return response;
   }
 
@@ -117,7 +117,7 @@ export class StateMachine {
     const current = this.#values.get(operation.key);
     if (current === undefined && operation.creates !== true) return absent(operation.key);
     if (current !== undefined && !sameJson(current, operation.from))
-      return errorBody(codes.preconditionFailed, `Key ${operation.key} holds another value`, { current });
+      return errorBody(codes.preconditionFailed, `Key ${operation.key} has a different value`, { current });
     this.#values.set(operation.key, operation.to);
     return { type: 'cas_ok' };
   }

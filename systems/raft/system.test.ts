@@ -10,7 +10,7 @@ const nodes = nodeNames(5);
 
 const given = (values: SystemOptions['values']) => ({ bug: null, values });
 
-test('raft promises linearizability under all faults, and progress while a majority is well', () => {
+test('raft claims linearizability under all faults, and progress while a majority is healthy', () => {
   const [claim, transactions] = raft.claims(given({}), nodes);
 
   expect(claim).toMatchObject({ model: 'linearizable', operations: ['read', 'write', 'cas'], assumes: {} });
@@ -21,31 +21,31 @@ test('raft promises linearizability under all faults, and progress while a major
   expect(transactions?.live(nodes.slice(0, 3), nodes)).toEqual(['read', 'txn']);
 });
 
-test('timeouts that could never keep or elect a leader are refused with the reason', () => {
+test('timeouts that prevent a stable leader are rejected with an explanation', () => {
   expect(() => raft.claims(given({ heartbeat: 500 }), nodes)).toThrow(
-    'raft: heartbeat must be shorter than electionMin, or followers would campaign between two.',
+    'raft: heartbeat must be shorter than electionMin, or followers would start elections between heartbeats.',
   );
   expect(() => raft.claims(given({ electionMin: 1000 }), nodes)).toThrow(
     'raft: electionMin must be below electionMax, or all nodes would campaign at once.',
   );
 });
 
-test('what is promised depends on how reads are made', () => {
-  const promised = (values: { readonly [name: string]: number | string }) =>
+test('the claimed models depend on the read mode', () => {
+  const claimed = (values: { readonly [name: string]: number | string }) =>
     raft.claims(given(values), nodes).map(({ model, assumes }) => ({ model, assumes }));
 
   const both = (assumes: object) => ['linearizable', 'strict-serializable'].map((model) => ({ model, assumes }));
 
-  expect(promised({ reads: 'index' })).toEqual(both({}));
-  expect(promised({ reads: 'lease', maxDrift: 0.02 })).toEqual(both({ maxDrift: 0.02 }));
-  expect(promised({ reads: 'lease' })).toEqual(both({ maxDrift: 0.05 }));
-  expect(promised({ reads: 'local' })).toEqual([
+  expect(claimed({ reads: 'index' })).toEqual(both({}));
+  expect(claimed({ reads: 'lease', maxDrift: 0.02 })).toEqual(both({ maxDrift: 0.02 }));
+  expect(claimed({ reads: 'lease' })).toEqual(both({ maxDrift: 0.05 }));
+  expect(claimed({ reads: 'local' })).toEqual([
     { model: 'sequential', assumes: {} },
     { model: 'session-serializable', assumes: {} },
   ]);
 });
 
-test('how soon it serves again follows from the timeouts, and nothing is said where ordinary delays outlast them', () => {
+test('the recovery bound follows from the timeouts, and is omitted if normal delays can exceed them', () => {
   const within = (values: SystemOptions['values']) =>
     raft
       .claims(given(values), nodes)
@@ -60,7 +60,7 @@ test('how soon it serves again follows from the timeouts, and nothing is said wh
   for (const { options } of raft.bugs) expect(within(options)[0]).toBeGreaterThan(5);
 });
 
-test('replicas get the time to receive two snapshots, however many parts those have', () => {
+test('the convergence bound allows for two snapshot transfers', () => {
   const agreeing = (values: SystemOptions['values'], keys: number): number =>
     (raft.claims(given(values), nodes)[0]?.agreesWithin?.(keys) ?? Number.NaN) / 1e9;
 
@@ -68,7 +68,7 @@ test('replicas get the time to receive two snapshots, however many parts those h
   expect(agreeing({ snapshotChunk: 1 }, 76)).toBe(220);
 });
 
-test('writes are promised only where there is room for the sessions of many clients', () => {
+test('writes are live only with a large enough session table', () => {
   const live = (maxSessions: number) => raft.claims(given({ maxSessions }), nodes)[0]?.live(nodes.slice(0, 3), nodes);
 
   expect(live(24)).toEqual(['read', 'write', 'cas']);
@@ -77,7 +77,7 @@ test('writes are promised only where there is room for the sessions of many clie
   expect(Math.min(...explored.map(Number))).toBeGreaterThanOrEqual(24);
 });
 
-test('what exploring draws changes no model that is claimed', () => {
+test('explored option values do not change the claimed models', () => {
   for (const { name, explored = [] } of raft.options)
     for (const value of explored)
       expect(raft.claims(given({ [name]: value }), nodes).map(({ model }) => model)).toEqual([
@@ -86,7 +86,7 @@ test('what exploring draws changes no model that is claimed', () => {
       ]);
 });
 
-test('every bug names options that exist, so that the correct twin can run with the same', () => {
+test('every bug uses valid options, so that its control run can use them too', () => {
   const names = raft.options.map(({ name }) => name);
   for (const { options } of raft.bugs) {
     expect(names).toEqual(expect.arrayContaining(Object.keys(options)));
@@ -95,7 +95,7 @@ test('every bug names options that exist, so that the correct twin can run with 
   expect(raft.bugs.filter(({ sync }) => sync === 'every-second').map(({ name }) => name)).toEqual(['no-fsync']);
 });
 
-test('members are changed by requests and seen by inspection', () => {
+test('the membership adapter adds, removes and lists members', () => {
   const cluster = new TestCluster();
   const [n1, , n3] = nodeNames(3);
   cluster.elect('n1');

@@ -4,63 +4,64 @@ import { slowExchange } from '../../src/protocol/system.ts';
 import type { AnyConsistencyModel, Claim, ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { RaftClient } from './client.ts';
-import type { RaftDialect } from './dialect.ts';
+import type { RaftDialect } from './messages.ts';
 import { raftProtocol } from './protocol.ts';
-import { options, settingsOf } from './settings.ts';
+import { options, parseSettings } from './settings.ts';
 import type { Settings } from './settings.ts';
 
 const single = ['read', 'write', 'cas'];
 const transactional = ['read', 'txn'];
 
-/** Of operations that change something; with fewer sessions, clients may go on robbing each other of theirs for ever. */
-const fewestSessions = 24;
+/** Writes are live only with at least this many sessions. With fewer, clients can evict each other's forever. */
+const minSessions = 24;
 
-/** Two nodes of which one asks this much earlier than the other seldom split the votes. */
-const leastSpread = milliseconds(4);
+/** The minimum range of election timeouts that makes split votes rare. */
+const minTimeoutSpread = milliseconds(4);
 
-/** An election that is split is repeated; that many in a row are not. */
-const elections = 30;
+/** The number of consecutive split votes that the recovery bound allows for. */
+const maxElections = 30;
 
-const liveWith =
-  ({ maxSessions }: Settings, promised: readonly string[]): Claim['live'] =>
+const liveOperations =
+  ({ maxSessions }: Settings, operations: readonly string[]): Claim['live'] =>
   (healthy, nodes) => {
     if (2 * healthy.length <= nodes.length) return [];
-    return maxSessions < fewestSessions ? ['read'] : promised;
+    return maxSessions < minSessions ? ['read'] : operations;
   };
 
 /**
- * Raft needs a broadcast to take far less time than an election timeout (paper, 5.6). Where a heartbeat that is merely
- * slow looks like a dead leader, or where all nodes campaign at once, elections may follow each other for long, and
- * nothing is said of when that ends.
+ * Returns the recovery bounds. Raft requires a broadcast to be much faster than the election timeout (paper, 5.6). If a
+ * slow heartbeat can trigger an election, or all nodes time out together, elections can repeat indefinitely and no
+ * bound is claimed.
  */
-function recoveryOf(settings: Settings, exchange: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
+function recoveryBounds(settings: Settings, exchange: Duration): Pick<Claim, 'recoversWithin' | 'agreesWithin'> {
   const { heartbeat, electionMin, electionMax, maxSessions, snapshotChunk } = settings;
-  if (electionMin - heartbeat < exchange || electionMax - electionMin < leastSpread) return {};
-  // A follower may need the rest of an old snapshot and then a new one, and each part waits for the one before.
+  if (electionMin - heartbeat < exchange || electionMax - electionMin < minTimeoutSpread) return {};
+  // A follower may need the rest of an old snapshot and then a new one, at one round trip per chunk.
   const catchUp = (keys: number): number => 2 * Math.ceil((keys + maxSessions) / snapshotChunk) * exchange;
-  const within = (keys: number): Duration => nanoseconds(Math.ceil(Math.max(elections * electionMax, catchUp(keys))));
+  const within = (keys: number): Duration =>
+    nanoseconds(Math.ceil(Math.max(maxElections * electionMax, catchUp(keys))));
   return { recoversWithin: within(0), agreesWithin: within };
 }
 
 export const raft: ProtocolSystem<RaftDialect> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
   name: 'raft',
-  summary: 'A replicated log with a leader: linearizable while a majority is well, silent otherwise.',
+  summary: 'Raft: linearizable, and available while a majority is connected.',
   protocol: raftProtocol,
   client: (context) => new RaftClient(context),
   claims: (given, _nodes, exchange = slowExchange) => {
-    // Says now, not on a node, that timeouts contradict each other.
-    const settings = settingsOf(given);
+    // Parsing here reports inconsistent timeouts before any node starts.
+    const settings = parseSettings(given);
     const { reads, maxDrift } = settings;
-    const recovery = recoveryOf(settings, exchange);
+    const recovery = recoveryBounds(settings, exchange);
     const claim = (model: AnyConsistencyModel, operations: readonly string[]): Claim => ({
       model,
       operations,
       assumes: reads === 'lease' ? { maxDrift } : {},
       ...recovery,
-      live: liveWith(settings, operations),
+      live: liveOperations(settings, operations),
     });
-    // Transactions have their place in the log. Reads of single keys are in between, and local ones may be old.
+    // Transactions are ordered by the log. Single-key reads bypass it, and may be stale with reads=local.
     return reads === 'local'
       ? [claim('sequential', single), claim('session-serializable', transactional)]
       : [claim('linearizable', single), claim('strict-serializable', transactional)];

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { openSession, read, remove, transfer, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** n1 leads, and the key holds 1. */
-function scene(values: { readonly [name: string]: number | string } = {}): TestCluster {
+/** Returns a cluster in which n1 leads and a = 1. */
+function setUp(values: { readonly [name: string]: number | string } = {}): TestCluster {
   const cluster = new TestCluster({ values, traceActions: true });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -16,8 +16,8 @@ function scene(values: { readonly [name: string]: number | string } = {}): TestC
 
 const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
 
-test('a leader hands over at once, although everybody has just heard from it', async () => {
-  const cluster = scene();
+test('a transfer succeeds immediately, although all nodes have just heard from the leader', async () => {
+  const cluster = setUp();
 
   expect(cluster.ask('n1', transfer('n2'))).toEqual({ type: 'transfer_ok' });
 
@@ -27,8 +27,8 @@ test('a leader hands over at once, although everybody has just heard from it', a
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/transfer.txt');
 });
 
-test('an heir that lags is brought to the end of the log first, and commands are refused meanwhile', async () => {
-  const cluster = scene();
+test('a lagging target is caught up first, and commands are rejected meanwhile', async () => {
+  const cluster = setUp();
   const appended = cluster.request('n1', write(2, 2, 2));
   const late = cluster.intercept('n1', 'n2');
 
@@ -43,18 +43,18 @@ test('an heir that lags is brought to the end of the log first, and commands are
   expect(cluster.response(refused)).toMatchInlineSnapshot(`
     {
       "code": 11,
-      "text": "n1 is handing over to n2",
+      "text": "n1 is transferring leadership to n2",
       "type": "error",
     }
   `);
   expect(cluster.response(asked)).toEqual({ type: 'read_ok', value: 2 });
   expect(cluster.response(id)).toEqual({ type: 'transfer_ok' });
   expect(cluster.machine('n2').inspect()).toMatchObject({ role: 'leader', term: 2, length: 5 });
-  await expect(trace(cluster)).toMatchFileSnapshot('testdata/transfer-to-one-that-lags.txt');
+  await expect(trace(cluster)).toMatchFileSnapshot('testdata/transfer-to-lagging-target.txt');
 });
 
-test('a transfer that comes to nothing ends after an election timeout, and commands are taken again', () => {
-  const cluster = scene();
+test('a failed transfer is aborted after an election timeout, and commands are accepted again', () => {
+  const cluster = setUp();
   const late = cluster.request('n1', transfer('n2'));
   cluster.intercept('n1', 'n2');
   cluster.advance(450);
@@ -70,7 +70,7 @@ test('a transfer that comes to nothing ends after an election timeout, and comma
   `);
   expect(cluster.ask('n1', write(2, 2, 2))).toEqual({ type: 'write_ok' });
 
-  // An heir that cannot be reached is never asked to campaign, and that is a definite no.
+  // An unreachable target never receives timeout-now, so the error is definite.
   cluster.isolate('n3');
   cluster.request('n1', write(2, 3, 3));
   const lost = cluster.request('n1', transfer('n3'));
@@ -78,11 +78,11 @@ test('a transfer that comes to nothing ends after an election timeout, and comma
   expect(cluster.response(lost)).toMatchObject({ code: 11 });
 });
 
-test('a leader that loses its office before it asked its heir to campaign answers that nothing was begun', () => {
-  const cluster = scene();
+test('a leader that steps down before sending timeout-now returns a definite error', () => {
+  const cluster = setUp();
   cluster.isolate('n1');
   cluster.request('n1', write(2, 2, 2));
-  const id = cluster.request('n1', transfer('n3')); // Which lags by this write.
+  const id = cluster.request('n1', transfer('n3')); // n3 lacks this write.
   cluster.settle();
   expect(cluster.response(id)).toBeNull();
   cluster.elect('n2');
@@ -93,13 +93,13 @@ test('a leader that loses its office before it asked its heir to campaign answer
   expect(cluster.response(id)).toMatchObject({ type: 'error', code: 11, leader: 'n2' });
 });
 
-test('only another member can be the heir, only the leader hands over, and one thing is done at a time', () => {
-  const cluster = scene();
+test('only the leader can transfer, only to another member, and only one operation at a time', () => {
+  const cluster = setUp();
 
   expect(cluster.ask('n1', transfer('n1'))).toMatchInlineSnapshot(`
     {
       "code": 12,
-      "text": "n1 is no other member",
+      "text": "Cannot transfer leadership to n1: it is not a voting follower",
       "type": "error",
     }
   `);
@@ -108,12 +108,12 @@ test('only another member can be the heir, only the leader hands over, and one t
   const first = cluster.request('n1', transfer('n2'));
   cluster.intercept('n1', 'n2');
   expect(cluster.ask('n1', transfer('n3'))).toMatchObject({ code: 11 });
-  expect(cluster.ask('n1', remove('n3'))).toMatchObject({ code: 11, text: 'n1 is handing over to n2' });
+  expect(cluster.ask('n1', remove('n3'))).toMatchObject({ code: 11, text: 'n1 is transferring leadership to n2' });
   expect(cluster.response(first)).toBeNull();
 });
 
-test('a request to campaign from a leader of a former term is ignored', () => {
-  const cluster = scene();
+test('timeout-now from an earlier term is ignored', () => {
+  const cluster = setUp();
   cluster.request('n1', transfer('n2'));
   const late = cluster.intercept('n1', 'n2');
   cluster.elect('n3');

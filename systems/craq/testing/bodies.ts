@@ -1,4 +1,4 @@
-/** The requests of the plays. */
+/** Request bodies for tests. */
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 
 export const openSession: RequestBody = { type: 'open_session' };

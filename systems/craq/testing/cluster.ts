@@ -1,10 +1,10 @@
-/** The cluster for plays of CRAQ: what every cluster has, how a chain comes about, and what is asked of it most. */
+/** The test cluster for CRAQ, with helpers to start the chain and send common requests. */
 import { invariant } from '../../../src/core/errors.ts';
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
 import type { ClusterOptions } from '../../testing/cluster.ts';
-import type { CraqDialect } from '../dialect.ts';
+import type { CraqDialect } from '../messages.ts';
 import { CraqMachine } from '../protocol.ts';
 import { openSession, read, write } from './bodies.ts';
 import { lineOf, recordOf } from './trace.ts';
@@ -21,14 +21,14 @@ export class TestCluster extends BaseCluster<CraqDialect, CraqMachine> {
     );
   }
 
-  /** Without acknowledgements that say what the one before said: a chain at rest goes on saying that it is. */
+  /** Returns the trace without repeated acknowledgments, which an idle chain sends on every heartbeat. */
   override takeTrace(): string[] {
     const latest = new Map<string, string>();
     return super.takeTrace().filter((line) => {
-      const [way = '', said = ''] = line.split(': ');
-      if (!said.startsWith('has ')) return true;
-      const isNew = latest.get(way) !== said;
-      latest.set(way, said);
+      const [way = '', text = ''] = line.split(': ');
+      if (!text.startsWith('has ')) return true;
+      const isNew = latest.get(way) !== text;
+      latest.set(way, text);
       return isNew;
     });
   }
@@ -37,48 +37,51 @@ export class TestCluster extends BaseCluster<CraqDialect, CraqMachine> {
     return this.machine(name).node;
   }
 
-  /** Lets the configuration service elect its leader, and the chain get its leases. */
-  begin(): void {
+  /** Runs until the configuration service has a leader and the chain has its leases. */
+  startChain(): void {
     this.advance(3_000);
     this.takeTrace();
   }
 
-  /** `n1-n2-n3`: the chain as the node knows it; in brackets while it is not active. */
+  /** Formats the node's view of the chain as `n1-n2-n3`, in parentheses while it is inactive. */
   chain(name: string): string {
     const { chain, active } = this.node(name).configuration;
     return active ? chain.join('-') : `(${chain.join('-')})`;
   }
 
-  /** Who keeps the configuration, as far as n1 knows. */
-  keeper(): string {
-    const { keeper } = this.machine('n1').inspect();
-    invariant(typeof keeper === 'string', () => 'n1 knows of no keeper');
-    return keeper;
+  /** Returns the configuration manager according to n1. */
+  manager(): string {
+    const { keeper: manager } = this.machine('n1').inspect();
+    invariant(typeof manager === 'string', () => 'n1 knows of no configuration manager');
+    return manager;
   }
 
-  /** Passes time until the node knows this chain. */
+  /** Runs until the node's view of the chain equals `chain`. */
   until(name: string, chain: string): void {
     for (let count = 0; this.chain(name) !== chain; count++) {
-      invariant(count < 300, () => `${name} never got to ${chain}, it is at ${this.chain(name)}`);
+      invariant(count < 300, () => `${name} never saw the chain ${chain}; it has ${this.chain(name)}`);
       this.advance(50);
     }
   }
 
-  /** A session that is open by now. */
+  /** Opens a session and returns its ID. */
   session(): number {
     const answer = this.ask('n1', openSession);
     return Number(answer?.['session']);
   }
 
-  /** What the node answers, with every letter delivered: in a word, or the code of an error, as in `code 11`. */
-  says(name: string, body: RequestBody): Json {
+  /** Sends a request, delivers all messages, and returns its `result`. */
+  call(name: string, body: RequestBody): Json {
     const request = this.request(name, body);
     this.settle();
-    return this.said(request);
+    return this.result(request);
   }
 
-  /** What was answered to an earlier request; null while nothing was. */
-  said(request: number): Json {
+  /**
+   * Summarizes a response as its value, its type, `code 11` for an error, or `no, 2` for a failed cas. Returns null if
+   * the request is pending.
+   */
+  result(request: number): Json {
     const answer = this.response(request);
     if (answer?.type === 'error')
       return answer['current'] === undefined
@@ -88,12 +91,12 @@ export class TestCluster extends BaseCluster<CraqDialect, CraqMachine> {
   }
 
   read(name: string, key = 'a'): Json {
-    return this.says(name, read(key));
+    return this.call(name, read(key));
   }
 
-  /** A chain n1-n2-n3 whose key `a` holds 1 everywhere, and a session that has written it. */
-  withOne(): number {
-    this.begin();
+  /** Starts the chain, writes a = 1, and returns the session that wrote it. */
+  seed(): number {
+    this.startChain();
     const session = this.session();
     this.ask('n1', write(session, 1, 1));
     this.takeTrace();

@@ -1,4 +1,4 @@
-/** What holds of the chain at every moment, looked at from within. */
+/** Invariants of the chain, checked on the nodes' internal state. */
 import { invariant } from '../../../src/core/errors.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
 import type { Instant } from '../../../src/core/time.ts';
@@ -8,9 +8,9 @@ import type { TestCluster } from './cluster.ts';
 export class Invariants {
   readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
-  /** What is known to be committed at each place. */
+  /** The committed entries as JSON, by sequence number. */
   readonly #committed = new Map<number, string>();
-  /** By life of a node, up to where that was looked at. */
+  /** The last sequence number checked for each node incarnation. */
   readonly #seen = new WeakMap<CraqNode, number>();
 
   constructor(cluster: TestCluster, names: readonly NodeId[]) {
@@ -18,20 +18,20 @@ export class Invariants {
     this.#names = names;
   }
 
-  /** The last place that is known to be committed. */
+  /** The highest sequence number known to be committed. */
   get committed(): number {
     return Math.max(0, ...this.#committed.keys());
   }
 
-  /** To be called after every move, with the nodes that are down. */
+  /** Checks all running nodes. Called after every step. */
   check(down: ReadonlySet<NodeId>): void {
     const nodes = this.#names.filter((name) => !down.has(name)).map((name) => this.#cluster.node(name));
     for (const node of nodes) this.#oneOrder(node);
     oneEpochServes(nodes);
-    for (const node of nodes) for (const other of nodes) beginning(node, other);
+    for (const node of nodes) for (const other of nodes) checkPrefix(node, other);
   }
 
-  /** What one node takes for committed at a place, every node does. */
+  /** Checks that all nodes commit the same entry at each sequence number. */
   #oneOrder(node: CraqNode): void {
     const { store, self } = node;
     for (let seq = (this.#seen.get(node) ?? 0) + 1; seq <= store.committed; seq++) {
@@ -43,12 +43,15 @@ export class Invariants {
       this.#committed.set(seq, text);
     }
     const before = this.#seen.get(node) ?? 0;
-    invariant(before <= store.committed, () => `Never back: ${self} was at ${before}, and is at ${store.committed}`);
+    invariant(
+      before <= store.committed,
+      () => `Monotonic commits: ${self} went from ${before} back to ${store.committed}`,
+    );
     this.#seen.set(node, store.committed);
   }
 }
 
-/** Clocks run alike here, so that whoever took the latest step knows what time it is. */
+/** Checks that only one epoch serves. Clocks do not drift here, so the latest `now` is the current time. */
 function oneEpochServes(nodes: readonly CraqNode[]): void {
   const now = Math.max(...nodes.map((node) => node.now)) as Instant;
   const serving = nodes.filter((node) => node.isMember && node.isCurrent && node.lease.holdsAt(now));
@@ -57,15 +60,15 @@ function oneEpochServes(nodes: readonly CraqNode[]): void {
   invariant(epochs.size <= 1, () => `One epoch serves: ${members()}`);
 }
 
-/** The Update Propagation Invariant, of those that follow: the later one's log is a beginning of the earlier one's. */
-function beginning(node: CraqNode, other: CraqNode): void {
-  if (node.successor !== other.self || node.epoch !== other.epoch || !node.isFollowing || !other.isFollowing) return;
+/** The Update Propagation Invariant: once both are reconciled, a successor's log is a prefix of its predecessor's. */
+function checkPrefix(node: CraqNode, other: CraqNode): void {
+  if (node.successor !== other.self || node.epoch !== other.epoch || !node.isReconciled || !other.isReconciled) return;
   const { last, committed } = other.store;
   for (let seq = committed + 1; seq <= Math.min(last, node.store.last); seq++) {
     const [own, its] = [node.store.entryAt(seq), other.store.entryAt(seq)];
     invariant(
       own === null || own.epoch === its?.epoch,
-      () => `Beginning: ${node.self} holds ${JSON.stringify(own)}, and its successor ${JSON.stringify(its)}`,
+      () => `Update propagation: ${node.self} holds ${JSON.stringify(own)}, and its successor ${JSON.stringify(its)}`,
     );
   }
 }

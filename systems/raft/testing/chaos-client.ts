@@ -1,4 +1,4 @@
-/** The clients of chaos.ts: Raft's own client machine, driven by random operations whose values are all different. */
+/** The clients of the chaos test: Raft's client, driven by random operations with unique values. */
 import { processId } from '../../../src/core/ids.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
 import type { Random } from '../../../src/core/random.ts';
@@ -12,7 +12,7 @@ import { RaftClient } from '../client.ts';
 
 export const clientCount = 4;
 
-/** One operation of a client, with the instants between which it ran; `returned` is null while nobody knows. */
+/** A client operation and its interval. `returned` is null while it is pending or if its outcome is unknown. */
 export interface Event {
   readonly process: number;
   readonly call: Call;
@@ -25,15 +25,15 @@ export interface ClientWorld {
   readonly nodes: readonly NodeId[];
   readonly random: Random;
   readonly options: SystemOptions;
-  /** Makes all operations; `unique` is a value that nobody has used. Null: operations on single keys. */
+  /** Generates an operation from a never-used value. If null, clients run single-key operations. */
   readonly call: ((random: Random, unique: number) => Call) | null;
   readonly events: Event[];
   clocks(): Now;
-  at(time: number, what: () => void): void;
+  at(time: number, action: () => void): void;
   request(attempt: Attempt, node: NodeId, body: RequestBody, step: (input: ClientInput) => void): void;
 }
 
-/** Runs operations for ever; after an info a new process takes over, as the harness does it. */
+/** Starts a client that runs operations forever. As in the harness, a new process takes over after an info. */
 export function startClient(world: ClientWorld, number: number): void {
   const random = world.random.fork(String(number));
   const machine = new RaftClient({

@@ -1,30 +1,28 @@
 /**
- * Raft at random: a few nodes and clients on virtual time, where messages are lost, doubled and overtaken, links are
- * cut, and nodes crash and lose part of what they had not synced. It follows the host's rule that nothing leaves a
- * node before what it persisted is durable, and it looks at the nodes after every step (invariants.ts). It is small
- * and knows Raft from within, where the harness's own simulation knows it only through its history.
+ * A small simulator for Raft. Nodes and clients run on virtual time. Messages are dropped, duplicated and reordered,
+ * links are cut, and crashed nodes lose some of their unsynced writes. As in the host, a node's output is held back
+ * until its writes are durable.
+ *
+ * Unlike the harness's simulation, which sees only the history, it checks the nodes' internal state after every step
+ * (invariants.ts).
  */
 import { Heap } from '../../../src/core/heap.ts';
-import { nodeNames } from '../../../src/core/ids.ts';
-import type { NodeId } from '../../../src/core/ids.ts';
-import { seeded } from '../../../src/core/random.ts';
-import type { Random } from '../../../src/core/random.ts';
-import { instant, milliseconds } from '../../../src/core/time.ts';
-import type { Now } from '../../../src/core/time.ts';
+import { nodeNames, type NodeId } from '../../../src/core/ids.ts';
+import { seeded, type Random } from '../../../src/core/random.ts';
+import { instant, milliseconds, type Now } from '../../../src/core/time.ts';
 import type { Attempt, ClientInput } from '../../../src/protocol/client.ts';
 import type { Effects, Input, SystemOptions } from '../../../src/protocol/protocol.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
-import type { RaftDialect, RaftMessage, RaftRecord } from '../dialect.ts';
+import type { RaftDialect, RaftMessage, RaftRecord } from '../messages.ts';
 import { RaftMachine } from '../protocol.ts';
-import { clientCount, startClient } from './chaos-client.ts';
-import type { ClientWorld, Event } from './chaos-client.ts';
-import { Invariants } from './invariants.ts';
-import { transaction } from './transactions.ts';
+import { clientCount, startClient, type ClientWorld, type Event } from './chaos-client.ts';
+import { Invariants, findContradiction } from './invariants.ts';
+import { transaction, findAnomaly } from './transactions.ts';
 
-/** A snapshot of a few items goes in many parts, in some, or in one. */
+/** Values of `snapshotChunk` that split a small snapshot into many chunks, a few, or one. */
 const chunks = [1, 2, 3, 1000];
 
-const ordinary = {
+const defaults = {
   heartbeat: 20,
   electionMin: 100,
   electionMax: 200,
@@ -34,12 +32,12 @@ const ordinary = {
   maxDrift: 0.1,
 };
 
-/** One write to a disk: a record behind the others, or a log in place of the old one, wholly or not at all. */
+/** An atomic disk write: append one record, or replace all records. */
 type Write =
   | { readonly kind: 'append'; readonly record: string }
   | { readonly kind: 'replace'; readonly records: string[] };
 
-/** What one step asks for; the outputs are released when its writes and all before them are durable. */
+/** The effects of one step. The outputs are released once its writes and all earlier ones are durable. */
 interface Batch {
   readonly writes: Write[];
   readonly outputs: (() => void)[];
@@ -48,21 +46,21 @@ interface Batch {
 export interface ChaosOptions {
   readonly bug?: string | null;
   readonly values?: SystemOptions['values'];
-  /** The share of the troubles that are transfers and changes of members. */
-  readonly politics?: number;
+  /** The probability that a fault is a leadership transfer or a membership change. */
+  readonly adminProbability?: number;
   /** Whether every operation is a transaction. */
   readonly transactional?: boolean;
 }
 
-interface Actor {
+interface SimulatedNode {
   readonly name: NodeId;
   machine: RaftMachine | null;
-  life: number;
+  incarnation: number;
   disk: string[];
   unsynced: Batch[];
   readonly timers: Map<string, number>;
   readonly requests: Map<number, (body: ResponseBody | null) => void>;
-  /** How fast its clocks run. */
+  /** The rate of the node's clocks; 1 is real time. */
   rate: number;
 }
 
@@ -70,32 +68,35 @@ export class Chaos {
   readonly events: Event[] = [];
   readonly invariants: Invariants = new Invariants();
   /** How many entries were known to be committed when the faults ended. */
-  committedInTrouble = 0;
+  committedDuringFaults = 0;
   readonly #random: Random;
   readonly #agenda = new Heap<() => void>();
-  readonly #actors: readonly Actor[];
+  readonly #actors: readonly SimulatedNode[];
   readonly #cut = new Set<string>();
   readonly #options: SystemOptions;
-  readonly #politics: number;
+  readonly #adminProbability: number;
   readonly #transactional: boolean;
-  /** What became of transfers and changes of members: how often each type of answer came. */
+  /** Counts the responses to transfers and membership changes, by type. */
   readonly answers: Map<string, number> = new Map();
   snapshots = 0;
   #now = 0;
   #ids = 0;
   #faulty = true;
 
-  constructor(seed: number, { bug = null, values = {}, politics = 0.2, transactional = false }: ChaosOptions = {}) {
+  constructor(
+    seed: number,
+    { bug = null, values = {}, adminProbability = 0.2, transactional = false }: ChaosOptions = {},
+  ) {
     this.#random = seeded(seed);
     const snapshotChunk = this.#random.fork('chunk').pick(chunks);
-    this.#options = { bug, values: { ...ordinary, snapshotChunk, ...values } };
-    this.#politics = politics;
+    this.#options = { bug, values: { ...defaults, snapshotChunk, ...values } };
+    this.#adminProbability = adminProbability;
     this.#transactional = transactional;
     const names = nodeNames(this.#random.pick([3, 4, 5]));
     this.#actors = names.map((name) => ({
       name,
       machine: null,
-      life: 0,
+      incarnation: 0,
       disk: [],
       unsynced: [],
       timers: new Map(),
@@ -118,17 +119,17 @@ export class Chaos {
       call: this.#transactional ? transaction : null,
       events: this.events,
       clocks: () => ({ wall: instant(this.#now), monotonic: instant(this.#now) }),
-      at: (time, what) => this.#agenda.push(time, what),
+      at: (time, action) => this.#agenda.push(time, action),
       request: (attempt, node, body, step) => this.#request(attempt, node, body, step),
     };
     for (let client = 0; client < clientCount; client++) startClient(world, client);
-    this.#later(200, () => this.#trouble());
+    this.#later(200, () => this.#injectFault());
     this.#pump(milliseconds(faulty));
     this.#faulty = false;
-    this.committedInTrouble = this.invariants.committed.length;
+    this.committedDuringFaults = this.invariants.committed.length;
     this.#cut.clear();
     for (const actor of this.#actors) if (actor.machine === null) this.#start(actor);
-    this.#later(20, () => this.#reunite());
+    this.#later(20, () => this.#restoreMembers());
     this.#pump(milliseconds(faulty + quiet));
     this.invariants.checkLogs(this.nodes());
   }
@@ -144,46 +145,48 @@ export class Chaos {
     }
   }
 
-  #later(most: number, what: () => void): void {
-    this.#agenda.push(this.#now + milliseconds(0.05 + this.#random.unit() * most), what);
+  #later(maxDelay: number, action: () => void): void {
+    this.#agenda.push(this.#now + milliseconds(0.05 + this.#random.unit() * maxDelay), action);
   }
 
-  #trouble(): void {
+  #injectFault(): void {
     if (!this.#faulty) return;
     const random = this.#random;
     const actor = random.pick(this.#actors);
-    this.#later(200, () => this.#trouble());
-    if (random.chance(this.#politics)) return this.#politic();
-    const what = random.below(9);
-    if (what <= 2) this.#cut.clear();
-    else if (what === 3) this.#isolate(actor);
-    else if (what === 4) this.#isolate(this.#leader() ?? actor);
-    else if (what === 5) this.#cut.add(`${actor.name}>${random.pick(this.#actors).name}`);
-    else if (what === 6) this.#crash(actor);
-    else if (what === 7) this.#crash(this.#leader() ?? actor);
+    this.#later(200, () => this.#injectFault());
+    if (random.chance(this.#adminProbability)) return this.#randomAdminRequest();
+    const roll = random.below(9);
+    if (roll <= 2) this.#cut.clear();
+    else if (roll === 3) this.#isolate(actor);
+    else if (roll === 4) this.#isolate(this.#leader() ?? actor);
+    else if (roll === 5) this.#cut.add(`${actor.name}>${random.pick(this.#actors).name}`);
+    else if (roll === 6) this.#crash(actor);
+    else if (roll === 7) this.#crash(this.#leader() ?? actor);
     else for (const each of this.#actors) this.#crash(each);
   }
 
-  /** Asks some node, mostly the leader, to hand over, or to take a node in or out. */
-  #politic(): void {
+  /** Requests a transfer or a membership change from a node, usually the leader. */
+  #randomAdminRequest(): void {
     const random = this.#random;
     const asked = random.chance(0.8) ? (this.#leader() ?? random.pick(this.#actors)) : random.pick(this.#actors);
     const { name } = random.pick(this.#actors);
     const members = asked.machine?.node.membership;
-    if (random.chance(0.4)) this.#order(asked, { type: 'transfer', to: name });
-    else if (members !== undefined && !members.includes(name)) this.#order(asked, { type: 'add_server', node: name });
-    else if ((members?.members.length ?? 0) > 2) this.#order(asked, { type: 'remove_server', node: name });
+    if (random.chance(0.4)) this.#adminRequest(asked, { type: 'transfer', to: name });
+    else if (members !== undefined && !members.includes(name))
+      this.#adminRequest(asked, { type: 'add_server', node: name });
+    else if ((members?.members.length ?? 0) > 2) this.#adminRequest(asked, { type: 'remove_server', node: name });
   }
 
-  /** Takes everybody in again, one after the other. */
-  #reunite(): void {
+  /** Adds the removed servers back, one at a time. */
+  #restoreMembers(): void {
     const leader = this.#leader();
     const missing = this.#actors.find(({ name }) => leader?.machine?.node.membership.includes(name) === false);
-    if (leader !== undefined && missing !== undefined) this.#order(leader, { type: 'add_server', node: missing.name });
-    this.#later(40, () => this.#reunite());
+    if (leader !== undefined && missing !== undefined)
+      this.#adminRequest(leader, { type: 'add_server', node: missing.name });
+    this.#later(40, () => this.#restoreMembers());
   }
 
-  #order(actor: Actor, body: RequestBody): void {
+  #adminRequest(actor: SimulatedNode, body: RequestBody): void {
     if (actor.machine === null) return;
     const id = ++this.#ids;
     actor.requests.set(id, (answer) => {
@@ -198,15 +201,15 @@ export class Chaos {
     this.#step(actor, { kind: 'request', id, client: 'c0' as ClientId, body });
   }
 
-  #isolate({ name }: Actor): void {
+  #isolate({ name }: SimulatedNode): void {
     for (const other of this.#actors) this.#cut.add(`${name}>${other.name}`).add(`${other.name}>${name}`);
   }
 
-  #leader(): Actor | undefined {
+  #leader(): SimulatedNode | undefined {
     return this.#actors.find(({ machine }) => machine?.node.role.kind === 'leader');
   }
 
-  #crash(actor: Actor): void {
+  #crash(actor: SimulatedNode): void {
     if (actor.machine === null) return;
     actor.machine = null;
     actor.timers.clear();
@@ -218,51 +221,51 @@ export class Chaos {
     this.#later(300, () => this.#start(actor));
   }
 
-  #start(actor: Actor): void {
+  #start(actor: SimulatedNode): void {
     if (actor.machine !== null) return;
-    actor.life++;
+    actor.incarnation++;
     const members = this.#actors.map(({ name }) => name);
-    const random = this.#random.fork(`${actor.name}/${actor.life}`);
+    const random = this.#random.fork(`${actor.name}/${actor.incarnation}`);
     const options = this.#options;
     actor.rate = 1 + Number(options.values['maxDrift']) * (2 * random.unit() - 1);
-    const context = { self: actor.name, nodes: members, members, life: actor.life, random, options };
+    const context = { self: actor.name, nodes: members, members, life: actor.incarnation, random, options };
     const records = actor.disk.map((text) => JSON.parse(text) as RaftRecord);
     this.#do(actor, (effects) => {
       actor.machine = new RaftMachine(this.#clocks(actor), context, records, effects);
     });
   }
 
-  #step(actor: Actor, input: Input<RaftDialect>): void {
+  #step(actor: SimulatedNode, input: Input<RaftDialect>): void {
     const { machine } = actor;
     if (machine === null) return;
     this.#do(actor, (effects) => machine.step(this.#clocks(actor), input, effects));
     this.invariants.check(machine.node);
   }
 
-  #do(actor: Actor, what: (effects: Effects<RaftDialect>) => void): void {
+  #do(actor: SimulatedNode, action: (effects: Effects<RaftDialect>) => void): void {
     const batch: Batch = { writes: [], outputs: [] };
-    what(this.#effects(actor, batch));
+    action(this.#effects(actor, batch));
     const isIdle = actor.unsynced.length === 0;
     if (isIdle && batch.writes.length === 0) return release(batch);
     actor.unsynced.push(batch);
-    if (isIdle) this.#sync(actor, actor.life);
+    if (isIdle) this.#sync(actor, actor.incarnation);
   }
 
-  /** Makes what has come so far durable, after a while; what comes meanwhile waits for the next time. */
-  #sync(actor: Actor, life: number): void {
+  /** Syncs the pending writes after a random delay. Writes that arrive meanwhile wait for the next sync. */
+  #sync(actor: SimulatedNode, incarnation: number): void {
     const count = actor.unsynced.length;
     this.#later(3, () => {
-      if (actor.machine === null || actor.life !== life) return;
+      if (actor.machine === null || actor.incarnation !== incarnation) return;
       const done = actor.unsynced.splice(0, count);
       for (const batch of done) for (const write of batch.writes) apply(actor, write);
       for (const batch of done) release(batch);
-      if (actor.unsynced.length > 0) this.#sync(actor, life);
+      if (actor.unsynced.length > 0) this.#sync(actor, incarnation);
     });
   }
 
-  #effects(actor: Actor, batch: Batch): Effects<RaftDialect> {
+  #effects(actor: SimulatedNode, batch: Batch): Effects<RaftDialect> {
     return {
-      send: (to, message) => void batch.outputs.push(this.#letter(actor.name, to, JSON.stringify(message))),
+      send: (to, message) => void batch.outputs.push(this.#transmit(actor.name, to, JSON.stringify(message))),
       reply: (request, response) => {
         const text = JSON.stringify(response);
         batch.outputs.push(() => {
@@ -273,10 +276,10 @@ export class Chaos {
       },
       setTimer: (timer, after) => {
         const at = this.#now + Math.ceil(after / actor.rate);
-        const { life } = actor;
+        const { incarnation } = actor;
         actor.timers.set(timer, at);
         this.#agenda.push(at, () => {
-          if (actor.life !== life || actor.timers.get(timer) !== at) return;
+          if (actor.incarnation !== incarnation || actor.timers.get(timer) !== at) return;
           actor.timers.delete(timer);
           this.#step(actor, { kind: 'timer', timer });
         });
@@ -293,8 +296,8 @@ export class Chaos {
     };
   }
 
-  #letter(from: NodeId, to: NodeId, text: string): () => void {
-    const target = this.#actors.find(({ name }) => name === to) as Actor;
+  #transmit(from: NodeId, to: NodeId, text: string): () => void {
+    const target = this.#actors.find(({ name }) => name === to) as SimulatedNode;
     const arrive = () => {
       if (!this.#cut.has(`${from}>${to}`))
         this.#step(target, { kind: 'message', from, message: JSON.parse(text) as RaftMessage });
@@ -308,7 +311,7 @@ export class Chaos {
   }
 
   #request(attempt: Attempt, node: NodeId, body: RequestBody, step: (input: ClientInput) => void): void {
-    const actor = this.#actors.find(({ name }) => name === node) as Actor;
+    const actor = this.#actors.find(({ name }) => name === node) as SimulatedNode;
     const text = JSON.stringify(body);
     const fail = (when: 'before' | 'after') => step({ kind: 'undeliverable', attempt, when, why: `${node} is down` });
     this.#later(5, () => {
@@ -321,18 +324,32 @@ export class Chaos {
     });
   }
 
-  /** A node's clocks have run at its rate for ever: only differences count. */
-  #clocks({ rate }: Actor): Now {
+  /** Reads a node's clocks. The rate applies from time 0, since only differences matter. */
+  #clocks({ rate }: SimulatedNode): Now {
     const at = instant(Math.floor(this.#now * rate));
     return { wall: at, monotonic: at };
   }
 }
 
-function apply(actor: Actor, write: Write): void {
+function apply(actor: SimulatedNode, write: Write): void {
   if (write.kind === 'replace') actor.disk = [...write.records];
   else actor.disk.push(write.record);
 }
 
 function release(batch: Batch): void {
   for (const output of batch.outputs) output();
+}
+
+/** Runs the chaos test and returns the violation, or null. `strict-serializable` is for transactional runs. */
+export function findViolation(
+  chaos: Chaos,
+  model: 'linearizable' | 'sequential' | 'strict-serializable',
+): string | null {
+  try {
+    chaos.run(2_000, 1_000);
+  } catch (error) {
+    return String(error);
+  }
+  if (model === 'strict-serializable') return findAnomaly(chaos.events, model);
+  return findContradiction(chaos.invariants.committed, chaos.maxSessions, chaos.events, model);
 }

@@ -1,8 +1,8 @@
-/** The cluster for plays of Raft: what every cluster has, and how a leader comes about. */
+/** The test cluster for Raft, with helpers for elections. */
 import { invariant } from '../../../src/core/errors.ts';
 import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
 import type { ClusterOptions } from '../../testing/cluster.ts';
-import type { RaftDialect } from '../dialect.ts';
+import type { RaftDialect } from '../messages.ts';
 import { RaftMachine } from '../protocol.ts';
 import { lineOf, recordOf } from './trace.ts';
 
@@ -22,23 +22,23 @@ export class TestCluster extends BaseCluster<RaftDialect, RaftMachine> {
     return this.machine(name).node;
   }
 
-  /** What the log of a node holds, as terms. */
+  /** Returns the term of each entry in the node's log. */
   terms(name: string): number[] {
     const { log } = this.node(name);
     return Array.from({ length: log.lastIndex }, (_, index) => log.at(index + 1).term);
   }
 
-  /** Lets the node's election timeout pass. */
-  loseLeader(name: string): void {
-    for (let rings = 0; rings < 3; rings++) {
+  /** Fires the node's election timer until it starts a pre-vote. */
+  expireElectionTimer(name: string): void {
+    for (let attempts = 0; attempts < 3; attempts++) {
       this.fire(name, 'election');
       if (this.node(name).role.kind !== 'follower') return;
     }
   }
 
-  /** The node asks for votes, and all letters are delivered. */
+  /** Makes the node win an election, delivering all messages. Throws if it loses. */
   elect(name: string): void {
-    this.loseLeader(name);
+    this.expireElectionTimer(name);
     this.settle();
     invariant(this.node(name).role.kind === 'leader', () => `${name} was not elected: ${this.takeTrace().join('\n')}`);
   }

@@ -1,28 +1,26 @@
-/** The safety properties of Raft (paper, figure 3), looked at from within, and the history held against the log. */
-import { invariant } from '../../../src/core/errors.ts';
+/** Checks Raft's safety properties (paper, figure 3) on the nodes' state, and the history against the log. */
 import type { CasResult, Value } from 'knossos-ts';
-import type { Json } from '../../../src/core/json.ts';
+import { invariant } from '../../../src/core/errors.ts';
 import type { NodeId } from '../../../src/core/ids.ts';
-import type { Entry } from '../dialect.ts';
+import type { Json } from '../../../src/core/json.ts';
+import type { Entry } from '../messages.ts';
 import type { RaftNode } from '../node.ts';
 import type { Event } from './chaos-client.ts';
-import { changesOf } from './replica.ts';
-import type { Change } from './replica.ts';
 
 export class Invariants {
-  /** What is known to be committed, from index 1 on. */
+  /** The entries known to be committed, starting at index 1. */
   readonly committed: Entry[] = [];
   readonly #leaders = new Map<number, NodeId>();
-  /** By life of a node. */
+  /** The last applied index of each node incarnation. */
   readonly #applied = new WeakMap<RaftNode, number>();
 
   get terms(): number {
     return this.#leaders.size;
   }
 
-  /** To be called after every step of a node. */
+  /** Checks a node. Called after each of its steps. */
   check(node: RaftNode): void {
-    this.#onlyForward(node);
+    this.#checkMonotonicity(node);
     this.#stateMachineSafety(node);
     if (node.role.kind !== 'leader' || this.#leaders.get(node.term) === node.self) return;
     const other = this.#leaders.get(node.term);
@@ -35,7 +33,7 @@ export class Invariants {
       );
   }
 
-  /** Log Matching: where two logs agree in a term, they agree in everything up to there. */
+  /** Log Matching: if two logs have the same term at an index, they are identical up to that index. */
   checkLogs(nodes: readonly RaftNode[]): void {
     for (const one of nodes)
       for (const other of nodes) {
@@ -49,9 +47,9 @@ export class Invariants {
       }
   }
 
-  /** Terms never fall along a log, nor does within a life what is applied. */
-  #onlyForward(node: RaftNode): void {
-    const { log, self, applied } = node;
+  /** Checks that terms never decrease along the log, and that `lastApplied` never decreases before a restart. */
+  #checkMonotonicity(node: RaftNode): void {
+    const { log, self, lastApplied: applied } = node;
     for (let index = log.base + 1; index <= log.lastIndex; index++) {
       const [before, term] = [log.termAt(index - 1) as number, log.at(index).term];
       invariant(
@@ -67,29 +65,30 @@ export class Invariants {
   }
 
   #stateMachineSafety(node: RaftNode): void {
-    for (let index = this.committed.length + 1; index <= node.commit; index++) this.committed.push(node.log.at(index));
-    const known = this.committed[node.commit - 1];
+    for (let index = this.committed.length + 1; index <= node.commitIndex; index++)
+      this.committed.push(node.log.at(index));
+    const known = this.committed[node.commitIndex - 1];
     // By Log Matching the same term means the same log up to there.
     invariant(
-      known === undefined || node.log.termAt(node.commit) === known.term,
-      () => `State Machine Safety: ${node.self} committed another entry at ${node.commit}`,
+      known === undefined || node.log.termAt(node.commitIndex) === known.term,
+      () => `State Machine Safety: ${node.self} committed another entry at ${node.commitIndex}`,
     );
   }
 }
 
 /**
- * Whether the history is linearizable with the committed log as the order of its writes; or sequential, where only the
- * operations of one process are in an order. Every value is written once, so that a write and the interval in which
- * its value stood are known by the value. Returns what is wrong, or null.
+ * Checks that the history is linearizable, with the committed log as the order of writes. For `sequential`, only the
+ * order within each process is enforced. Values are unique, so each identifies its write and the log range in which it
+ * was current. Returns the violation, or null.
  */
-export function contradiction(
+export function findContradiction(
   committed: readonly Entry[],
   maxSessions: number,
   events: readonly Event[],
   model: 'linearizable' | 'sequential' = 'linearizable',
 ): string | null {
-  const changes = changesOf(committed, maxSessions);
-  const points = events.flatMap((event) => pointsOf(event, changes));
+  const changes = replayChanges(committed, maxSessions);
+  const points = events.flatMap((event) => locateInLog(event, changes));
   for (const point of points) if (typeof point === 'string') return point;
   const spans = points.filter((point) => typeof point !== 'string');
   for (const later of spans)
@@ -99,7 +98,7 @@ export function contradiction(
         earlier.from >= later.until &&
         (model === 'linearizable' || earlier.process === later.process)
       )
-        return `${later.text} took effect before index ${later.until}, after ${earlier.text} had at index ${earlier.from}`;
+        return `${later.text} took effect before index ${later.until}, but follows ${earlier.text} at index ${earlier.from}`;
   return null;
 }
 
@@ -113,7 +112,7 @@ interface Span {
   readonly until: number;
 }
 
-function pointsOf(
+function locateInLog(
   { process, call, invoked, returned, outcome }: Event,
   changes: ReadonlyMap<string, Change[]>,
 ): (Span | string)[] {
@@ -129,10 +128,52 @@ function pointsOf(
   if (!isChange && effects.length > 0) return [`${text} took effect`];
   const seen = isChange ? own : call.f === 'read' ? outcome.value : currentOf(outcome.value as CasResult);
   const at = ofKey.findIndex(({ value }) => value === seen);
-  if (at === -1 && seen !== null) return [`${text} saw what nobody wrote`];
+  if (at === -1 && seen !== null) return [`${text} saw a value that was never written`];
   const from = ofKey[at]?.index ?? 0;
   const until = isChange ? from + 1 : (ofKey[at + 1]?.index ?? Infinity);
   return [{ process, text, invoked, returned, from, until }];
 }
 
 const currentOf = (result: CasResult): Value => (result.swapped ? null : (result.current ?? null));
+
+// ---------------------------------------------------------------------------------------------------------------------
+// Test oracle
+//
+// An independent reimplementation of state-machine.ts, used as a test oracle. It replays the whole committed log, and
+// evicts sessions by the index of their last use.
+
+/** A write that set a key to `value` at log index `index`. */
+export interface Change {
+  readonly index: number;
+  readonly value: Json;
+}
+
+/** Returns the successful single-key writes of each key, in log order. */
+function replayChanges(committed: readonly Entry[], maxSessions: number): Map<string, Change[]> {
+  const changes = new Map<string, Change[]>();
+  /** Each session's last-used index and highest sequence number. */
+  const sessions: { readonly id: number; usedAt: number; highest: number }[] = [];
+  for (const [at, { command }] of committed.entries()) {
+    const index = at + 1;
+    if (command.kind === 'open-session') {
+      sessions.push({ id: index, usedAt: index, highest: 0 });
+      if (sessions.length <= maxSessions) continue;
+      const longestAgo = Math.min(...sessions.map(({ usedAt }) => usedAt));
+      const forgotten = sessions.findIndex(({ usedAt }) => usedAt === longestAgo);
+      sessions.splice(forgotten, 1);
+    }
+    if (command.kind !== 'operation') continue;
+    const session = sessions.find(({ id }) => id === command.session);
+    if (session === undefined) continue;
+    session.usedAt = index;
+    if (command.sequence <= session.highest) continue;
+    session.highest = command.sequence;
+    const { operation } = command;
+    if (operation.type === 'txn') continue;
+    const ofKey = changes.get(operation.key) ?? [];
+    const value = operation.type === 'write' ? operation.value : operation.to;
+    if (operation.type === 'cas' && ofKey.at(-1)?.value !== operation.from) continue;
+    changes.set(operation.key, [...ofKey, { index, value }]);
+  }
+  return changes;
+}

@@ -1,30 +1,30 @@
-/** Says in one line what a message or a record is, so that a test can be read like a play. */
+/** Formats Raft's messages and records as trace lines. */
 import { formatResponse } from '../../testing/cluster.ts';
-import type { Command, Entry, Operation, RaftMessage, RaftRecord, SnapshotItem } from '../dialect.ts';
+import type { Command, Entry, Operation, RaftMessage, RaftRecord, SnapshotItem } from '../messages.ts';
 
 export function lineOf(message: RaftMessage): string {
   switch (message.type) {
     case 'pre-vote':
-      return `pre-vote for term ${message.term}, log ends with ${place(message.lastIndex, message.lastTerm)}`;
+      return `pre-vote for term ${message.term}, log ends with ${formatPosition(message.lastIndex, message.lastTerm)}`;
     case 'vote': {
-      const what = message.transfer === true ? 'vote at the wish of the leader' : 'vote';
-      return `${what} for term ${message.term}, log ends with ${place(message.lastIndex, message.lastTerm)}`;
+      const what = message.transfer === true ? 'transfer vote' : 'vote';
+      return `${what} for term ${message.term}, log ends with ${formatPosition(message.lastIndex, message.lastTerm)}`;
     }
     case 'pre-vote-reply':
       return `${yes(message.granted)} to pre-vote for term ${message.proposed}, mine is ${message.term}`;
     case 'vote-reply':
       return `${yes(message.granted)} to vote, my term is ${message.term}`;
     case 'append': {
-      const what = message.entries.length === 0 ? 'nothing' : message.entries.map(entryOf).join(' ');
-      const after = place(message.previousIndex, message.previousTerm);
+      const what = message.entries.length === 0 ? 'nothing' : message.entries.map(formatEntry).join(' ');
+      const after = formatPosition(message.previousIndex, message.previousTerm);
       return `append ${what} after ${after}, term ${message.term}, commit ${message.commit}, round ${message.round}`;
     }
     case 'append-reply':
       if (message.accepted) return `yes to append up to ${message.match}, round ${message.round}`;
       return `no to append after ${message.previousIndex}, conflict from ${message.conflictIndex} of term ${message.conflictTerm ?? '-'}, round ${message.round}`;
     case 'snapshot': {
-      const covers = `covers ${place(message.index, message.lastTerm)}, members ${message.members.join(' ')}`;
-      const items = message.items.map(itemOf).join(' ');
+      const covers = `covers ${formatPosition(message.index, message.lastTerm)}, members ${message.members.join(' ')}`;
+      const items = message.items.map(formatItem).join(' ');
       return `snapshot that ${covers}: ${items} after ${message.offset} items${message.isLast ? ', the last' : ''}, term ${message.term}, round ${message.round}`;
     }
     case 'snapshot-reply':
@@ -42,30 +42,30 @@ export function recordOf(record: RaftRecord): string {
     case 'state':
       return `saves term ${record.term}, vote ${record.vote ?? '-'}`;
     case 'entries':
-      return `saves ${record.entries.length === 0 ? 'nothing' : record.entries.map(entryOf).join(' ')} from ${record.from}`;
+      return `saves ${record.entries.length === 0 ? 'nothing' : record.entries.map(formatEntry).join(' ')} from ${record.from}`;
     case 'snapshot':
     default: {
       const { index, term, members, items } = record.snapshot;
-      return `saves a snapshot that covers ${place(index, term)}, members ${members.join(' ')}: ${items.map(itemOf).join(' ')}`;
+      return `saves a snapshot that covers ${formatPosition(index, term)}, members ${members.join(' ')}: ${items.map(formatItem).join(' ')}`;
     }
   }
 }
 
-const itemOf = (item: SnapshotItem): string =>
+const formatItem = (item: SnapshotItem): string =>
   item.kind === 'value'
     ? `${item.key}=${JSON.stringify(item.value)}`
     : `session ${item.session} at ${item.sequence}${item.response === null ? '' : ` (${formatResponse(item.response)})`}`;
 
-const entryOf = ({ term, command }: Entry): string => `${term}:${commandOf(command)}`;
+const formatEntry = ({ term, command }: Entry): string => `${term}:${formatCommand(command)}`;
 
-function commandOf(command: Command): string {
+function formatCommand(command: Command): string {
   if (command.kind === 'members') return `members(${command.members.join(' ')})`;
   if (command.kind !== 'operation') return command.kind;
   const { session, sequence, operation } = command;
-  return `${callOf(operation)}(${session}/${sequence})`;
+  return `${formatOperation(operation)}(${session}/${sequence})`;
 }
 
-function callOf(operation: Operation): string {
+function formatOperation(operation: Operation): string {
   if (operation.type === 'write') return `${operation.key}=${JSON.stringify(operation.value)}`;
   if (operation.type === 'cas')
     return `${operation.key}:${JSON.stringify(operation.from)}>${JSON.stringify(operation.to)}`;
@@ -74,6 +74,7 @@ function callOf(operation: Operation): string {
     .join(',');
 }
 
-const place = (index: number, term: number): string => (index === 0 ? 'the beginning' : `${index} of term ${term}`);
+const formatPosition = (index: number, term: number): string =>
+  index === 0 ? 'the beginning' : `${index} of term ${term}`;
 
 const yes = (granted: boolean): string => (granted ? 'yes' : 'no');

@@ -1,11 +1,11 @@
-/** Random transactions over two lists, and what knossos-ts finds in their history. */
+/** Generates random list-append transactions and checks their history with knossos-ts. */
 import { type HistoryEvent, type TransactionModel, type Value, checkTransactions } from 'knossos-ts';
 import { noKey } from '../../../src/core/ids.ts';
 import type { Random } from '../../../src/core/random.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import type { Event } from './chaos-client.ts';
 
-/** `element`: one that nobody has appended yet. New lists replace the two after a while, so that they stay short. */
+/** Generates a transaction. `element` must be unique. The two keys rotate so that the lists stay short. */
 export function transaction(random: Random, element: number): Call {
   const keys = ['a', 'b'].map((name) => `${name}${Math.floor(element / 50)}`);
   const append = ['append', random.pick(keys), element] as const;
@@ -13,21 +13,21 @@ export function transaction(random: Random, element: number): Call {
   return { f: 'txn', key: noKey, value: random.chance(0.3) && reads.length > 0 ? reads : [...reads, append] };
 }
 
-/** The anomaly that breaks the model, or null. */
-export function anomalyIn(events: readonly Event[], model: TransactionModel): string | null {
-  const verdict = checkTransactions(historyOf(events), { ties: 'ordered' }).verdicts.get(model);
+/** Returns an anomaly that violates the model, or null. */
+export function findAnomaly(events: readonly Event[], model: TransactionModel): string | null {
+  const verdict = checkTransactions(toHistory(events), { ties: 'ordered' }).verdicts.get(model);
   if (verdict?.valid === true) return null;
-  return verdict?.valid === false ? verdict.counterexample.sentence : (verdict?.detail ?? 'nothing was judged');
+  return verdict?.valid === false ? verdict.counterexample.sentence : (verdict?.detail ?? 'no verdict');
 }
 
-/** Of events at the same time, invocations come first, so that they count as concurrent. */
-function historyOf(events: readonly Event[]): readonly HistoryEvent[] {
+/** Converts the operations to a history. On ties, invocations come first, so the operations are concurrent. */
+function toHistory(events: readonly Event[]): readonly HistoryEvent[] {
   const marks = events.flatMap(({ process, call, invoked, returned, outcome }) => {
     const of = { process, f: call.f, key: null };
-    const begin = { ...of, time: invoked, type: 'invoke' as const, value: call.value as Value };
-    if (outcome === null || returned === null) return [begin];
-    const value = outcome.type === 'ok' ? partsIn(outcome.value) : begin.value;
-    return [begin, { ...of, time: returned, type: outcome.type, value }];
+    const invocation = { ...of, time: invoked, type: 'invoke' as const, value: call.value as Value };
+    if (outcome === null || returned === null) return [invocation];
+    const value = outcome.type === 'ok' ? partsIn(outcome.value) : invocation.value;
+    return [invocation, { ...of, time: returned, type: outcome.type, value }];
   });
   return marks
     .toSorted((one, other) => one.time - other.time || Number(other.type === 'invoke') - Number(one.type === 'invoke'))

@@ -7,7 +7,7 @@ export const mutation: Mutation<TestCluster> = {
   source: 'https://github.com/jgroups-extras/jgroups-raft/issues/9',
   edits: [{ file: 'systems/craq/store.ts', from: "disk.persist({ kind: 'cut', after });", to: '' }],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.isolate('n1');
     cluster.request('n1', write(session, 2, 2));
     cluster.until('n2', 'n2-n3');

@@ -3,16 +3,18 @@ import { read, write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: "A node truncates its log to what is known to be committed, instead of comparing it with its predecessor's.",
+  summary: "A node truncates its log to the commit point, instead of reconciling it with its predecessor's.",
   source:
     'https://cwiki.apache.org/confluence/display/KAFKA/KIP-101+-+Alter+Replication+Protocol+to+use+Leader+Epoch+rather+than+High+Watermark+for+Truncation',
-  edits: [{ file: 'systems/craq/link.ts', from: 'while (agreed < store.last) {', to: 'while (agreed < committed) {' }],
+  edits: [
+    { file: 'systems/craq/protocol.ts', from: 'while (agreed < store.last) {', to: 'while (agreed < committed) {' },
+  ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.request('n1', write(session, 2, 2));
     cluster.deliver('n1', 'n2', 'update');
     cluster.deliver('n2', 'n3', 'update');
-    const before = cluster.said(cluster.request('n3', read()));
+    const before = cluster.result(cluster.request('n3', read()));
     cluster.inFlight.length = 0;
     cluster.crash('n2');
     cluster.start('n2');

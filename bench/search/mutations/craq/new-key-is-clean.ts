@@ -3,8 +3,7 @@ import { read, write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A key with a single version counts as clean, even when that version is its first write and still on its way.',
+  summary: 'A key with a single version counts as clean, even if that version is uncommitted.',
   source: 'https://www.usenix.org/legacy/event/usenix09/tech/full_papers/terrace/terrace.pdf',
   edits: [
     {
@@ -14,12 +13,12 @@ export const mutation: Mutation<TestCluster> = {
     },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.request('n1', write(session, 2, 2, 'b'));
     cluster.deliver('n1', 'n2', 'update');
     const early = cluster.request('n2', read('b'));
     cluster.settle('version-query', 'version-reply');
-    return [cluster.said(early), cluster.said(cluster.request('n3', read('b')))];
+    return [cluster.result(early), cluster.result(cluster.request('n3', read('b')))];
   },
   right: ['code 20', 'code 20'],
   wrong: [2, 'code 20'],

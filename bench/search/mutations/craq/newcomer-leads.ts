@@ -14,21 +14,21 @@ export const mutation: Mutation<TestCluster> = {
     },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.crash('n1');
     cluster.until('n2', 'n2-n3');
     cluster.start('n1');
     cluster.cut('n1', 'n3');
     cluster.until('n1', 'n2-n3');
     cluster.heal();
-    // n1 has caught up, and may join. One more write is committed before that happens.
+    // n1 has caught up and may join. Another write commits before it does.
     cluster.fire('n1', 'tick');
     cluster.deliver('n1', 'n3', 'fetch');
     cluster.deliver('n3', 'n1', 'copy');
     const writing = cluster.request('n2', write(session, 2, 2));
     cluster.settle('update', 'acknowledge');
     cluster.advance(3_000);
-    return [cluster.said(writing), cluster.read('n1')];
+    return [cluster.result(writing), cluster.read('n1')];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

@@ -10,7 +10,7 @@ export const mutation: Mutation<TestCluster> = {
     { file: 'systems/craq/store.ts', from: 'if (known.sequence < sequence)', to: 'if (known.sequence !== sequence)' },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.ask('n1', write(session, 2, 2));
     cluster.ask('n1', write(session, 3, 3));
     cluster.ask('n1', write(session, 2, 2));

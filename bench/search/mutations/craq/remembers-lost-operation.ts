@@ -3,12 +3,11 @@ import { write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'Operations that are cut off the log stay in the table of pending ones, so a retry is told that it succeeded.',
+  summary: 'Truncated operations stay in the deduplication table, so a retry is acknowledged without being applied.',
   source: 'https://github.com/UWSysLab/tapir/issues/16',
   edits: [{ file: 'systems/craq/store.ts', from: 'this.#pending.clear();\n    for', to: 'for' }],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     const other = cluster.session();
     cluster.isolate('n1');
     cluster.request('n1', write(session, 2, 2));
@@ -22,7 +21,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.until('n1', 'n3-n1-n2');
     cluster.crash('n3');
     cluster.until('n1', 'n1-n2');
-    return [cluster.says('n1', write(session, 2, 2)), cluster.read('n1')];
+    return [cluster.call('n1', write(session, 2, 2)), cluster.read('n1')];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

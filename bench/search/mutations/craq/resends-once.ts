@@ -3,17 +3,17 @@ import { write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A lost update is resent once, when the successor reports the gap, and never again if that is lost, too.',
+  summary: 'A lost update is retransmitted only when the successor reports the gap, so a second loss stalls the chain.',
   source: 'https://github.com/hashicorp/raft/issues/612',
   edits: [
     {
-      file: 'systems/craq/link.ts',
+      file: 'systems/craq/protocol.ts',
       from: 'if (acked !== null && acked === link.ackedBefore) link.next = acked + 1;',
       to: '',
     },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     const other = cluster.session();
     const first = cluster.request('n1', write(session, 2, 2));
     cluster.intercept('n1', 'n2');
@@ -22,7 +22,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.deliver('n2', 'n1', 'acknowledge');
     cluster.intercept('n1', 'n2');
     cluster.advance(20_000);
-    return [cluster.said(first), cluster.said(second), cluster.says('n1', write(session, 3, 4))];
+    return [cluster.result(first), cluster.result(second), cluster.call('n1', write(session, 3, 4))];
   },
   right: ['write_ok', 'write_ok', 'write_ok'],
   wrong: [null, null, null],

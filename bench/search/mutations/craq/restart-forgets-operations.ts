@@ -3,8 +3,7 @@ import { cas } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A head that restarts does not remember operations still on their way, and executes their retries as new ones.',
+  summary: 'A restarted head forgets its uncommitted operations, and executes their retries again.',
   source: 'https://github.com/microsoft/CCF/issues/617',
   edits: [
     {
@@ -15,7 +14,7 @@ export const mutation: Mutation<TestCluster> = {
   ],
   options: { nodes: 4 },
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.request('n1', cas(session, 2, 1, 2));
     cluster.inFlight.length = 0;
     cluster.crash('n1');
@@ -25,7 +24,7 @@ export const mutation: Mutation<TestCluster> = {
     const retry = cluster.request('n1', cas(session, 2, 1, 2));
     cluster.heal();
     cluster.advance(500);
-    return [cluster.said(retry), cluster.read('n3')];
+    return [cluster.result(retry), cluster.read('n3')];
   },
   right: ['cas_ok', 2],
   wrong: ['no, 2', 2],

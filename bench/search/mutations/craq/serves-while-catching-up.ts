@@ -7,20 +7,20 @@ export const mutation: Mutation<TestCluster> = {
   source: 'https://github.com/etcd-io/etcd/issues/3879',
   edits: [
     {
-      file: 'systems/craq/link.ts',
+      file: 'systems/craq/protocol.ts',
       from: 'update.isCurrent && store.last >= update.last && ',
       to: 'update.isCurrent && ',
     },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.crash('n3');
     cluster.until('n1', 'n1-n2');
     cluster.start('n3');
     cluster.cut('n3', 'n2');
     cluster.until('n3', 'n1-n2');
     cluster.heal();
-    // n3 has caught up, and may join. One more write is committed before that happens.
+    // n3 has caught up and may join. Another write commits before it does.
     cluster.fire('n3', 'tick');
     cluster.deliver('n3', 'n2', 'fetch');
     cluster.deliver('n2', 'n3', 'copy');
@@ -29,10 +29,10 @@ export const mutation: Mutation<TestCluster> = {
     for (let round = 0; round < 10; round++) {
       cluster.settle('renew', 'grant', 'announce', 'scoped', 'acknowledge');
       cluster.release(cluster.intercept('n1', 'n2'));
-      // What n3 lacks is late.
+      // Withhold the entries that n3 lacks.
       cluster.release(cluster.intercept('n2', 'n3').filter(({ text }) => text.includes('"entries":[]')));
     }
-    return [cluster.said(writing), cluster.said(cluster.request('n3', read()))];
+    return [cluster.result(writing), cluster.result(cluster.request('n3', read()))];
   },
   right: ['write_ok', 'code 11'],
   wrong: ['write_ok', 1],

@@ -15,7 +15,7 @@ export const mutation: Mutation<TestCluster> = {
   needs: ['compactEvery=3'],
   options: { nodes: 4, values: { compactEvery: 3 } },
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.request('n1', write(session, 2, 7, 'b'));
     cluster.request('n1', write(session, 3, 2));
     cluster.deliver('n1', 'n2', 'update');

@@ -3,16 +3,16 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A follower acknowledges all that its log holds, also what another leader has left there.',
+  summary: 'A follower acknowledges its whole log, including conflicting entries from another leader.',
   source: 'https://github.com/ravendb/ravendb/pull/9325',
   edits: [
     {
-      file: 'systems/raft/follower.ts',
+      file: 'systems/raft/protocol.ts',
       from: 'accepted: true, match });',
       to: 'accepted: true, match: node.log.lastIndex });',
     },
     {
-      file: 'systems/raft/replication.ts',
+      file: 'systems/raft/protocol.ts',
       from: 'reply: Accepted): void {',
       to: 'answer: Accepted): void {\n  const reply = { ...answer, match: Math.min(answer.match, node.log.lastIndex) };',
     },
@@ -21,7 +21,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // n1 has entries 4 and 5 for itself; then n2 has others there, of which n3 gets only entry 4.
+    // Only n1 has its entries 4 and 5. n2 then appends different ones, of which n3 receives only entry 4.
     cluster.isolate('n1');
     cluster.request('n1', openSession);
     cluster.request('n1', openSession);

@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A node whose log is all in its snapshot compares candidates with an empty log, and votes for any of them.',
+  summary: 'A node whose log is fully compacted reports last term 0, and so votes for any candidate.',
   source: 'https://github.com/eBay/NuRaft/pull/668',
   edits: [{ file: 'systems/raft/log.ts', from: '?.term ?? this.#baseTerm;', to: '?.term ?? 0;' }],
   needs: ['snapshotEvery=5'],
@@ -19,9 +19,9 @@ export const mutation: Mutation<TestCluster> = {
     cluster.start('n2');
     cluster.crash('n1');
     cluster.heal();
-    cluster.loseLeader('n3');
+    cluster.expireElectionTimer('n3');
     cluster.settle();
-    // Refused, or there is no such key.
+    // Code 11 means unavailable; code 20 means that the key does not exist.
     return [written, cluster.ask('n3', read)?.['code'] ?? null];
   },
   right: ['write_ok', 11],

@@ -3,13 +3,13 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'Appends that were lost count as on their way for ever, and a leader sends no more when these are too many.',
+  summary: 'Lost appends count as in flight forever, so the window fills up and replication stalls.',
   source: 'https://github.com/matrixarkai/TemporalStore/pull/114',
   edits: [
     {
-      file: 'systems/raft/replication.ts',
-      from: 'follower.inFlight = [];\n  if (stayBehindBase',
-      to: 'if (stayBehindBase',
+      file: 'systems/raft/protocol.ts',
+      from: 'follower.inFlight = [];\n  if (clampToLogBase',
+      to: 'if (clampToLogBase',
     },
   ],
   script(cluster) {

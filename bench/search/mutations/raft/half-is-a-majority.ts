@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A majority is half of the members, rounded up: of four, two are enough.',
+  summary: 'The majority is computed as half of the members, rounded up, so two of four suffice.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/1888',
   edits: [
     {
@@ -18,7 +18,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
     cluster.isolate('n1', 'n2');
-    cluster.loseLeader('n3');
+    cluster.expireElectionTimer('n3');
     cluster.settle();
     const written = cluster.ask('n3', write(2, 2, 2))?.type ?? null;
     return [written, cluster.ask('n1', read)?.['value'] ?? null];

@@ -3,19 +3,19 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A candidate counts a vote that comes late, from an election that it has lost.',
+  summary: 'A candidate counts a delayed vote from an earlier term.',
   source: 'https://github.com/andreev-io/little-raft/issues/44',
-  edits: [{ file: 'systems/raft/election.ts', from: ' || reply.term !== node.term) return;', to: ') return;' }],
+  edits: [{ file: 'systems/raft/protocol.ts', from: ' || reply.term !== node.term) return;', to: ') return;' }],
   script(cluster) {
     cluster.cut('n1', 'n3');
     cluster.cut('n3', 'n1');
-    // In term 1, n2 votes for n1, which does not hear of it in time.
-    cluster.loseLeader('n1');
+    // In term 1, n2 votes for n1, but the reply is delayed.
+    cluster.expireElectionTimer('n1');
     cluster.settle('pre-vote', 'pre-vote-reply', 'vote');
     const late = cluster.intercept('n2', 'n1');
-    // In term 2, of which both want to be the leader, it votes for n3.
+    // In term 2, both n1 and n3 campaign, and n2 votes for n3.
     for (const name of ['n3', 'n1', 'n3']) {
-      cluster.loseLeader(name);
+      cluster.expireElectionTimer(name);
       cluster.settle('pre-vote', 'pre-vote-reply');
     }
     cluster.deliver('n3', 'n2', 'vote');
@@ -23,7 +23,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.settle();
     cluster.ask('n3', openSession);
     const written = cluster.ask('n3', write(2, 1, 1))?.type ?? null;
-    // Refused, or there is no such key.
+    // Code 11 means unavailable; code 20 means that the key does not exist.
     return [written, cluster.ask('n1', read)?.['code'] ?? null];
   },
   right: ['write_ok', 11],

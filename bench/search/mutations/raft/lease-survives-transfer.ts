@@ -3,9 +3,10 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A leader that hands over relies on its lease, although the votes for its heir do not respect that.',
+  summary:
+    'A leader keeps using its lease during a leadership transfer, although the transfer election ignores leases.',
   source: 'https://github.com/tikv/tikv/issues/1593',
-  edits: [{ file: 'systems/raft/transfer.ts', from: 'office.leaseEnded = true;', to: '' }],
+  edits: [{ file: 'systems/raft/protocol.ts', from: 'leadership.leaseEnded = true;', to: '' }],
   needs: ['reads=lease'],
   options: { values: { reads: 'lease' } },
   script(cluster) {

@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A follower that has received the beginning of a snapshot goes on with the rest of another one.',
+  summary: 'A follower combines the first chunks of one snapshot with the remaining chunks of another.',
   source: 'https://github.com/smg-project/smg/pull/837',
   edits: [
     {
@@ -22,7 +22,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.heal();
     cluster.fire('n1', 'heartbeat');
     cluster.settle('append', 'append-reply');
-    // The first part says that the key holds 12.
+    // The first chunk holds a = 12.
     cluster.deliver('n1', 'n3', 'snapshot');
     cluster.isolate('n3');
     cluster.settle();

@@ -3,13 +3,13 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A read shares the round that is on its way, although its followers may have answered before the read came.',
+  summary: 'A read joins the ReadIndex round in flight, although followers may have replied before the read arrived.',
   source: 'https://github.com/etcd-io/etcd/issues/20418',
   edits: [
     {
-      file: 'systems/raft/reads.ts',
-      from: 'round: office.round + 1 }',
-      to: 'round: Math.max(office.round, office.confirmed + 1) }',
+      file: 'systems/raft/protocol.ts',
+      from: 'round: leadership.round + 1 }',
+      to: 'round: Math.max(leadership.round, leadership.confirmed + 1) }',
     },
   ],
   script(cluster) {

@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'After a restart, a log has again what was removed from its end before.',
+  summary: 'Truncated log entries reappear after a restart.',
   source: 'https://github.com/etcd-io/etcd/issues/22442',
   edits: [
     {
@@ -16,7 +16,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // n1 has three more entries for itself, which two of n2 replace; n3 has the first one of these only.
+    // n2's two entries overwrite n1's three unreplicated ones. n3 has only the first of the two.
     cluster.isolate('n1');
     for (let count = 0; count < 3; count++) cluster.request('n1', openSession);
     cluster.settle();
@@ -28,7 +28,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.crash('n1');
     cluster.start('n1');
     cluster.heal();
-    cluster.loseLeader('n3');
+    cluster.expireElectionTimer('n3');
     cluster.settle();
     return [written, cluster.ask('n3', read)?.['value'] ?? null];
   },

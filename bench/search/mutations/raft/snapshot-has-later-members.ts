@@ -3,11 +3,11 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A snapshot holds the latest members, also when these are not committed and may be taken back.',
+  summary: 'A snapshot stores the latest configuration, even if it is uncommitted and may be rolled back.',
   source: 'https://github.com/canonical/raft/issues/250',
   edits: [
     {
-      file: 'systems/raft/snapshots.ts',
+      file: 'systems/raft/node.ts',
       from: 'members: node.membership.at(index)',
       to: 'members: node.membership.members',
     },
@@ -18,7 +18,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // n1 makes a snapshot when it has just begun to remove n4, which nobody else hears of.
+    // n1 takes a snapshot just after appending the removal of n4, which it never replicates.
     cluster.request('n1', write(2, 2, 2));
     cluster.request('n1', remove('n4'));
     for (const name of ['n2', 'n3']) {
@@ -33,11 +33,11 @@ export const mutation: Mutation<TestCluster> = {
     cluster.settle();
     cluster.crash('n1');
     cluster.start('n1');
-    // n3 removes n1, for which n4 is enough. For n1, there are three members, and n2 is enough.
+    // n3 removes n1 and forms a majority with n4. In n1's stale configuration, n1 and n2 are a majority.
     cluster.isolate('n1', 'n2');
     cluster.ask('n3', remove('n1'));
     const written = cluster.ask('n3', write(2, 3, 3))?.type ?? null;
-    cluster.loseLeader('n1');
+    cluster.expireElectionTimer('n1');
     cluster.settle();
     return [written, cluster.ask('n1', read)?.['value'] ?? null];
   },

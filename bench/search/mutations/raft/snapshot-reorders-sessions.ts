@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A snapshot does not say which session was used last, so that replicas forget different ones.',
+  summary: 'A snapshot loses the usage order of sessions, so replicas evict different ones.',
   source: 'https://github.com/apache/iggy/pull/3753',
   edits: [
     {
@@ -23,7 +23,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.settle();
     cluster.crash('n2');
     cluster.start('n2');
-    // This takes the place of session 3, which was never used.
+    // This evicts session 3, which was never used.
     cluster.ask('n1', openSession);
     const written = cluster.ask('n1', write(2, 2, 2))?.type ?? null;
     cluster.crash('n1');

@@ -3,13 +3,13 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A leader that has asked its heir to campaign takes no more writes, also if nothing comes of it.',
+  summary: 'After sending timeout-now, a leader rejects writes forever, even if the transfer fails.',
   source: 'https://github.com/databendlabs/openraft/issues/2088',
   edits: [
     {
-      file: 'systems/raft/transfer.ts',
+      file: 'systems/raft/protocol.ts',
       from: 'transfer === null || node.now',
-      to: 'transfer === null || transfer.isHeirAsked || node.now',
+      to: 'transfer === null || transfer.timeoutNowSent || node.now',
     },
   ],
   script(cluster) {

@@ -3,21 +3,21 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A follower applies up to the commit index of its leader, also what another leader has left in its log.',
+  summary: 'A follower commits past the end of an append, and so applies conflicting entries from another leader.',
   source: 'https://github.com/atomix/copycat/issues/265',
   edits: [
     {
-      file: 'systems/raft/follower.ts',
+      file: 'systems/raft/protocol.ts',
       from: 'Math.min(append.commit, match)',
       to: 'Math.min(append.commit, node.log.lastIndex)',
     },
-    { file: 'systems/raft/node.ts', from: 'assertion(from > this.commit, ', to: 'assertion(true, ' },
+    { file: 'systems/raft/node.ts', from: 'assertion(from > this.commitIndex, ', to: 'assertion(true, ' },
   ],
   script(cluster) {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
     cluster.ask('n1', write(2, 1, 1));
-    // n1 has entry 4 for itself, and nobody else ever gets it; the others commit another one.
+    // n1 never replicates its entry 4, and the others commit a different one.
     cluster.isolate('n1');
     cluster.request('n1', write(2, 2, 2));
     cluster.settle();

@@ -3,13 +3,14 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'With an acknowledgement, a leader counts all that it has sent to that follower, and not what has arrived.',
+  summary:
+    'On an acknowledgment, a leader advances the match index to the last entry sent, not the last entry received.',
   source: 'https://github.com/adjoint-io/raft/pull/130',
   edits: [
     {
-      file: 'systems/raft/replication.ts',
-      from: 'follower.match = reply.match;',
-      to: 'follower.match = Math.max(follower.next - 1, reply.match);',
+      file: 'systems/raft/protocol.ts',
+      from: 'follower.matchIndex = reply.match;',
+      to: 'follower.matchIndex = Math.max(follower.nextIndex - 1, reply.match);',
     },
   ],
   script(cluster) {

@@ -3,11 +3,11 @@ import { write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: "A waiting client is answered when any entry is committed at its place in the order, even another client's.",
+  summary: 'A former head acknowledges a pending write when a different entry commits with the same sequence number.',
   source: 'https://github.com/apache/kafka/pull/22444',
-  edits: [{ file: 'systems/craq/chain.ts', from: 'if (!node.isHead) failWaiting(node);', to: '' }],
+  edits: [{ file: 'systems/craq/protocol.ts', from: 'if (!node.isHead) failWaiting(node);', to: '' }],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     const other = cluster.session();
     cluster.isolate('n1');
     const lost = cluster.request('n1', write(session, 2, 2));
@@ -15,7 +15,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.ask('n2', write(other, 1, 7, 'b'));
     cluster.heal();
     cluster.until('n1', 'n2-n3-n1');
-    return [cluster.said(lost), cluster.read('n1')];
+    return [cluster.result(lost), cluster.read('n1')];
   },
   right: ['code 13', 1],
   wrong: ['write_ok', 1],

@@ -3,18 +3,17 @@ import { read, write } from '../../../../systems/craq/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/craq/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'After a restart, a node truncates its log by a late outline that it requested before, which lacks later entries.',
+  summary: 'A restarted node truncates its log according to a stale outline that its previous incarnation requested.',
   source: 'https://github.com/kurrent-io/KurrentDB/pull/3972',
   edits: [
     {
-      file: 'systems/craq/link.ts',
-      from: 'if (update.outline?.life === node.life) follow',
-      to: 'if (update.outline) follow',
+      file: 'systems/craq/protocol.ts',
+      from: 'if (update.outline?.life === node.incarnation) reconcileLog',
+      to: 'if (update.outline) reconcileLog',
     },
   ],
   script(cluster) {
-    const session = cluster.withOne();
+    const session = cluster.seed();
     cluster.crash('n2');
     cluster.start('n2');
     cluster.deliver('n2', 'n1', 'acknowledge');
@@ -24,7 +23,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.request('n1', write(session, 2, 2));
     cluster.deliver('n1', 'n2', 'update');
     cluster.deliver('n2', 'n3', 'update');
-    const before = cluster.said(cluster.request('n3', read()));
+    const before = cluster.result(cluster.request('n3', read()));
     cluster.inFlight.length = 0;
     cluster.crash('n2');
     cluster.start('n2');

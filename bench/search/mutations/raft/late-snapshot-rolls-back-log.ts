@@ -3,10 +3,14 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A follower installs a snapshot that comes late, and forgets what it has acknowledged since.',
+  summary: 'A follower installs a delayed snapshot and loses the entries that it has acknowledged since.',
   source: 'https://github.com/etcd-io/etcd/pull/1837',
   edits: [
-    { file: 'systems/raft/snapshots.ts', from: 'if (index <= node.commit)', to: 'if (index === node.snapshotIndex)' },
+    {
+      file: 'systems/raft/snapshots.ts',
+      from: 'if (index <= node.commitIndex)',
+      to: 'if (index === node.snapshotIndex)',
+    },
   ],
   needs: ['snapshotEvery=5'],
   options: { values: { snapshotEvery: 4 } },
@@ -21,7 +25,7 @@ export const mutation: Mutation<TestCluster> = {
     const snapshot = cluster.intercept('n1', 'n3');
     cluster.release(snapshot);
     cluster.settle();
-    // n3 has what follows, and n2 has not. Then the snapshot comes once more.
+    // n3 receives later entries that n2 misses. Then a duplicate of the snapshot arrives.
     cluster.isolate('n2');
     let written = null;
     for (let value = 13; value <= 24; value++) written = cluster.ask('n1', write(2, value, value))?.type ?? null;

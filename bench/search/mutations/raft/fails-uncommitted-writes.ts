@@ -3,9 +3,9 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A leader that is deposed refuses the writes in its log, as if none of them could be committed any more.',
+  summary: 'A deposed leader returns definite errors for its uncommitted writes, although they may still commit.',
   source: 'https://github.com/databendlabs/openraft/issues/2095',
-  edits: [{ file: 'systems/raft/node.ts', from: 'errorBody(codes.crash, text)', to: 'redirection(this.leader)' }],
+  edits: [{ file: 'systems/raft/node.ts', from: 'errorBody(codes.crash, text)', to: 'notLeaderError(this.leader)' }],
   script(cluster) {
     cluster.elect('n1');
     cluster.ask('n1', openSession);
@@ -15,7 +15,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.isolate('n1');
     cluster.inFlight.length = 0;
     cluster.advance(3_000);
-    // 13 leaves open whether the write happened; 11 says that it did not and never will.
+    // Code 13 is indefinite; code 11 claims that the write will never take effect.
     return [cluster.response(id)?.['code'] ?? null, cluster.ask('n2', read)?.['value'] ?? null];
   },
   right: [13, 2],

@@ -3,7 +3,7 @@ import type { TestCluster } from '../../../../systems/raft/testing/cluster.ts';
 import type { Mutation } from '../mutation.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A node votes at once after a restart, although it may have confirmed the lease of a leader just before.',
+  summary: "A node votes immediately after a restart, although it may have just confirmed a leader's lease.",
   source: 'https://github.com/tikv/tikv/issues/15035',
   edits: [
     { file: 'systems/raft/node.ts', from: "if (this.settings.reads === 'lease') this.heardAt = this.now;", to: '' },
@@ -17,8 +17,8 @@ export const mutation: Mutation<TestCluster> = {
     cluster.cut('n1', 'n2');
     cluster.cut('n2', 'n1');
     cluster.advance(450);
-    // n2 misses its leader, which n3 has just heard when it is killed.
-    cluster.loseLeader('n2');
+    // n2 times out. n3 confirms n1's lease and then restarts.
+    cluster.expireElectionTimer('n2');
     cluster.fire('n1', 'heartbeat');
     cluster.settle('append', 'append-reply');
     cluster.crash('n3');

@@ -1,6 +1,6 @@
 /**
- * The vocabulary of Raft: what its nodes say to each other (Ongaro & Ousterhout 2014, figure 2; dissertation, 9.6 for
- * the pre-vote) and what they write to disk. Indexes begin at 1; index 0 of term 0 means the empty log.
+ * Raft's messages and disk records (Ongaro & Ousterhout 2014, figure 2; dissertation, 9.6 for pre-vote). Log indexes
+ * start at 1. The empty log has index 0 and term 0.
  */
 import type { Json } from '../../src/core/json.ts';
 import type { NodeId } from '../../src/core/ids.ts';
@@ -25,10 +25,10 @@ export type RaftMessage =
   | SnapshotReply
   | TimeoutNow;
 
-/** Asks whether an election for `term` could be won. Nobody's term changes by it. */
+/** Asks whether the sender could win an election for `term`. It does not change any node's term. */
 export interface PreVote {
   readonly type: 'pre-vote';
-  /** The term that the sender would campaign in: its own plus one. */
+  /** The term in which the sender would campaign: its current term plus one. */
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -43,12 +43,13 @@ export interface PreVoteReply {
   readonly granted: boolean;
 }
 
+/** The paper's RequestVote RPC. */
 export interface Vote {
   readonly type: 'vote';
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader itself asked for this election, so that nobody needs to be loyal to it (dissertation, 4.2.3). */
+  /** Set during a leadership transfer, so that voters grant it despite an active leader (dissertation, 4.2.3). */
   readonly transfer?: true;
 }
 
@@ -58,7 +59,10 @@ export interface VoteReply {
   readonly granted: boolean;
 }
 
-/** Without entries it is a heartbeat, a probe for the end of the common log, or a round of ReadIndex: often all three. */
+/**
+ * The paper's AppendEntries RPC. Without entries, it serves as a heartbeat, as a probe for the last matching index and
+ * as a ReadIndex round, often all at once.
+ */
 export interface Append {
   readonly type: 'append';
   readonly term: number;
@@ -66,7 +70,7 @@ export interface Append {
   readonly previousTerm: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
-  /** The latest round in which the leader asked its followers to confirm it (reads.ts). */
+  /** The leader's latest heartbeat round. Followers echo it to confirm the leadership for ReadIndex. */
   readonly round: number;
 }
 
@@ -77,7 +81,7 @@ export interface Accepted {
   readonly term: number;
   readonly round: number;
   readonly accepted: true;
-  /** Up to here the follower's log is the leader's. */
+  /** The follower's log matches the leader's up to this index. */
   readonly match: number;
 }
 
@@ -86,56 +90,59 @@ export interface Rejected {
   readonly term: number;
   readonly round: number;
   readonly accepted: false;
-  /** The `previousIndex` of the request, by which the leader knows stale rejections. */
+  /** The `previousIndex` of the request, which lets the leader detect stale rejections. */
   readonly previousIndex: number;
-  /** The term of the follower's entry there and the first index of that term; without an entry, null and its end. */
+  /**
+   * The term of the follower's entry at `previousIndex`, and the first index of that term. If the follower has no such
+   * entry, these are null and the index after its last entry.
+   */
   readonly conflictTerm: number | null;
   readonly conflictIndex: number;
 }
 
 /**
- * Answers an append of a former term: the sender's term is over. It is no append-reply, because a leader that was
- * elected again could take the answer to an append of its former term for a confirmation of a round of its present one.
+ * Rejects an append or snapshot from an earlier term. This is a separate message type because a re-elected leader could
+ * mistake an `append-reply` to its earlier term for the confirmation of a current round.
  */
 export interface Outdated {
   readonly type: 'outdated';
   readonly term: number;
 }
 
-/** A part of a snapshot, for a follower that needs entries which the leader has forgotten (paper, figure 13). */
+/** One chunk of a snapshot, for a follower that needs entries the leader has compacted (paper, figure 13). */
 export interface InstallSnapshot {
   readonly type: 'snapshot';
   readonly term: number;
   readonly round: number;
-  /** What names the snapshot: the last entry that it covers. */
+  /** The index of the last entry that the snapshot covers. It also identifies the snapshot. */
   readonly index: number;
   readonly lastTerm: number;
   readonly members: readonly NodeId[];
-  /** How many items came before these. */
+  /** The number of items in earlier chunks. */
   readonly offset: number;
   readonly items: readonly SnapshotItem[];
   readonly isLast: boolean;
 }
 
-/** Answers each part but the last one, to which an append-reply answers. */
+/** Acknowledges a snapshot chunk. The last chunk is acknowledged by an `append-reply` instead. */
 export interface SnapshotReply {
   readonly type: 'snapshot-reply';
   readonly term: number;
   readonly round: number;
   readonly index: number;
-  /** Of the part that it answers. */
+  /** The offset of the acknowledged chunk. */
   readonly offset: number;
-  /** How many items have come in order: fewer than `offset` if the follower has restarted meanwhile. */
+  /** The number of items received in order. It is less than `offset` if the follower has restarted. */
   readonly received: number;
 }
 
-/** Asks the heir of a leader to campaign at once (dissertation, 3.10). */
+/** Tells the target of a leadership transfer to start an election immediately (dissertation, 3.10). */
 export interface TimeoutNow {
   readonly type: 'timeout-now';
   readonly term: number;
 }
 
-/** A piece of the applied state. Sessions stand in the order of their last use. */
+/** One key or session of the state machine. Sessions are listed least recently used first. */
 export type SnapshotItem =
   | { readonly kind: 'value'; readonly key: string; readonly value: Json }
   | {
@@ -151,9 +158,9 @@ export interface Entry {
 }
 
 export type Command =
-  /** What a new leader begins its term with, so that it can commit all that came before (dissertation, 6.4). */
+  /** A new leader's first entry. Committing it also commits all earlier entries (dissertation, 6.4). */
   | { readonly kind: 'no-op' }
-  /** From this entry on, committed or not, these are the members (dissertation, 4.1). */
+  /** A new configuration. It takes effect when it is appended, even before it commits (dissertation, 4.1). */
   | { readonly kind: 'members'; readonly members: readonly NodeId[] }
   /** Opens a client session whose id is the index of this entry (dissertation, 6.3). */
   | { readonly kind: 'open-session' }
@@ -169,27 +176,27 @@ export type Operation =
       /** Writes `to` if the key does not exist. */
       readonly creates?: true;
     }
-  /** All parts are applied at once, also if it only reads: its place in the log is its place in the order. */
+  /** A transaction, applied atomically at its position in the log even if it is read-only. */
   | {
       readonly type: 'txn';
       readonly parts: readonly TransactionPart[];
-      /** Only with a bug: the answer, as of when the request arrived. */
+      /** The response as computed on arrival. Set only by the bug read-before-log. */
       readonly early?: ResponseBody;
     };
 
-/** What has been applied up to `index`, and who the members were there. */
+/** The state machine and the configuration as of `index`. */
 export interface Snapshot {
   readonly index: number;
-  /** Of the entry at `index`. */
+  /** The term of the entry at `index`. */
   readonly term: number;
   readonly members: readonly NodeId[];
   readonly items: readonly SnapshotItem[];
 }
 
 /**
- * What a restart reads back, in order. A later `state` replaces an earlier one; `entries` replace everything in the log
- * from their first index on. A snapshot is only ever the first record: `compact` replaces the log by one that begins
- * with it.
+ * The records that a node replays in order after a restart. A `state` record replaces the previous one. An `entries`
+ * record replaces the log from index `from` onward. A snapshot is always the first record, because `compact` rewrites
+ * the whole disk.
  */
 export type RaftRecord =
   | { readonly kind: 'snapshot'; readonly snapshot: Snapshot }

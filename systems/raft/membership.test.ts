@@ -3,8 +3,8 @@ import { add, openSession, read, remove, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 import type { ClusterOptions } from '../testing/cluster.ts';
 
-/** n1 leads, and the key holds 1; everybody knows it. */
-function scene(options: ClusterOptions = {}): TestCluster {
+/** Returns a cluster in which n1 is the leader and every member has applied a = 1. */
+function setUp(options: ClusterOptions = {}): TestCluster {
   const cluster = new TestCluster({ traceActions: true, ...options });
   cluster.elect('n1');
   cluster.ask('n1', openSession);
@@ -16,10 +16,10 @@ function scene(options: ClusterOptions = {}): TestCluster {
 }
 
 const trace = (cluster: TestCluster): string => `${cluster.takeTrace().join('\n')}\n`;
-const membersOf = (cluster: TestCluster, name: string): string => cluster.node(name).membership.members.join(' ');
+const formatMembers = (cluster: TestCluster, name: string): string => cluster.node(name).membership.members.join(' ');
 
-test('a spare gets the log first and is added when it has caught up', async () => {
-  const cluster = scene({ nodes: 4, members: 3 });
+test('a spare is added after it has caught up', async () => {
+  const cluster = setUp({ nodes: 4, members: 3 });
 
   expect(cluster.ask('n1', add('n4'))).toEqual({ type: 'add_server_ok', members: ['n1', 'n2', 'n3', 'n4'] });
   cluster.fire('n1', 'heartbeat');
@@ -29,27 +29,27 @@ test('a spare gets the log first and is added when it has caught up', async () =
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/add-server.txt');
 });
 
-test('a spare that needs what is forgotten gets a snapshot, and the members with it', () => {
-  const cluster = scene({ nodes: 4, members: 3, values: { snapshotEvery: 3 } });
+test('a spare that needs compacted entries receives a snapshot, including the configuration', () => {
+  const cluster = setUp({ nodes: 4, members: 3, values: { snapshotEvery: 3 } });
   cluster.ask('n1', remove('n3'));
   for (let value = 2; value <= 9; value++) cluster.ask('n1', write(2, value, value));
 
   expect(cluster.ask('n1', add('n4'))).toEqual({ type: 'add_server_ok', members: ['n1', 'n2', 'n4'] });
 
-  // And it still knows them after a restart.
+  // The configuration survives a restart.
   cluster.crash('n4');
   cluster.start('n4');
   expect(cluster.machine('n4').inspect()).toMatchObject({ members: ['n1', 'n2', 'n4'] });
   expect(cluster.node('n4').snapshotIndex).toBeGreaterThan(0);
 });
 
-test('a new server does not count before it has caught up, and is given up when it says nothing', () => {
-  const cluster = scene({ nodes: 4, members: 3 });
+test('an unresponsive new server is not added', () => {
+  const cluster = setUp({ nodes: 4, members: 3 });
   cluster.isolate('n4');
   const id = cluster.request('n1', add('n4'));
   cluster.advance(900);
   expect(cluster.response(id)).toBeNull();
-  expect(cluster.ask('n1', remove('n3'))).toMatchObject({ code: 11, text: 'Another change of members is under way' });
+  expect(cluster.ask('n1', remove('n3'))).toMatchObject({ code: 11, text: 'A membership change is in progress' });
 
   cluster.advance(300);
 
@@ -60,12 +60,12 @@ test('a new server does not count before it has caught up, and is given up when 
       "type": "error",
     }
   `);
-  expect(membersOf(cluster, 'n1')).toBe('n1 n2 n3');
+  expect(formatMembers(cluster, 'n1')).toBe('n1 n2 n3');
   expect(cluster.ask('n1', remove('n3'))).toEqual({ type: 'remove_server_ok', members: ['n1', 'n2'] });
 });
 
-test('a new server that is always slower than what is appended is given up after ten rounds', () => {
-  const cluster = scene({ nodes: 4, members: 3 });
+test('a new server that stays too slow is rejected after ten rounds', () => {
+  const cluster = setUp({ nodes: 4, members: 3 });
   const id = cluster.request('n1', add('n4'));
   let rounds = 0;
   for (; cluster.response(id) === null; rounds++) {
@@ -85,14 +85,14 @@ test('a new server that is always slower than what is appended is given up after
   expect(rounds).toBe(10);
 });
 
-test('a server that was removed learns of it, disturbs nobody, and can be added again', async () => {
-  const cluster = scene();
+test('a removed server learns of its removal, does not disrupt the leader, and can be added again', async () => {
+  const cluster = setUp();
 
   expect(cluster.ask('n1', remove('n3'))).toEqual({ type: 'remove_server_ok', members: ['n1', 'n2'] });
   cluster.fire('n1', 'heartbeat');
   cluster.settle();
   const removal = trace(cluster);
-  expect(membersOf(cluster, 'n3')).toBe('n1 n2');
+  expect(formatMembers(cluster, 'n3')).toBe('n1 n2');
   cluster.isolate('n3');
   cluster.advance(5_000);
   expect(cluster.machine('n3').inspect()).toMatchObject({ role: 'follower', term: 1 });
@@ -104,8 +104,8 @@ test('a server that was removed learns of it, disturbs nobody, and can be added 
   await expect(removal).toMatchFileSnapshot('testdata/remove-server.txt');
 });
 
-test('a server that has not heard of its removal asks in vain', () => {
-  const cluster = scene();
+test('a server that missed its removal cannot disrupt the leader', () => {
+  const cluster = setUp();
   cluster.isolate('n3');
   cluster.ask('n1', remove('n3'));
   cluster.advance(3_000);
@@ -117,20 +117,20 @@ test('a server that has not heard of its removal asks in vain', () => {
   expect(cluster.machine('n3').inspect()).toMatchObject({ role: 'follower', members: ['n1', 'n2'] });
 });
 
-test('a leader that removes itself does not count itself, and goes when that is committed', async () => {
-  const cluster = scene();
+test('a leader that removes itself does not count itself, and steps down once the change commits', async () => {
+  const cluster = setUp();
   const id = cluster.request('n1', remove('n1'));
   cluster.deliver('n1', 'n2');
   cluster.deliver('n2', 'n1');
-  // n1 and n2 have it, but of the new members only n2.
-  expect([cluster.response(id), cluster.node('n1').commit]).toEqual([null, 3]);
+  // n1 and n2 have the entry, but n1 is not in the new configuration.
+  expect([cluster.response(id), cluster.node('n1').commitIndex]).toEqual([null, 3]);
   cluster.deliver('n1', 'n3');
   cluster.deliver('n3', 'n1');
   cluster.settle();
 
   expect(cluster.response(id)).toEqual({ type: 'remove_server_ok', members: ['n2', 'n3'] });
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'follower', members: ['n2', 'n3'] });
-  expect([cluster.node('n2').commit, cluster.node('n3').commit]).toEqual([4, 4]);
+  expect([cluster.node('n2').commitIndex, cluster.node('n3').commitIndex]).toEqual([4, 4]);
   const removal = trace(cluster);
   cluster.advance(3_000);
   expect(cluster.machine('n1').inspect().role).toBe('follower');
@@ -138,8 +138,8 @@ test('a leader that removes itself does not count itself, and goes when that is 
   await expect(removal).toMatchFileSnapshot('testdata/remove-leader.txt');
 });
 
-test('a leader that is the only one to know of its removal is elected once more to commit it (figure 4.6)', () => {
-  const cluster = scene({ nodes: 2 });
+test('a leader that has not replicated its own removal is re-elected to commit it (figure 4.6)', () => {
+  const cluster = setUp({ nodes: 2 });
   cluster.isolate('n1');
   cluster.request('n1', remove('n1'));
   cluster.settle();
@@ -147,11 +147,11 @@ test('a leader that is the only one to know of its removal is elected once more 
   cluster.start('n1');
   cluster.heal();
 
-  // n2 needs the vote of n1, whose log is longer; n1 needs that of n2 only, and its own does not count.
-  cluster.loseLeader('n2');
+  // n2 needs the vote of n1, whose log is longer. n1 needs only n2's vote, since its own does not count.
+  cluster.expireElectionTimer('n2');
   cluster.settle();
   expect(cluster.machine('n2').inspect().role).toBe('pre-candidate');
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
   cluster.settle();
 
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'follower', term: 2, commit: 5, members: ['n2'] });
@@ -159,9 +159,9 @@ test('a leader that is the only one to know of its removal is elected once more 
   expect(cluster.ask('n2', read)).toEqual({ type: 'read_ok', value: 1 });
 });
 
-test('whoever is removed is elected by the others only: its own vote makes up no majority of theirs', () => {
-  // Given n1, which alone knows that it is removed, and was killed with that.
-  const cluster = scene();
+test('a removed candidate does not count its own vote', () => {
+  // Given that n1 appended its own removal and restarted before replicating it.
+  const cluster = setUp();
   cluster.isolate('n1');
   cluster.request('n1', remove('n1'));
   cluster.settle();
@@ -169,17 +169,17 @@ test('whoever is removed is elected by the others only: its own vote makes up no
   cluster.start('n1');
   expect(cluster.machine('n1').inspect()).toMatchObject({ members: ['n2', 'n3'], commit: 0 });
 
-  // When only n2 can hear it, that is one vote of the two that are needed.
+  // When it can reach only n2, it gets one of the two pre-votes that it needs.
   cluster.heal();
   cluster.isolate('n3');
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
   cluster.settle();
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'pre-candidate', term: 1 });
   expect(cluster.takeTrace().filter((line) => line.startsWith('n2 > n1'))).toEqual([
     'n2 > n1: yes to pre-vote for term 2, mine is 1',
   ]);
 
-  // And with the votes it is the same: n3 is heard in the first round, and not in the second.
+  // The same holds for votes: n3 grants the pre-vote, but is unreachable for the vote.
   cluster.heal();
   cluster.inject('n3', 'n1', { type: 'pre-vote-reply', term: 1, proposed: 2, granted: true });
   cluster.isolate('n3');
@@ -187,11 +187,11 @@ test('whoever is removed is elected by the others only: its own vote makes up no
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'candidate', term: 2 });
 });
 
-test('a change that another leader replaces is taken back, on disk, too', async () => {
-  const cluster = scene();
+test('an overwritten configuration is rolled back, also on disk', async () => {
+  const cluster = setUp();
   cluster.isolate('n1');
   const id = cluster.request('n1', remove('n3'));
-  expect(membersOf(cluster, 'n1')).toBe('n1 n2');
+  expect(formatMembers(cluster, 'n1')).toBe('n1 n2');
   cluster.settle();
   cluster.elect('n2');
   cluster.heal();
@@ -199,39 +199,42 @@ test('a change that another leader replaces is taken back, on disk, too', async 
   cluster.settle();
 
   expect(cluster.response(id)).toMatchObject({ code: 13 });
-  expect(membersOf(cluster, 'n1')).toBe('n1 n2 n3');
+  expect(formatMembers(cluster, 'n1')).toBe('n1 n2 n3');
   cluster.crash('n1');
   cluster.start('n1');
-  expect(membersOf(cluster, 'n1')).toBe('n1 n2 n3');
+  expect(formatMembers(cluster, 'n1')).toBe('n1 n2 n3');
   await expect(trace(cluster)).toMatchFileSnapshot('testdata/change-taken-back.txt');
 });
 
-test('a change waits for an entry of the term: two leaders cannot change the same members apart', async () => {
-  // Given four members, and n1, which began to add n5 and was cut off with it.
-  const cluster = scene({ nodes: 5, members: 4 });
+test('a new leader commits an entry of its own term before it changes the configuration', async () => {
+  // Given four members, and n1 partitioned together with n5 while adding it.
+  const cluster = setUp({ nodes: 5, members: 4 });
   cluster.isolate('n1', 'n5');
   cluster.request('n1', add('n5'));
   cluster.settle();
-  expect(membersOf(cluster, 'n5')).toBe('n1 n2 n3 n4 n5');
-  // And n2, elected by the others, of which nobody has its no-op yet.
-  cluster.loseLeader('n2');
+  expect(formatMembers(cluster, 'n5')).toBe('n1 n2 n3 n4 n5');
+  // And given that the others elected n2, which has not replicated its no-op yet.
+  cluster.expireElectionTimer('n2');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   cluster.inFlight.length = 0;
 
-  // When n2 is to remove n1 at once, it refuses: with n2, n3 and n4 as members, two of them could commit it, while
-  // n1, n5 and the third could elect n1, with five members (Ongaro, raft-dev 2015).
-  expect(cluster.ask('n2', remove('n1'))).toMatchObject({ code: 11, text: 'What came before is not committed yet' });
+  // When n2 is asked to remove n1, it refuses. Otherwise two of n2, n3 and n4 could commit the change, while the third
+  // joins n1 and n5 to elect n1 in the five-member configuration (Ongaro, raft-dev 2015).
+  expect(cluster.ask('n2', remove('n1'))).toMatchObject({
+    code: 11,
+    text: "The previous configuration or the leader's first entry is not committed yet",
+  });
   cluster.fire('n2', 'heartbeat');
   cluster.settle();
   expect(cluster.ask('n2', remove('n1'))).toEqual({ type: 'remove_server_ok', members: ['n2', 'n3', 'n4'] });
 
-  // Then n1 finds no votes, since a majority has the entry of n2's term.
+  // Then n1 cannot win an election, because a majority has an entry of n2's term.
   cluster.crash('n2');
   cluster.heal();
   cluster.crash('n1');
   cluster.start('n1');
   for (let attempts = 0; attempts < 2; attempts++) {
-    cluster.loseLeader('n1'); // The first time, it only learns the term.
+    cluster.expireElectionTimer('n1'); // The first attempt only updates its term.
     cluster.settle();
   }
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'pre-candidate', term: 2 });
@@ -239,31 +242,31 @@ test('a change waits for an entry of the term: two leaders cannot change the sam
 });
 
 test.each([
-  ['a leader that begins no change before its own entry stays the only one', null, [11, null, 'open_session_ok']],
+  ['waiting for the no-op prevents competing configurations', null, [11, null, 'open_session_ok']],
   [
-    'a leader that begins its term without an entry changes members beside another',
+    'without the no-op, competing configurations produce two working leaders',
     'no-leader-noop',
     [null, 'open_session_ok', 'open_session_ok'],
   ],
 ])('%s', (_claim, bug, expected) => {
-  // Given n1, which leads term 1 of four members, and was cut off when it began to add n5; and n2, elected after it.
-  const cluster = scene({ nodes: 5, members: 4, bug });
+  // Given four members, n1 partitioned while adding n5 in term 1, and n2 elected after it.
+  const cluster = setUp({ nodes: 5, members: 4, bug });
   cluster.isolate('n1', 'n5');
   cluster.request('n1', add('n5'));
   cluster.settle();
-  cluster.loseLeader('n2');
+  cluster.expireElectionTimer('n2');
   cluster.settle('pre-vote', 'pre-vote-reply', 'vote', 'vote-reply');
   cluster.inFlight.length = 0;
 
-  // When n2, with n3, is to remove n1, and n1, with n4 and n5, comes back.
+  // When n2 tries to remove n1 with n3's help, while n1 restarts on the side of n4 and n5.
   cluster.heal();
   cluster.isolate('n2', 'n3');
   const removal = cluster.ask('n2', remove('n1'));
   cluster.crash('n1');
   cluster.start('n1');
-  cluster.loseLeader('n1');
-  cluster.settle(); // This teaches it term 2.
-  cluster.loseLeader('n1');
+  cluster.expireElectionTimer('n1');
+  cluster.settle(); // n1 learns of term 2.
+  cluster.expireElectionTimer('n1');
   cluster.settle();
   expect(cluster.machine('n1').inspect()).toMatchObject({ role: 'leader', term: 3 });
 
@@ -271,15 +274,15 @@ test.each([
   expect([removal?.['code'] ?? null, ...answers]).toEqual(expected);
 });
 
-test('one change at a time, only by the leader, and never of the last member', () => {
-  const cluster = scene();
+test('only the leader changes the configuration, one server at a time, and never removes the last member', () => {
+  const cluster = setUp();
   cluster.isolate('n2', 'n3');
   cluster.request('n1', remove('n3'));
-  expect(cluster.ask('n1', remove('n2'))).toMatchObject({ code: 11, text: 'Another change of members is under way' });
+  expect(cluster.ask('n1', remove('n2'))).toMatchObject({ code: 11, text: 'A membership change is in progress' });
   expect(cluster.ask('n2', remove('n1'))).toMatchObject({ code: 11, leader: 'n1' });
   expect(cluster.ask('n1', add('n9'))).toMatchObject({ code: 12 });
 
-  const alone = scene({ nodes: 1 });
+  const alone = setUp({ nodes: 1 });
   expect(alone.ask('n1', remove('n1'))).toMatchInlineSnapshot(`
     {
       "code": 12,
@@ -291,7 +294,7 @@ test('one change at a time, only by the leader, and never of the last member', (
 });
 
 test('a cluster of one grows and shrinks again', () => {
-  const cluster = scene({ nodes: 3, members: 1 });
+  const cluster = setUp({ nodes: 3, members: 1 });
   for (const name of ['n2', 'n3']) expect(cluster.ask('n1', add(name))).toMatchObject({ type: 'add_server_ok' });
   for (const name of ['n1', 'n3']) {
     const leader = ['n1', 'n2', 'n3'].find((one) => cluster.machine(one).inspect().role === 'leader') ?? '';

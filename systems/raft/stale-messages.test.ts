@@ -1,21 +1,18 @@
-/**
- * Messages that come late, or from nodes that know less: one node alone gets messages that no orderly network would
- * deliver.
- */
+/** Stale and reordered messages, injected by hand into a single node. */
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import { seeded } from '../../src/core/random.ts';
 import { instant, milliseconds } from '../../src/core/time.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
-import type { Entry, RaftDialect, RaftMessage, RaftRecord } from './dialect.ts';
+import type { Entry, RaftDialect, RaftMessage, RaftRecord } from './messages.ts';
 import { RaftMachine } from './protocol.ts';
 
 const names = nodeNames(5);
 const [self, n2, n3, n4] = names as [(typeof names)[0], (typeof names)[0], (typeof names)[0], (typeof names)[0]];
 const noOp = (term: number): Entry => ({ term, command: { kind: 'no-op' } });
 
-/** A node of five that starts with these records; time is in milliseconds. */
-function lonely(records: readonly RaftRecord[]) {
+/** Starts one node of a five-node cluster from `records`. Times are in milliseconds. */
+function startNode(records: readonly RaftRecord[]) {
   let sent: RaftMessage[] = [];
   const effects = {
     send: (_to: unknown, message: RaftMessage) => void sent.push(message),
@@ -37,58 +34,60 @@ function lonely(records: readonly RaftRecord[]) {
   const machine = new RaftMachine(at(0), context, records, effects);
   return {
     machine,
-    hear(ms: number, from: (typeof names)[0], message: RaftMessage): RaftMessage[] {
+    receive(ms: number, from: (typeof names)[0], message: RaftMessage): RaftMessage[] {
       sent = [];
       machine.step(at(ms), { kind: 'message', from, message }, effects);
       return sent;
     },
-    ring(ms: number): void {
+    fire(ms: number): void {
       machine.step(at(ms), { kind: 'timer', timer: 'election' }, effects);
     },
   };
 }
 
-const grown: readonly RaftRecord[] = [
+const termThreeRecords: readonly RaftRecord[] = [
   { kind: 'state', term: 3, vote: null },
   { kind: 'entries', from: 1, entries: [noOp(1), noOp(3)] },
 ];
 
 /** Elects the node for term 4: its pre-vote and its vote are granted by n2 and n3. */
-function leading() {
-  const node = lonely(grown);
-  node.ring(5_000);
-  for (const from of [n2, n3]) node.hear(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 4, granted: true });
-  for (const from of [n2, n3]) node.hear(5_002, from, { type: 'vote-reply', term: 4, granted: true });
+function startLeader() {
+  const node = startNode(termThreeRecords);
+  node.fire(5_000);
+  for (const from of [n2, n3])
+    node.receive(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 4, granted: true });
+  for (const from of [n2, n3]) node.receive(5_002, from, { type: 'vote-reply', term: 4, granted: true });
   expect(node.machine.inspect()).toMatchObject({ role: 'leader', term: 4, length: 3, commit: 0 });
   return node;
 }
 
-test('the vote itself is refused to a log that knows less, even after a granted pre-vote', () => {
+test('a candidate with an outdated log is denied the vote, even if it passed the pre-vote', () => {
   const ask = (lastIndex: number, lastTerm: number) =>
-    lonely(grown).hear(5_000, n2, { type: 'vote', term: 4, lastIndex, lastTerm });
+    startNode(termThreeRecords).receive(5_000, n2, { type: 'vote', term: 4, lastIndex, lastTerm });
   expect(ask(1, 1)).toEqual([{ type: 'vote-reply', term: 4, granted: false }]);
   expect(ask(9, 2)).toEqual([{ type: 'vote-reply', term: 4, granted: false }]);
   expect(ask(2, 3)).toEqual([{ type: 'vote-reply', term: 4, granted: true }]);
 });
 
-test('a vote that was given in an earlier term elects nobody in a later one', () => {
-  const node = lonely(grown);
-  node.ring(5_000);
-  for (const from of [n2, n3]) node.hear(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 4, granted: true });
+test('votes from an earlier term are not counted', () => {
+  const node = startNode(termThreeRecords);
+  node.fire(5_000);
+  for (const from of [n2, n3])
+    node.receive(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 4, granted: true });
   expect(node.machine.inspect()).toMatchObject({ role: 'candidate', term: 4 });
-  for (const from of [n2, n3, n4]) node.hear(5_002, from, { type: 'vote-reply', term: 3, granted: true });
+  for (const from of [n2, n3, n4]) node.receive(5_002, from, { type: 'vote-reply', term: 3, granted: true });
   expect(node.machine.inspect()).toMatchObject({ role: 'candidate', term: 4 });
 });
 
-test('a consent to an earlier campaign is none to the present one', () => {
-  const node = lonely(grown);
-  node.ring(5_000);
+test('pre-votes for an earlier term are not counted', () => {
+  const node = startNode(termThreeRecords);
+  node.fire(5_000);
   for (const from of [n2, n3, n4])
-    node.hear(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 3, granted: true });
+    node.receive(5_001, from, { type: 'pre-vote-reply', term: 3, proposed: 3, granted: true });
   expect(node.machine.inspect()).toMatchObject({ role: 'pre-candidate', term: 3 });
 });
 
-test('an acknowledgement of an earlier term commits nothing in a later one', () => {
+test('an acknowledgment from an earlier term commits nothing', () => {
   const accepted = (term: number): RaftMessage => ({
     type: 'append-reply',
     term,
@@ -96,18 +95,18 @@ test('an acknowledgement of an earlier term commits nothing in a later one', () 
     accepted: true,
     match: 3,
   });
-  const node = leading();
-  for (const from of [n2, n3]) node.hear(5_003, from, accepted(3));
+  const node = startLeader();
+  for (const from of [n2, n3]) node.receive(5_003, from, accepted(3));
   expect(node.machine.inspect()).toMatchObject({ role: 'leader', commit: 0 });
-  for (const from of [n2, n3]) node.hear(5_004, from, accepted(4));
+  for (const from of [n2, n3]) node.receive(5_004, from, accepted(4));
   expect(node.machine.inspect()).toMatchObject({ role: 'leader', commit: 3 });
 });
 
-test('an acknowledgement that was overtaken by a later one takes nothing back', () => {
+test('a reordered acknowledgment does not lower the match index', () => {
   const accepted = (match: number): RaftMessage => ({ type: 'append-reply', term: 4, round: 0, accepted: true, match });
-  const node = leading();
-  node.hear(5_003, n2, accepted(3));
-  node.hear(5_004, n2, accepted(1));
-  node.hear(5_005, n3, accepted(3));
+  const node = startLeader();
+  node.receive(5_003, n2, accepted(3));
+  node.receive(5_004, n2, accepted(1));
+  node.receive(5_005, n3, accepted(3));
   expect(node.machine.inspect()).toMatchObject({ commit: 3 });
 });

@@ -1,7 +1,8 @@
 /**
- * The vocabulary of CRAQ: what its nodes say to each other and what they write to disk. All versions of all keys stand in
- * one order, that of the head; `seq` is a place in it, from 1 on. So "the version of key k that is committed" is "the
- * newest one of k that is not behind the place up to which the tail has come".
+ * CRAQ's messages and disk records. The head orders all writes in a single log, and `seq` is a position in that log,
+ * starting at 1. The committed version of a key is thus its newest version at or before the tail's commit point.
+ *
+ * Fields named `life` hold a node's incarnation number, which identifies replies to requests from before a restart.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
@@ -26,21 +27,21 @@ export type CraqMessage =
   | Copy
   | Part;
 
-/** Says that the sender is alive and how far it is, and asks the keeper of the configuration for a lease. */
+/** A heartbeat to the configuration manager. It reports the sender's status and requests a lease. */
 export interface Renew {
   readonly type: 'renew';
-  /** Names the question: the life of the sender and a count. */
+  /** `life` and `number` together identify the request. */
   readonly life: number;
   readonly number: number;
-  /** The newest configuration that the sender knows; it will never again act under an older one. */
+  /** The sender's epoch. It will never again act in an older one. */
   readonly epoch: number;
-  /** Of a member: it holds all that was committed before, and follows the head. Of another: it has caught up. */
+  /** For a member: it holds all entries committed in earlier epochs. For a non-member: it has caught up. */
   readonly isCurrent: boolean;
-  /** The successor, if it has been silent for long. */
+  /** The sender's successor, if it has been silent for the failure timeout. */
   readonly missing: NodeId | null;
 }
 
-/** The configuration as of some moment after the question was asked. A lease, for a member if it is active. */
+/** Replies to `renew` with a freshly read configuration. If that is active, it grants a lease to a member. */
 export interface Grant {
   readonly type: 'grant';
   readonly life: number;
@@ -48,49 +49,49 @@ export interface Grant {
   readonly configuration: Configuration;
 }
 
-/** A committed configuration, from whoever keeps it. No lease. */
+/** Broadcasts a committed configuration. It does not grant a lease. */
 export interface Announce {
   readonly type: 'announce';
   readonly configuration: Configuration;
 }
 
-/** From a node to its successor: entries from `from` on, or none, as a sign of life that asks for an answer. */
+/** Sends the successor the entries starting at `from`. Without entries, it is a heartbeat. */
 export interface Update {
   readonly type: 'update';
   readonly epoch: number;
   readonly from: number;
   readonly entries: readonly Entry[];
-  /** The end of the sender's log, and the place up to which it can only send a copy of its state. */
+  /** The sender's last entry, and the last entry that it has compacted. */
   readonly last: number;
   readonly base: number;
-  /** Whether the sender holds all that was committed before this epoch, and follows its head's log. */
+  /** Whether the sender's log matches the head's and holds all entries committed in earlier epochs. */
   readonly isCurrent: boolean;
-  /** Answers an acknowledgement that asks for it. */
+  /** The outline of the sender's log, if an acknowledgment requested it. */
   readonly outline: Outline | null;
 }
 
-/** Which entries the sender holds behind what it knows to be committed: their epochs say which they are. */
+/** Summarizes the sender's uncommitted entries. A sequence number and an epoch together identify an entry. */
 export interface Outline {
-  /** Of the node that asked: what it has acknowledged in earlier lives is among these entries. */
+  /** The requester's incarnation. The outline covers all entries that its earlier incarnations acknowledged. */
   readonly life: number;
   readonly committed: number;
-  /** In order: entries of the epoch, up to the place. */
+  /** Consecutive runs of entries from one epoch, each with its last sequence number. */
   readonly runs: readonly { readonly epoch: number; readonly until: number }[];
 }
 
-/** From a node to its predecessor: it holds everything up to `have`, and the tail has come up to `committed`. */
+/** Tells the predecessor that the sender holds all entries up to `have`, and the tail all up to `committed`. */
 export interface Acknowledge {
   readonly type: 'acknowledge';
   readonly epoch: number;
   readonly have: number;
   readonly committed: number;
-  /** Something came that does not follow what it has: what lies between is lost, or late. */
+  /** Whether the sender received an update out of order, so that earlier entries are lost or delayed. */
   readonly hasGap: boolean;
-  /** Does not follow the predecessor's log yet, in this life and epoch, and asks for its outline: the life. */
+  /** The sender's incarnation if it requests an outline to reconcile its log; otherwise null. */
   readonly asks: number | null;
 }
 
-/** Asks the tail how far it is (Terrace & Freedman 2009, section 2.3). */
+/** Asks the tail for its commit point (Terrace & Freedman 2009, section 2.3). */
 export interface VersionQuery {
   readonly type: 'version-query';
   readonly epoch: number;
@@ -106,10 +107,7 @@ export interface VersionReply {
   readonly committed: number;
 }
 
-/**
- * Asks for what is committed behind `have`, or for the next part of a copy that has begun. The sender is about to join,
- * or has joined and lacks what its predecessor does not keep any more.
- */
+/** Requests the committed entries after `have`, or the next chunk of the snapshot in `copy`. */
 export interface Fetch {
   readonly type: 'fetch';
   readonly epoch: number;
@@ -117,29 +115,29 @@ export interface Fetch {
   readonly copy: { readonly seq: number; readonly offset: number } | null;
 }
 
-/** Committed entries behind what the asker has. */
+/** Replies to `fetch` with committed entries. */
 export interface Copy {
   readonly type: 'copy';
   readonly epoch: number;
   readonly from: number;
   readonly entries: readonly Entry[];
-  /** How far the sender knows the tail to be. */
+  /** The sender's commit point. */
   readonly committed: number;
 }
 
-/** A part of the sender's committed state, where the entries are forgotten. */
+/** Replies to `fetch` with a snapshot chunk, if the requested entries have been compacted. */
 export interface Part {
   readonly type: 'part';
   readonly epoch: number;
-  /** The place that the state is as of, which names the copy. */
+  /** The last entry that the snapshot covers. It also identifies the snapshot. */
   readonly seq: number;
-  /** How many items came before these. */
+  /** The number of items in earlier chunks. */
   readonly offset: number;
   readonly items: readonly Item[];
   readonly isLast: boolean;
 }
 
-/** A piece of the committed state. Sessions stand in the order of their last use. */
+/** One key or session in a snapshot. Sessions are listed least recently used first. */
 export type Item =
   | { readonly kind: 'version'; readonly key: string; readonly seq: number; readonly value: Json }
   | {
@@ -151,14 +149,14 @@ export type Item =
 
 export interface Entry {
   readonly seq: number;
-  /** Of the configuration whose head gave it its place. */
+  /** The epoch in which the head appended this entry. */
   readonly epoch: number;
   readonly change: Change;
 }
 
-/** What a request came to, decided by the head. Whoever holds it can answer a retry, too. */
+/** The outcome of a request, as decided by the head. It includes the response, so a later head can answer retries. */
 export type Change =
-  /** Opens a client session whose id is the place of this entry. */
+  /** Opens a client session whose ID is the sequence number of this entry. */
   | { readonly kind: 'open-session' }
   | {
       readonly kind: 'version';
@@ -168,7 +166,7 @@ export type Change =
       readonly sequence: number;
       readonly response: ResponseBody;
     }
-  /** A cas that was refused. It stands in the order so that a retry is refused, too, and so that its answer waits. */
+  /** A failed cas. It is logged so that retries fail too, and so that the response waits for the commit. */
   | {
       readonly kind: 'refusal';
       readonly session: number;
@@ -176,11 +174,11 @@ export type Change =
       readonly response: ResponseBody;
     };
 
-/** What a restart reads back, in order. `compact` replaces all records by a log that begins with `state`. */
+/** The records that a node replays in order after a restart. Compaction replaces them with a `state` snapshot. */
 export type CraqRecord =
   | { readonly kind: 'state'; readonly seq: number; readonly items: readonly Item[] }
-  /** And how far the tail was known to be then. */
+  /** `committed` is the commit point at the time of writing. */
   | { readonly kind: 'entries'; readonly entries: readonly Entry[]; readonly committed: number }
-  /** Entries behind this place were never committed, and never will be. */
+  /** Truncates the entries after `after`. */
   | { readonly kind: 'cut'; readonly after: number }
   | { readonly kind: 'configuration'; readonly configuration: Configuration };
