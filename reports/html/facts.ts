@@ -1,4 +1,5 @@
 /** Key figures of a run: the system tested, the duration, and the operation counts. */
+import { upgradeSettings } from '../../src/core/aliases.ts';
 import { formatCount, formatPercent, pluralize } from '../../src/core/format.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { formatDuration } from '../wording.ts';
@@ -8,7 +9,9 @@ export function facts(run: RunReport): Markup {
   const { plan, counts, durations, faults, coverage, versions, leaderChanges, trace } = run;
   const during = faults.reduce((sum, { during: { ok, fail, info } }) => sum + ok + fail + info, 0);
   const met = coverage.filter((item) => item.met).length;
-  const settings = Object.entries(plan.workloadOptions).map(([name, value]) => `${name} ${value}`);
+  const settings = Object.entries(plan.workloadOptions).map(([name, value]) =>
+    upgradeSettings(`${name}=${value}`, plan),
+  );
   const bug = plan.bug === null ? 'no planted bug' : `planted bug ${plan.bug}`;
   const version = versions.store === undefined ? null : `version ${versions.store ?? 'unknown'}`;
   return html`<dl class="facts">

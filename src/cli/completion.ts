@@ -1,7 +1,7 @@
 /** Shell completion. Loads the catalogue only if a name has to be completed. */
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
-import { currentFlagName } from '../harness/plan/aliases.ts';
+import { currentFlagName } from '../core/aliases.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices, visibleFlags } from './flag-definitions.ts';
 

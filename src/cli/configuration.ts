@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError, messageOf } from '../core/errors.ts';
 import { stores } from '../../stores/index.ts';
-import { currentFlagName } from '../harness/plan/aliases.ts';
+import { currentFlagName } from '../core/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { Source } from '../harness/plan/plan.ts';
 import type { System } from '../protocol/system.ts';

@@ -1,4 +1,4 @@
-/** The flags of all commands, with their help text. Their hidden aliases are in `src/harness/plan/aliases.ts`. */
+/** The flags of all commands, with their help text. Their hidden aliases are in `src/core/aliases.ts`. */
 
 export interface Flag {
   /** The placeholder for the value in the help, such as `FILE`. A flag without one is a switch. */
@@ -167,7 +167,7 @@ export const testFlags = ({ systems, stores, workloads, nemeses }: Choices): Fla
   ...load,
   ...environment,
   ...inGroup('Runs', {
-    seeds: withValue('N', 'number of runs, with consecutive seeds (default 1)'),
+    seeds: withValue('N', "number of runs, with consecutive seeds (default 1); same as Jepsen's --test-count N"),
     seed: firstSeed,
     'stop-early': stopEarly,
   }),
@@ -196,7 +196,10 @@ export const exploreFlags = ({ systems, workloads, nemeses }: Choices): Flags =>
     ),
     'nemesis-interval': withValue('TIME', `average length of a fault, and of the pause between faults ${perSeed}`),
     'fault-bursts': faultBursts,
-    liveness: { ...toggle('skip the liveness phase that ends some of the runs'), isOnByDefault: true },
+    liveness: {
+      ...toggle('never add --liveness to a run; by default, some runs end with a liveness phase'),
+      isOnByDefault: true,
+    },
   }),
   ...inGroup('Load', {
     'time-limit': withValue('TIME', `length of the main phase, in virtual time ${perSeed}`),

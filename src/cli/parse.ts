@@ -2,7 +2,7 @@
 import yargs, { type Options } from 'yargs';
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
-import { currentFlagName } from '../harness/plan/aliases.ts';
+import { currentFlagName } from '../core/aliases.ts';
 import type { Command } from './commands.ts';
 import { type Flag, type Flags, visibleFlags } from './flag-definitions.ts';
 import type { FlagValues } from './flag-values.ts';

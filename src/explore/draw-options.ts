@@ -3,7 +3,7 @@ import { UsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import type { Random } from '../core/random.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
-import { originalOptionName } from '../harness/plan/aliases.ts';
+import { originalOptionName } from '../core/aliases.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { parseSettings, durationOptions } from '../harness/plan/options.ts';
 import { type Test, defaultsOf, systemOptionsOf } from '../harness/plan/plan.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { upgradeFlags } from '../harness/plan/aliases.ts';
+import { upgradeFlags } from '../core/aliases.ts';
 import { seedRange } from '../harness/plan/shard.ts';
 import { type SeedTotals, mergeTotals, emptyTotals } from '../harness/seed-totals.ts';
 import { writeAtomically } from '../harness/results/atomic-write.ts';

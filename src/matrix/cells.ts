@@ -3,7 +3,7 @@ import { UnsupportedError, isUsageError } from '../core/errors.ts';
 import { nodeNames } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
 import { areClaimsDecidable } from '../harness/judge/model-reports.ts';
-import { currentOptionName } from '../harness/plan/aliases.ts';
+import { currentOptionName } from '../core/aliases.ts';
 import type { Catalogue } from '../harness/plan/catalogue.ts';
 import type { PlanRequest } from '../harness/plan/expand.ts';
 import { systemOptionSets } from '../harness/plan/options.ts';

@@ -4,7 +4,7 @@
  */
 import { UsageError } from '../core/errors.ts';
 import { pluralize } from '../core/format.ts';
-import { currentFlagName, upgradeTitle } from '../harness/plan/aliases.ts';
+import { currentFlagName, upgradeTitle } from '../core/aliases.ts';
 import type { CommandRecord, Gap, MatrixProgress, RunSummary, Shard } from '../report/run-summary.ts';
 
 export interface MatrixPlan {

@@ -1,9 +1,11 @@
 /** The old names of options and network keys lead to the same plans as the current ones. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
-import { originalOptionName, renameKeys } from '../../src/harness/plan/aliases.ts';
+import { storedOptions } from '../../src/core/aliases.ts';
 import { expand, resolve } from '../../src/harness/plan/expand.ts';
+import { Workplace } from './harness-program.ts';
 
 const environment = { ...simulation(), reason: '' };
 
@@ -21,12 +23,17 @@ test.each([
   ...Object.keys(catalogue.workloads).map((workload) => ['two-phase-commit', workload]),
 ])('a stored plan of %s with %s is upgraded to the current option names', (system = '', workload = '') => {
   const { plan } = expand({ system, workload, seed: 1 }, environment, catalogue);
-  const stored = {
-    ...plan,
-    systemOptions: renameKeys(plan.systemOptions, (name) => originalOptionName('system', { name: system }, name)),
-    workloadOptions: renameKeys(plan.workloadOptions, (name) =>
-      originalOptionName('workload', { name: workload }, name),
-    ),
-  };
+  const stored = { ...plan, ...storedOptions(plan) };
   expect(resolve(stored, catalogue).plan).toEqual(plan);
 });
+
+test.each(['test.json', 'results.json'])(
+  '%s keeps the original option names for programs that read it',
+  async (file) => {
+    using place = new Workplace();
+    await place.harness(...'test --env sim --system quorum --time-limit 1 --set timeout=300'.split(' '));
+    expect(JSON.parse(readFileSync(place.path('store/latest', file), 'utf8'))).toMatchObject({
+      plan: { systemOptions: { patience: 300 }, workloadOptions: { 'hot-key-share': 0 } },
+    });
+  },
+);

@@ -5,7 +5,7 @@
 import { stores } from '../../../stores/index.ts';
 import { UsageError } from '../../core/errors.ts';
 import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
-import { currentFlagName } from '../../harness/plan/aliases.ts';
+import { currentFlagName } from '../../core/aliases.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { expand } from '../../harness/plan/expand.ts';
 import { formatShard } from '../../harness/plan/shard.ts';

@@ -5,6 +5,7 @@ import { inSeconds, nanoseconds } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { Violation } from '../../protocol/violation.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
+import { storedOptions } from '../../core/aliases.ts';
 import { repeatCommand } from '../plan/command.ts';
 import {
   type RunPlan,
@@ -271,9 +272,8 @@ function countOperations(
 const summarizePlan = (plan: RunPlan): RunPlanSummary => ({
   system: plan.system,
   bug: plan.bug,
-  systemOptions: plan.systemOptions,
   workload: plan.workload,
-  workloadOptions: plan.workloadOptions,
+  ...storedOptions(plan),
   nemeses: plan.nemeses,
   environment: plan.environment,
   environmentReason: plan.environmentReason,

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
 import { recordOf } from '../../report/testing/rows.ts';
 import { parseRecord } from '../results/records.ts';
-import { currentOptionName, originalOptionName, upgradeCommand, upgradeFlags, upgradeTitle } from './aliases.ts';
+import {
+  currentOptionName,
+  originalOptionName,
+  upgradeCommand,
+  upgradeFlags,
+  upgradeTitle,
+} from '../../core/aliases.ts';
 
 test('a stored command gets the current names of flags, network keys and options', () => {
   const stored =

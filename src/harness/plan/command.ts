@@ -4,7 +4,7 @@
 import { relative } from 'node:path';
 import { inSeconds } from '../../core/time.ts';
 import type { OptionValues } from '../../generators/workload.ts';
-import { currentFlagName } from './aliases.ts';
+import { currentFlagName } from '../../core/aliases.ts';
 import { type Test, defaultsOf } from './plan.ts';
 import { withFallbacks, workloadFallbacks } from './options.ts';
 import { formatNetwork } from './network.ts';

@@ -15,7 +15,7 @@ import {
 import { type AnyConsistencyModel, type Bug, type System, anyConsistencyModels } from '../../protocol/system.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { areClaimsDecidable } from '../judge/model-reports.ts';
-import { currentOptionName, renameKeys } from './aliases.ts';
+import { currentOptionName, renameKeys } from '../../core/aliases.ts';
 import { type Catalogue, find } from './catalogue.ts';
 import { parseNetwork } from './network.ts';
 import { parseSettings, withFallbacks, workloadFallbacks } from './options.ts';

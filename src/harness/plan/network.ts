@@ -12,7 +12,7 @@ import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { NetworkProfile } from '../../environments/environment.ts';
 import { slowExchange } from '../../protocol/system.ts';
-import { currentNetworkKey } from './aliases.ts';
+import { currentNetworkKey } from '../../core/aliases.ts';
 
 export type PlannedNetwork = Partial<NetworkProfile>;
 

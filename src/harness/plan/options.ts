@@ -4,7 +4,7 @@ import type { NodeId } from '../../core/ids.ts';
 import { unknownName } from '../../core/suggest.ts';
 import type { OptionValues, Workload } from '../../generators/workload.ts';
 import type { OptionDefinition, System, Claim } from '../../protocol/system.ts';
-import { currentOptionName } from './aliases.ts';
+import { currentOptionName } from '../../core/aliases.ts';
 import type { Test } from './plan.ts';
 
 /** The options of the system or of the workload. `owner` is also an optional name prefix, as in `workload.keys=10`. */

@@ -7,7 +7,7 @@ import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { CommandRecord, Shard } from '../../report/run-summary.ts';
-import { upgradeCommand, upgradeFlags, upgradeSettings } from '../plan/aliases.ts';
+import { upgradeCommand, upgradeFlags, upgradeSettings } from '../../core/aliases.ts';
 import { maxShards } from '../plan/shard.ts';
 import { writeAtomically } from './atomic-write.ts';
 import { formatFolderTime } from './run-folders.ts';

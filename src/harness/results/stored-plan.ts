@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/ids.ts';
 import type { Duration } from '../../core/time.ts';
 import { anyConsistencyModels } from '../../protocol/system.ts';
 import type { RunReport } from '../../report/run-report.ts';
+import { storedOptions } from '../../core/aliases.ts';
 import type { PlannedNetwork } from '../plan/network.ts';
 import type { RunPlan, Source } from '../plan/plan.ts';
 import { plannedSchedule } from './schedule-file.ts';
@@ -101,7 +102,10 @@ const schema: v.GenericSchema<unknown, PlanFile> = v.object({
 
 /** `folder` is the run's folder, or any other path at the same depth in the results folder. */
 export function formatStoredPlan({ plan, ...rest }: StoredPlan, folder: string): string {
-  const file: PlanFile = { ...rest, plan: { ...plan, source: plan.source && toStoredSource(plan.source, folder) } };
+  const file: PlanFile = {
+    ...rest,
+    plan: { ...plan, ...storedOptions(plan), source: plan.source && toStoredSource(plan.source, folder) },
+  };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 

@@ -1,7 +1,8 @@
 /**
  * The hidden aliases of flags, `--network` keys and `--set` options. Input may use an alias; help, completion and printed
  * commands use only the current names. Stored plans and records are upgraded when they are read, so that a run from an
- * earlier release still counts as the same test.
+ * earlier release still counts as the same test. In test.json and results.json, options keep their original names,
+ * because other programs read those fields.
  */
 
 /** Maps each alias to the current name. */
@@ -80,6 +81,21 @@ export const renameKeys = <T>(
   rename: (key: string) => string,
 ): { readonly [key: string]: T } =>
   Object.fromEntries(Object.entries(values).map(([key, value]) => [rename(key), value]));
+
+interface OptionsOfPlan extends Tested {
+  readonly systemOptions: OptionValues;
+  readonly workloadOptions: OptionValues;
+}
+
+type OptionValues = { readonly [name: string]: string | number | boolean };
+
+/** Returns the options of a plan under their original names, as test.json and results.json store them. */
+export const storedOptions = (plan: OptionsOfPlan): Pick<OptionsOfPlan, 'systemOptions' | 'workloadOptions'> => ({
+  systemOptions: renameKeys(plan.systemOptions, (name) => originalOptionName('system', { name: plan.system }, name)),
+  workloadOptions: renameKeys(plan.workloadOptions, (name) =>
+    originalOptionName('workload', { name: plan.workload }, name),
+  ),
+});
 
 /** Upgrades the flags that a matrix or a shard has stored. */
 export const upgradeFlags = (flags: { readonly [flag: string]: unknown }): { readonly [flag: string]: unknown } =>
