@@ -93,18 +93,15 @@ describe.skipIf(executable === null)('the index page of a results folder', () =>
     await page.close();
   });
 
-  test.each(['is readable in the %s theme on a phone and on a desktop', 'dark'])(
-    'can be read in %s colours, on a phone and on a desk',
-    async (theme) => {
-      const { page } = await browser.visit(`${pathToFileURL(join(store, 'index.html')).href}?theme=${theme}`);
-      for (const width of [390, 1280]) {
-        await page.setViewportSize({ width, height: 900 });
-        expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
-        expect(await page.evaluate(lowContrast)).toEqual([]);
-      }
-      await page.close();
-    },
-  );
+  test.each(['light', 'dark'])('is readable in the %s theme on a phone and on a desktop', async (theme) => {
+    const { page } = await browser.visit(`${pathToFileURL(join(store, 'index.html')).href}?theme=${theme}`);
+    for (const width of [390, 1280]) {
+      await page.setViewportSize({ width, height: 900 });
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
+      expect(await page.evaluate(lowContrast)).toEqual([]);
+    }
+    await page.close();
+  });
 
   test('shows the running tests under harness serve', async () => {
     let running: Running = { tests: [raft], resultsAt: 1 };
