@@ -1,4 +1,4 @@
-# The node image: our program on top of Node. This layer changes with the program, so it is thin.
+# The node image: the node program on top of Node. This layer is kept thin because it changes with the program.
 ARG BASE
 FROM ${BASE}
 COPY packages/ /harness/node_modules/

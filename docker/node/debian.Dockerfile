@@ -1,4 +1,4 @@
-# A Debian with Node, and libfaketime from its packages. BASE is the image given with --base, or the registry's image of Node.
+# Debian with Node and libfaketime. BASE is the image given with --base, or else the official Node image.
 ARG BASE
 FROM ${BASE}
 COPY root/ /

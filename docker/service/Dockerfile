@@ -1,4 +1,4 @@
-# An existing service from Debian's packages, whose names are in /harness/packages.
+# An existing service, installed from the Debian packages listed in /harness/packages.
 ARG BASE
 FROM ${BASE}
 COPY root/ /

@@ -1,4 +1,4 @@
-/** The addresses of nodes in containers: those on which they listen, and those to which they redirect clients. */
+/** Tests the addresses that nodes in containers listen on and redirect clients to. */
 import { describe, expect, test } from 'vitest';
 import { type NodeId, nodeNames } from '../../src/core/ids.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
@@ -23,7 +23,7 @@ const deploy = (environment: Environment, system: System, nodes: readonly NodeId
     new AbortController().signal,
   );
 
-/** Names the first node to every client. A write makes the second program of the node exit. */
+/** A server that redirects every client to the first node. A write makes the node's second program exit. */
 const server = `
 const [me, first] = process.argv.slice(1);
 const [host, port] = me.split(':');
@@ -58,24 +58,24 @@ const redirecting = defineStore({
 describe.skipIf(possibleEngine === null)('a node in a container', () => {
   test('listens on its own address', async () => {
     await using cluster = await deploy(ledgers as Environment, ledger, [n1]);
-    const holder = await engine.docker.getContainer(`harness-${(cluster as DockerCluster).runName}-n1-net`).inspect();
-    const host = Object.values(holder.NetworkSettings.Networks)[0]?.IPAddress;
-    // The resolver of the engine listens on loopback.
-    const sockets = listeningSockets(holder.State.Pid).filter((socket) => !socket.host.startsWith('127.'));
+    const sidecar = await engine.docker.getContainer(`harness-${(cluster as DockerCluster).runName}-n1-net`).inspect();
+    const host = Object.values(sidecar.NetworkSettings.Networks)[0]?.IPAddress;
+    // Ignore the engine's DNS resolver, which listens on loopback.
+    const sockets = listeningSockets(sidecar.State.Pid).filter((socket) => !socket.host.startsWith('127.'));
     expect(sockets.toSorted((one, other) => one.port - other.port)).toEqual([
       { host, port: 7000 },
       { host, port: 7001 },
     ]);
   });
 
-  test('can redirect a client through a tunnel, and ends with any of its programs', async () => {
+  test('can redirect a client through a tunnel, and exits when any of its programs does', async () => {
     const environment = await openDocker(engine, ledgerNode, { reach: 'tunnels' });
     await using cluster = await deploy(environment, redirecting, [n1, n2]);
-    const stage = new TestCluster(cluster);
+    const testCluster = new TestCluster(cluster);
     await expect
-      .poll(() => stage.request(n2, { type: 'read', key: 'k' }))
+      .poll(() => testCluster.request(n2, { type: 'read', key: 'k' }))
       .toEqual({ type: 'read_ok', value: '127.0.0.1', answered_by: n1 });
-    await stage.request(n1, { type: 'write', key: 'k', value: 1 }, 60_000);
+    await testCluster.request(n1, { type: 'write', key: 'k', value: 1 }, 60_000);
     await expect
       .poll(() => cluster.findings()[0]?.text)
       .toMatch(/^n1 exited with code 3: Error: the program agent exited with status 3\./);

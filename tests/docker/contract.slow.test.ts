@@ -5,7 +5,7 @@ import { faultContract } from '../contract/fault-contract.ts';
 import { logContract } from '../contract/log-contract.ts';
 import { ledgers } from './engine.ts';
 
-test.skipIf(ledgers === null)('there is a Docker engine to keep the contract of environments on', () => {
+test.skipIf(ledgers === null)('a Docker engine is available for the contract tests', () => {
   expect(ledgers?.name).toBe('docker');
 });
 

@@ -1,19 +1,18 @@
-/** The images: what is built and when, and whether nodes run in them under the limits of a run. */
+/** Tests when images are built, and that nodes run in them under the restrictions of a real run. */
 import { on } from 'node:events';
-import type Docker from 'dockerode';
 import { describe, expect, test } from 'vitest';
-import { systems } from '../../systems/index.ts';
-import type { Engine } from '../../src/environments/docker/engine.ts';
+import { dockerCapabilities } from '../../src/environments/docker/docker-capabilities.ts';
 import { engineMessage } from '../../src/environments/docker/engine-failure.ts';
-import { dockerCapabilities } from '../../src/environments/docker/capabilities/docker-capabilities.ts';
-import { dataDirectory, ensureImages, sizesOf } from '../../src/environments/docker/images/images.ts';
-import { labelsOf, ownOwner } from '../../src/environments/docker/labels.ts';
-import { findRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
+import type { Engine } from '../../src/environments/docker/engine.ts';
+import { dataDirectory, ensureImages, imageSizes } from '../../src/environments/docker/images/images.ts';
+import { runLabels, currentOwner, findRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
+import { systems } from '../../systems/index.ts';
 import { engine } from './engine.ts';
+import type Docker from 'dockerode';
 
 const here = engine as Engine;
 
-/** The limits that a run sets for its nodes. */
+/** The restrictions that a run applies to its nodes. */
 const confined = (volume: string): Docker.HostConfig => ({
   CapDrop: ['ALL'],
   SecurityOpt: ['no-new-privileges'],
@@ -23,10 +22,10 @@ const confined = (volume: string): Docker.HostConfig => ({
   NetworkMode: 'none',
 });
 
-/** Runs a container of the node image under those limits until it prints the expected text or ends. */
-async function heard(options: Docker.ContainerCreateOptions, awaited: string): Promise<string> {
+/** Runs a restricted container of the node image until it prints `awaited` or exits, and returns its output. */
+async function runUntil(options: Docker.ContainerCreateOptions, awaited: string): Promise<string> {
   const run = `images-test-${process.pid}-${Math.round(performance.now())}`;
-  const labels = { ...labelsOf(run, ownOwner()) };
+  const labels = { ...runLabels(run, currentOwner()) };
   try {
     await here.docker.createVolume({ Name: run, Labels: labels });
     const images = await ensureImages(here);
@@ -38,35 +37,35 @@ async function heard(options: Docker.ContainerCreateOptions, awaited: string): P
     });
     await container.start();
     const log = await container.logs({ follow: true, stdout: true, stderr: true });
-    let words = '';
+    let text = '';
     for await (const bytes of on(log, 'data', { close: ['end'], signal: AbortSignal.timeout(30_000) })) {
-      words += String(bytes);
-      if (words.includes(awaited)) break;
+      text += String(bytes);
+      if (text.includes(awaited)) break;
     }
-    return words;
+    return text;
   } finally {
     await removeRun(here.docker, run);
   }
 }
 
 describe.skipIf(engine === null)('the images', () => {
-  test('are built once: when nothing has changed, nothing is said and nothing is made', async () => {
+  test('are not rebuilt, and report no progress, if nothing has changed', async () => {
     const first = await ensureImages(here);
-    const said: string[] = [];
-    const again = await ensureImages(here, { progress: (line) => said.push(line) });
-    expect({ again, said }).toEqual({ again: first, said: [] });
+    const output: string[] = [];
+    const again = await ensureImages(here, { progress: (line) => output.push(line) });
+    expect({ again, output }).toEqual({ again: first, output: [] });
   });
 
-  test("are ours by their labels, and of the engine's architecture", async () => {
+  test("have harness's labels and the engine's architecture", async () => {
     const images = await ensureImages(here);
-    for (const { role, name } of await sizesOf(here, images)) {
+    for (const { role, name } of await imageSizes(here, images)) {
       const { Config: config, Architecture: architecture } = await here.docker.getImage(name).inspect();
       expect(config.Labels).toMatchObject({ 'harness.image': role, 'harness.origin': images.origin });
       expect({ x64: 'amd64', arm64: 'arm64' }[here.facts.architecture]).toBe(architecture);
     }
   });
 
-  test('let our program start without rights and on a read-only root, with its data on the volume', async () => {
+  test('run the node program without capabilities on a read-only root, with its data on the volume', async () => {
     const config = {
       system: 'raft',
       options: {
@@ -86,20 +85,20 @@ describe.skipIf(engine === null)('the images', () => {
       logLevel: 'events',
       exitWithStdin: false,
     };
-    const log = await heard({ Cmd: [JSON.stringify(config)] }, 'ready');
+    const log = await runUntil({ Cmd: [JSON.stringify(config)] }, 'ready');
     expect(log).toContain('incarnation 1 of raft');
     expect(log).toContain('n1 ready');
   });
 
-  test('let nobody write anywhere else', async () => {
+  test('allow writes only to /tmp and the volume', async () => {
     const attempt = `
       const { writeFileSync } = require('node:fs');
       for (const file of ['/harness/x', '/usr/local/bin/x', '/x', '/tmp/x', '${dataDirectory}/x'])
         try { writeFileSync(file, ''); console.log(file, 'written'); } catch (error) { console.log(file, error.code); }
       console.log('done');`;
-    const log = await heard({ Entrypoint: ['/usr/local/bin/node', '-e', attempt], Cmd: [] }, 'done');
-    const said = [...log.matchAll(/(\/\S+) (EROFS|written|E[A-Z]+)/g)].map(([, file, fate]) => [file, fate]);
-    expect(said).toEqual([
+    const log = await runUntil({ Entrypoint: ['/usr/local/bin/node', '-e', attempt], Cmd: [] }, 'done');
+    const output = [...log.matchAll(/(\/\S+) (EROFS|written|E[A-Z]+)/g)].map(([, file, fate]) => [file, fate]);
+    expect(output).toEqual([
       ['/harness/x', 'EROFS'],
       ['/usr/local/bin/x', 'EROFS'],
       ['/x', 'EROFS'],
@@ -108,18 +107,18 @@ describe.skipIf(engine === null)('the images', () => {
     ]);
   });
 
-  test('are refused with the reason if the chosen base is not available', async () => {
+  test('fail with the reason if the chosen base is unavailable', async () => {
     const base = '127.0.0.1:1/no-such-base:1';
     const error: unknown = await ensureImages(here, { base, pull: 'missing' }).catch((thrown: unknown) => thrown);
     expect((error as Error).name).toBe('UsageError');
     expect(engineMessage(error)).toMatch(
-      /^The images could not be made from anything:\n {2}127\.0\.0\.1:1\/no-such-base:1: .*refused/,
+      /^The images could not be built from any base:\n {2}127\.0\.0\.1:1\/no-such-base:1: .*refused/,
     );
   });
 });
 
-describe.skipIf(engine === null)('the doctor, with an engine', () => {
-  test('tries the faults on a node of its own, and leaves nothing behind', async () => {
+describe.skipIf(engine === null)('harness doctor with an engine', () => {
+  test('tries the faults on a trial node, and leaves nothing behind', async () => {
     const { usable, faults } = await dockerCapabilities({
       pull: 'never',
       progress: () => {},

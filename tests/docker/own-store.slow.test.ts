@@ -1,17 +1,17 @@
-/** A store of the user in containers: it does not run as root, and starts differently after a restart. */
+/** Tests a user-defined store in containers. It does not run as root, and its command changes after a restart. */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Workplace } from '../integration/harness-program.ts';
 import { engine } from './engine.ts';
 
 describe.skipIf(engine === null)('a store in containers', () => {
-  it('can write to its folder without being root, and gets the command of each life', async () => {
-    using place = new Workplace();
-    await place.harness('init');
+  it('can write to its folder without being root, and gets a new command for each incarnation', async () => {
+    using project = new Workplace();
+    await project.harness('init');
     const edit = (file: string, from: string, to: string): void => {
-      const text = readFileSync(place.path(file), 'utf8');
+      const text = readFileSync(project.path(file), 'utf8');
       expect(text).toContain(from);
-      writeFileSync(place.path(file), text.replace(from, to));
+      writeFileSync(project.path(file), text.replace(from, to));
     };
     edit('harness.config.mjs', "name: 'mystore',", "name: 'mystore', user: '1000',");
     edit('harness.config.mjs', 'all[0].client]', 'all[0].client, me.folder, `life ${me.life}`]');
@@ -23,23 +23,23 @@ describe.skipIf(engine === null)('a store in containers', () => {
        (await import('node:fs')).writeFileSync(folder + '/mine', life);
        console.log(life, 'as', process.getuid());`,
     );
-    // What the example had in memory is lost by a kill, so the verdict is no pass.
+    // The example keeps its data in memory and loses it when killed, so the run does not pass.
     const run = 'test --env docker --nemesis kill:all --time-limit 8 --nemesis-interval 2';
-    const { code, err } = await place.harness(...run.split(' '));
+    const { code, err } = await project.harness(...run.split(' '));
     expect(err).not.toMatch(/failed/);
     expect(code).toBeGreaterThan(0);
-    const nodes = place.path('store', 'latest', 'nodes');
+    const nodes = project.path('store', 'latest', 'nodes');
     const logs = readdirSync(nodes).map((name) => readFileSync(`${nodes}/${name}/node.log`, 'utf8'));
     for (const log of logs) {
       expect(log).toContain('life 1 as 1000');
       expect(log).toContain('life 2 as 1000');
     }
   });
-  it('has slow and narrow links, though it has no port for peers and knows no volleys', async () => {
-    using place = new Workplace();
-    await place.harness('init');
+  it('supports delays and rate limits, although it has no peer port and does not respond to probes', async () => {
+    using project = new Workplace();
+    await project.harness('init');
     const run = 'test --env docker --nemesis packets --time-limit 8 --nemesis-interval 2 --seed 1';
-    const { code, out } = await place.harness(...run.split(' '));
+    const { code, out } = await project.harness(...run.split(' '));
     expect(out).toMatch(/faults +(\d+) injected, (?:all )?confirmed and healed/);
     expect(code).toBe(0);
   });

@@ -1,4 +1,4 @@
-/** An engine that takes over the connection as soon as it has read the head of the request. */
+/** Tests an engine that hijacks the connection as soon as it has read the request headers. */
 import { describe, expect, test } from 'vitest';
 import { nodeNames } from '../../src/core/ids.ts';
 import { openDocker } from '../../src/environments/docker/docker.ts';
@@ -10,20 +10,20 @@ import { ledgerNode } from '../local/programs.ts';
 import { engine } from './engine.ts';
 
 let environment: Environment;
-const { deploy, run: play } = clusterFixture(() => environment);
+const { deploy, run } = clusterFixture(() => environment);
 
-describe.skipIf(engine === null)('an engine that reads the head of a request first', () => {
-  test('gives nodes nothing but their configuration, in every life', async () => {
+describe.skipIf(engine === null)('an engine that hijacks the connection after the headers', () => {
+  test("passes only the configuration to a node's standard input, in every incarnation", async () => {
     await using proxy = await splittingProxy((engine as Engine).facts.endpoint.replace('unix://', ''));
     const behind = await requireEngine({ variables: { DOCKER_HOST: proxy.host } });
     environment = await openDocker(behind, ledgerNode);
     await using cluster = await deploy();
-    await play(cluster, async (stage) => {
+    await run(cluster, async (testCluster) => {
       const [n1 = expect.fail()] = nodeNames(1);
-      const { id } = await stage.inject({ kind: 'kill', nodes: [n1] });
-      expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2) and responding' });
+      const { id } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
+      expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2) and responding' });
     });
-    expect({ findings: cluster.findings(), troubles: cluster.failures?.() }).toEqual({ findings: [], troubles: [] });
+    expect({ findings: cluster.findings(), failures: cluster.failures?.() }).toEqual({ findings: [], failures: [] });
     expect(new Set(proxy.bodiesOfUpgrades)).toEqual(new Set(['']));
   });
 });

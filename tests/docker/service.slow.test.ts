@@ -1,4 +1,4 @@
-/** A third-party program in its own image, deployed, broken and checked by the same code as our own nodes. */
+/** Tests a third-party program in its own image, with the same deployment, faults and checks as built-in systems. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -26,14 +26,14 @@ const engine = possibleEngine as Engine;
 const redisServer = await findProgram('redis-server');
 if (redisServer === null)
   process.stderr.write(
-    'No service in a container: this machine has no redis-server. Install it (apt-get install redis-server).\n',
+    'Skipping the container service tests: redis-server is not installed. Run: apt-get install redis-server\n',
   );
 
 const image = `harness-test-redis:${process.pid}`;
 const system = redisIn(image);
 const environment = ledgers as Environment;
 
-/** An image FROM scratch, with this machine's redis-server and the libraries that it loads. */
+/** Builds an image FROM scratch with this machine's redis-server and its libraries. */
 beforeAll(async () => {
   if (possibleEngine === null || redisServer === null) return;
   const folder = mkdtempSync(join(tmpdir(), 'redis-'));
@@ -73,7 +73,7 @@ const deploy = async (of = system, nodeCount = 1, within = environment): Promise
   return new TestCluster(cluster);
 };
 
-/** The command line of the process; empty if this machine does not have it. */
+/** Returns the command line of a process, or an empty string if it does not run on this machine. */
 const processNamed = (pid: number): string => {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
@@ -85,54 +85,57 @@ const processNamed = (pid: number): string => {
 describe.skipIf(possibleEngine === null || redisServer === null)('a service in a container', () => {
   const [n1] = nodeNames(1) as [ReturnType<typeof nodeNames>[number]];
 
-  test('answers in its own language, and keeps acknowledged writes after a kill', async () => {
-    const stage = await deploy();
-    expect(await stage.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
-    expect(await stage.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({ type: 'write_ok', value: 7 });
-    const { id, result } = await stage.inject({ kind: 'kill', nodes: [n1] });
+  test('speaks its own protocol, and keeps acknowledged writes after a kill', async () => {
+    const testCluster = await deploy();
+    expect(await testCluster.inspect(n1)).toEqual({ ok: true, value: { role: 'leader', term: 1 } });
+    expect(await testCluster.request(n1, { type: 'write', key: 'k', value: 7 })).toEqual({
+      type: 'write_ok',
+      value: 7,
+    });
+    const { id, result } = await testCluster.inject({ kind: 'kill', nodes: [n1] });
     expect(result).toMatchObject({ ok: true });
-    expect(await stage.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
-    expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
-    await expect.poll(() => stage.request(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
-    await expect.poll(() => stage.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
+    expect(await testCluster.request(n1, { type: 'read', key: 'k' })).toBe('undeliverable before');
+    expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: started (incarnation 2)' });
+    await expect.poll(() => testCluster.request(n1, { type: 'read', key: 'k' })).toEqual({ type: 'read_ok', value: 7 });
+    await expect.poll(() => testCluster.peek(n1, 'k')).toEqual({ ok: true, value: 7 });
   });
 
-  test('is silent while it is paused, and what was asked then is of unknown fate until it answers', async () => {
-    const stage = await deploy();
-    const { id } = await stage.inject({ kind: 'pause', nodes: [n1] });
-    const asked = stage.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
-    expect(await stage.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
-    expect(await stage.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
+  test('does not respond while paused, and completes pending requests once resumed', async () => {
+    const testCluster = await deploy();
+    const { id } = await testCluster.inject({ kind: 'pause', nodes: [n1] });
+    const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 1 }, 10_000);
+    expect(await testCluster.request(n1, { type: 'read', key: 'k' }, 200)).toBe('silence');
+    expect(await testCluster.heal(id)).toEqual({ ok: true, value: 'n1: resumed' });
     expect(await asked).toEqual({ type: 'write_ok', value: 1 });
   });
 
-  test('that somebody asks to stop, and that does so in order, is trouble and no finding', async () => {
+  test('that is stopped through the engine is an environment failure, not a finding', async () => {
     await deploy();
     const { runName } = cluster as DockerCluster;
     await engine.docker.getContainer(`harness-${runName}-n1`).stop();
     await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
     expect(cluster?.failures?.()[0]).toMatch(
-      /^n1 exited with code 0 after somebody had sent it SIGTERM through the engine \(/,
+      /^n1 exited with code 0 after an external SIGTERM sent through the engine \(/,
     );
     expect(cluster?.findings()).toEqual([]);
   });
 
-  test('that is asked to stop past its engine, and does so in order, is trouble and no finding', async ({ skip }) => {
+  test('that exits cleanly on a direct SIGTERM is an environment failure, not a finding', async ({ skip }) => {
     await deploy();
     const { runName } = cluster as DockerCluster;
     const { State: state } = await engine.docker.getContainer(`harness-${runName}-n1`).inspect();
     const isHere = processNamed(state.Pid).includes('redis-server');
-    skip(!isHere, 'the processes of this engine are elsewhere');
+    skip(!isHere, "the engine's processes do not run on this machine");
     process.kill(state.Pid, 'SIGTERM');
     await expect.poll(() => cluster?.failures?.()).toHaveLength(1);
-    expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, as a program does that is asked to stop \(/);
+    expect(cluster?.failures?.()[0]).toMatch(/^n1 exited with code 0, probably because it was stopped externally \(/);
     expect(cluster?.findings()).toEqual([]);
   });
 
-  test('that uses more memory than it was given is a finding that names the limit', async () => {
+  test('that exceeds its memory limit is a finding that states the limit', async () => {
     const memory = 64 * 2 ** 20;
-    const stage = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
-    const asked = stage.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
+    const testCluster = await deploy(system, 1, await openDocker(engine, ledgerNode, { limits: { memory } }));
+    const asked = testCluster.request(n1, { type: 'write', key: 'k', value: 'x'.repeat(2 * memory) }, 30_000);
     expect(await asked).toBe('undeliverable after');
     await expect.poll(() => cluster?.findings()).toHaveLength(1);
     expect(cluster?.findings()[0]?.text).toMatch(
@@ -141,33 +144,33 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     expect(cluster?.failures?.()).toEqual([]);
   });
 
-  test('is cut off on connections that either side has opened before, and hears again afterwards', async () => {
-    const stage = await deploy(system, 2);
+  test('is partitioned even on established connections, and recovers after healing', async () => {
+    const testCluster = await deploy(system, 2);
     const [, n2] = nodeNames(2) as [NodeId, NodeId];
     // n2 has connected to n1, and receives the writes of n1 on that connection.
-    const write = (value: number): Promise<unknown> => stage.request(n1, { type: 'write', key: 'k', value });
-    const copied = (): Promise<unknown> => stage.peek(n2, 'k');
+    const write = (value: number): Promise<unknown> => testCluster.request(n1, { type: 'write', key: 'k', value });
+    const copied = (): Promise<unknown> => testCluster.peek(n2, 'k');
     await write(1);
     await expect.poll(copied).toEqual({ ok: true, value: 1 });
     const cut: readonly Link[] = [[n1, n2], [n2, n1]]; // prettier-ignore
-    expect(await stage.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
+    expect(await testCluster.inject({ kind: 'partition', cut: cut.slice(0, 1) })).toMatchObject({
       result: { ok: false, error: expect.stringMatching(/^one-way partitions are not supported for stores/) as string },
     });
-    const { id, result } = await stage.inject({ kind: 'partition', cut });
+    const { id, result } = await testCluster.inject({ kind: 'partition', cut });
     expect(result).toMatchObject({ ok: true });
     expect(await write(2)).toEqual({ type: 'write_ok', value: 2 });
-    await stage.sleep(1_000);
+    await testCluster.sleep(1_000);
     expect(await copied()).toEqual({ ok: true, value: 1 });
-    expect(await stage.heal(id)).toMatchObject({ ok: true });
+    expect(await testCluster.heal(id)).toMatchObject({ ok: true });
     await expect.poll(copied).toEqual({ ok: true, value: 2 });
   });
 
-  test('whose image is nowhere is refused with what to do', async () => {
+  test('whose image does not exist is rejected with advice', async () => {
     await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(UsageError);
     await expect(deploy(redisIn('harness-test-nowhere:1'))).rejects.toThrow(/has no image harness-test-nowhere:1/);
   });
 
-  test('is run and judged as any other system', async () => {
+  test('is run and checked like any other system', async () => {
     const request = {
       system: 'redis',
       nodeCount: 1,

@@ -3,7 +3,7 @@ import type { Environment } from '../../src/environments/environment.ts';
 import { shortContract } from '../contract/short-contract.ts';
 import { ledgers } from './engine.ts';
 
-test.skipIf(ledgers === null)('there is a Docker engine to start containers on', () => {
+test.skipIf(ledgers === null)('a Docker engine is available to start containers', () => {
   expect(ledgers?.name).toBe('docker');
 });
 

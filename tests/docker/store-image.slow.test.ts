@@ -1,8 +1,8 @@
-/** The image of a store whose /data belongs to its own user, as in the official images of Redis, Valkey and ZooKeeper. */
+/** Tests a store image whose /data belongs to its own user, as in the official Redis, Valkey and ZooKeeper images. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Engine } from '../../src/environments/docker/engine.ts';
-import { ensure } from '../../src/environments/docker/images/build.ts';
+import { ensureImage } from '../../src/environments/docker/images/build.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
 import { type Ended, Workplace } from '../integration/harness-program.ts';
 import { engine as possibleEngine } from './engine.ts';
@@ -17,7 +17,7 @@ VOLUME /data
 WORKDIR /data
 `;
 
-/** With the argument `entrypoint`, it first drops its privileges if it is root. */
+/** A server that, given the argument `entrypoint`, first drops root privileges. */
 const server = `const fs = require('node:fs');
 if (process.argv[2] === 'entrypoint' && process.getuid() === 0) process.setuid(999);
 fs.writeFileSync('written', '');
@@ -34,7 +34,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
   let image: string;
   beforeAll(async () => {
     const { node } = await ensureImages(engine);
-    image = await ensure(
+    image = await ensureImage(
       engine.docker,
       {
         role: 'service',
@@ -50,7 +50,7 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
   });
   afterAll(() => engine.docker.getImage(image).remove());
 
-  function run(place: Workplace, start: 'directly' | 'entrypoint', more: object = {}): Promise<Ended> {
+  function run(project: Workplace, start: 'directly' | 'entrypoint', more: object = {}): Promise<Ended> {
     const store = `import { defineStore } from 'harness-ts';
       const ask = async (url) => (await fetch(url)).json();
       export default defineStore({
@@ -62,24 +62,24 @@ describe.skipIf(possibleEngine === null)('a store whose /data belongs to user 99
           write: (key, value) => ask(url + '/' + key + '/' + value),
         }),
       });`;
-    writeFileSync(place.path('kv.mjs'), store);
-    return place.harness(...'test --system ./kv.mjs --env docker --node-count 1 --time-limit 1'.split(' '));
+    writeFileSync(project.path('kv.mjs'), store);
+    return project.harness(...'test --system ./kv.mjs --env docker --node-count 1 --time-limit 1'.split(' '));
   }
 
   test.each([
     ['0', 'directly'],
     ['999', 'entrypoint'],
   ] as const)("runs as user %s, writes to its folders and sees the image's files", async (user, start) => {
-    using place = new Workplace();
-    const { out } = await run(place, start, { user });
+    using project = new Workplace();
+    const { out } = await run(project, start, { user });
     expect(out).toMatch(/operations +[\d,]+: [1-9][\d,]* ok/);
-    const log = readFileSync(place.path('store/latest/nodes/n1/node.log'), 'utf8');
+    const log = readFileSync(project.path('store/latest/nodes/n1/node.log'), 'utf8');
     expect(log).toContain(`user ${user} read from the image`);
   });
 
   test('is refused with advice if its entry point runs as root and changes its user', async () => {
-    using place = new Workplace();
-    const { code, err } = await run(place, 'entrypoint');
+    using project = new Workplace();
+    const { code, err } = await run(project, 'entrypoint');
     expect({ code, err }).toEqual({ code: 254, err: expect.stringMatching(/EPERM.*as in user: 'redis'\.$/s) });
   });
 });

@@ -1,4 +1,4 @@
-/** After a harness ends in any way, nothing of it is left on the engine, and other harnesses are not disturbed. */
+/** However harness exits, it leaves nothing on the engine and does not disturb other harness processes. */
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -6,8 +6,14 @@ import { nodeNames } from '../../src/core/ids.ts';
 import type { DockerCluster } from '../../src/environments/docker/docker-cluster.ts';
 import type { Engine } from '../../src/environments/docker/engine.ts';
 import { ensureImages } from '../../src/environments/docker/images/images.ts';
-import { labelsOf, ownOwner, type Owner } from '../../src/environments/docker/labels.ts';
-import { findRuns, reapDeadRuns, removeRun } from '../../src/environments/docker/leftovers.ts';
+import {
+  runLabels,
+  currentOwner,
+  type Owner,
+  findRuns,
+  reapDeadRuns,
+  removeRun,
+} from '../../src/environments/docker/leftovers.ts';
 import type { Environment } from '../../src/environments/environment.ts';
 import { ledger } from '../fixtures/ledger.ts';
 import { containerDriver } from '../local/programs.ts';
@@ -28,14 +34,14 @@ interface Harness {
   readonly kill: () => Promise<void>;
 }
 
-/** Another harness in its own process, with three nodes. The first is paused. */
+/** Starts another harness process with three nodes, the first of which is paused. */
 const harness = async (): Promise<Harness> => {
   const child = execa(process.execPath, [fileURLToPath(containerDriver)], { reject: false });
   closing.push(() => child.kill('SIGKILL'));
-  let said = '';
-  child.stdout.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  await expect.poll(() => said).toContain('\n');
-  const { run, supervisor, answer } = JSON.parse(said) as { run: string; supervisor: number; answer: unknown };
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  await expect.poll(() => output).toContain('\n');
+  const { run, supervisor, answer } = JSON.parse(output) as { run: string; supervisor: number; answer: unknown };
   expect(answer).toEqual({ ok: true, value: 'n1: is frozen (its container is paused)' });
   closing.push(() => removeRun(engine.docker, run));
   const kill = async (): Promise<void> => {
@@ -53,14 +59,14 @@ const deploy = async (signal = new AbortController().signal): Promise<DockerClus
   return cluster;
 };
 
-const lives = async (cluster: DockerCluster): Promise<unknown> =>
+const inspectAll = async (cluster: DockerCluster): Promise<unknown> =>
   await Promise.all(
     cluster.nodes.map((node) => new Promise((resolve) => cluster.faults.inspect(node, (answer) => resolve(answer)))),
   );
 
 const unharmed = Array.from({ length: 2 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
 
-/** The number of containers, networks and volumes of the run. */
+/** Returns the numbers of containers, networks and volumes of the run. */
 const remains = async (run: string): Promise<readonly number[]> => {
   const found = (await findRuns(engine)).find((each) => each.run === run);
   return [found?.containers ?? [], found?.networks ?? [], found?.volumes ?? []].map(({ length }) => length);
@@ -74,8 +80,8 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
     await expect.poll(async () => await remains(run)).toEqual([0, 0, 0]);
   });
 
-  test('when the supervisor was killed too, the next start clears up, and disturbs nobody else', async () => {
-    const neighbour = await deploy();
+  test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
+    const neighbor = await deploy();
     const { pid, run, supervisor, kill } = await harness();
     // A stopped harness cannot start another supervisor.
     process.kill(pid, 'SIGSTOP');
@@ -86,15 +92,15 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
     const next = await deploy();
     expect(await remains(run)).toEqual([0, 0, 0]);
     expect(await remains(next.runName)).toEqual([4, 1, 2]);
-    expect([await lives(neighbour), await lives(next)]).toEqual([unharmed, unharmed]);
-    await neighbour[Symbol.asyncDispose]();
-    expect(await remains(neighbour.runName)).toEqual([0, 0, 0]);
-    expect(await lives(next)).toEqual(unharmed);
+    expect([await inspectAll(neighbor), await inspectAll(next)]).toEqual([unharmed, unharmed]);
+    await neighbor[Symbol.asyncDispose]();
+    expect(await remains(neighbor.runName)).toEqual([0, 0, 0]);
+    expect(await inspectAll(next)).toEqual(unharmed);
   });
 
-  test('only what is labelled with a dead owner is removed', async () => {
+  test('only resources that are labeled with a dead owner are removed', async () => {
     const { node } = await ensureImages(engine);
-    const me = ownOwner();
+    const me = currentOwner();
     const dead: Owner = { ...me, process: { ...me.process, startedAt: '1' } };
     const foreign: Owner = { ...dead, scope: { ...dead.scope, machine: 'another' } };
     const create = async (name: string, Labels: { readonly [name: string]: string }): Promise<string> => {
@@ -106,9 +112,9 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
       closing.push(() => container.remove({ force: true }).catch(() => null));
       return container.id;
     };
-    const mine = await create('mine', labelsOf('test-mine', me));
-    const gone = await create('gone', labelsOf('test-gone', dead));
-    const far = await create('far', labelsOf('test-far', foreign));
+    const mine = await create('mine', runLabels('test-mine', me));
+    const gone = await create('gone', runLabels('test-gone', dead));
+    const far = await create('far', runLabels('test-far', foreign));
     const plain = await create('plain', {});
     const nameless = await create('nameless', { 'harness.run': 'test-nameless' });
 
@@ -139,12 +145,12 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
       },
       (error: Error) => error.message,
     );
-    // A fast machine may have finished by then, but never at once.
+    // A fast machine may finish deploying before the abort, but never within 0 ms.
     expect(after === 0 ? ['enough'] : ['enough', 'deployed before']).toContain(outcome);
     expect((await findRuns(engine)).map(({ run }) => run)).toEqual(before);
   });
 
-  test('a cluster ends once, in every state of its nodes', async () => {
+  test('disposing of a cluster is idempotent and removes paused nodes too', async () => {
     const cluster = await deploy();
     await new Promise((resolve) => cluster.faults.inject(1, { kind: 'pause', nodes: nodeNames(1) }, resolve));
     await Promise.all([cluster[Symbol.asyncDispose](), cluster[Symbol.asyncDispose]()]);

@@ -33,7 +33,7 @@ it('an engine that cannot be reached by ssh is reported in one sentence', async 
   const env = { DOCKER_HOST: 'ssh://nobody@127.0.0.1:1' };
   const ended = await execa(process.execPath, [program, 'images'], { reject: false, env });
   expect(ended.stderr).toMatchInlineSnapshot(
-    `"No Docker engine: nothing answers at ssh://nobody@127.0.0.1:1. Check DOCKER_HOST, or unset it to use the engine of this machine."`,
+    `"No Docker engine: nothing is listening at ssh://nobody@127.0.0.1:1. Check DOCKER_HOST, or unset it to use the local engine."`,
   );
   expect(ended.exitCode).toBe(254);
 });

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type Owner, ownOwner } from '../../src/environments/docker/labels.ts';
+import { type Owner, currentOwner } from '../../src/environments/docker/leftovers.ts';
 import { Workplace } from './harness-program.ts';
 
 const preload = `--import ${new URL('../fixtures/other-system.js', import.meta.url).href}`;
@@ -71,7 +71,7 @@ describe('a second harness', () => {
   });
 
   test('takes no run for dead that /proc hides from it', async () => {
-    expect(await fateOn('hidepid', ownOwner())).toBe('unknown');
+    expect(await fateOn('hidepid', currentOwner())).toBe('unknown');
   });
 });
 

@@ -1,16 +1,22 @@
-/** Behaviour that only clusters of local processes have. The contract covers the rest. */
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
-import { rmSync, writeFileSync } from 'node:fs';
+/** Tests behavior specific to clusters of local processes. The contract tests cover the rest. */
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { NodeId } from '../../src/core/ids.ts';
-import { nodeId, nodeNames } from '../../src/core/ids.ts';
+import { type NodeId, nodeId, nodeNames } from '../../src/core/ids.ts';
 import type { Deployment } from '../../src/environments/environment.ts';
 import type { Result, Fault, Link } from '../../src/environments/faults.ts';
-import { local } from '../../src/environments/local/local.ts';
-import type { LocalCluster } from '../../src/environments/local/local-cluster.ts';
+import { local, type LocalCluster } from '../../src/environments/local/local.ts';
 import { identify } from '../../src/environments/real/process-table.ts';
 import { systems } from '../../systems/index.ts';
 import { ledger } from '../fixtures/ledger.ts';
@@ -47,9 +53,9 @@ const deploy = async (changes?: Partial<Deployment>, signal = new AbortControlle
   return cluster;
 };
 
-const begin = (cluster: LocalCluster, id: number, fault: Fault): Promise<Result<string>> =>
+const inject = (cluster: LocalCluster, id: number, fault: Fault): Promise<Result<string>> =>
   new Promise((resolve) => cluster.faults.inject(id, fault, resolve));
-const end = (cluster: LocalCluster, id: number): Promise<Result<string>> =>
+const heal = (cluster: LocalCluster, id: number): Promise<Result<string>> =>
   new Promise((resolve) => cluster.faults.heal(id, resolve));
 const inspect = (cluster: LocalCluster, node: NodeId): Promise<Result<unknown>> =>
   new Promise((resolve) => cluster.faults.inspect(node, resolve));
@@ -67,91 +73,91 @@ const isolated = (node: NodeId): readonly Link[] =>
 const leftRuns = (): readonly string[] => readdirSync(temporary).filter((name) => name.startsWith('harness-run-'));
 
 describe('faults on local processes', () => {
-  test('say what was observed when they began and when they ended', async () => {
+  test('report evidence when they are injected and healed', async () => {
     const cluster = await deploy();
     const pid = cluster.pids().get(n2) as number;
-    expect(await begin(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchInlineSnapshot(`
+    expect(await inject(cluster, 1, { kind: 'kill', nodes: [n2] })).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "n2: left the process table after SIGKILL",
       }
     `);
     expect(identify(pid)).toBeNull();
-    expect(await begin(cluster, 2, { kind: 'pause', nodes: [n1, n2, n3] })).toMatchInlineSnapshot(`
+    expect(await inject(cluster, 2, { kind: 'pause', nodes: [n1, n2, n3] })).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "n1, n3: is stopped (state T); n2: is not in the process table",
       }
     `);
-    expect(await begin(cluster, 3, { kind: 'pause', nodes: [n2] })).toMatchInlineSnapshot(`
+    expect(await inject(cluster, 3, { kind: 'pause', nodes: [n2] })).toMatchInlineSnapshot(`
       {
         "error": "cannot pause n2: already killed by another fault",
         "ok": false,
       }
     `);
-    expect(await end(cluster, 3)).toMatchObject({ ok: true });
-    expect(await end(cluster, 2)).toMatchInlineSnapshot(`
+    expect(await heal(cluster, 3)).toMatchObject({ ok: true });
+    expect(await heal(cluster, 2)).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "n1, n3: resumed and responding; n2: is not in the process table",
       }
     `);
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
-    expect(await end(cluster, 1)).toEqual({ ok: false, error: 'fault 1 is not active' });
+    expect(await heal(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
+    expect(await heal(cluster, 1)).toEqual({ ok: false, error: 'fault 1 is not active' });
     expect(cluster.findings()).toEqual([]);
   });
 
-  test('that do not last until they are ended are not taken for proven, and are undone all the same', async () => {
+  test('are not confirmed if they end early, but are still healed', async () => {
     const cluster = await deploy();
-    await begin(cluster, 1, { kind: 'pause', nodes: [n1, n2] });
+    await inject(cluster, 1, { kind: 'pause', nodes: [n1, n2] });
     process.kill(cluster.pids().get(n2) as number, 'SIGCONT');
-    expect(await end(cluster, 1)).toMatchInlineSnapshot(`
+    expect(await heal(cluster, 1)).toMatchInlineSnapshot(`
       {
         "error": "the fault ended early: n2 was running again before it was healed",
         "ok": false,
       }
     `);
-    expect(await begin(cluster, 2, { kind: 'pause', nodes: [n1, n2] })).toMatchObject({ ok: true });
-    expect(await end(cluster, 2)).toMatchObject({ ok: true });
+    expect(await inject(cluster, 2, { kind: 'pause', nodes: [n1, n2] })).toMatchObject({ ok: true });
+    expect(await heal(cluster, 2)).toMatchObject({ ok: true });
   });
 
-  test('prove a cut whose ends are stopped or killed at the link itself', async () => {
+  test('confirm a partition at the link proxy if its nodes are paused or killed', async () => {
     const cluster = await deploy();
-    await begin(cluster, 1, { kind: 'kill', nodes: [n2] });
-    await begin(cluster, 2, { kind: 'pause', nodes: [n3] });
-    expect(await begin(cluster, 3, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
+    await inject(cluster, 1, { kind: 'kill', nodes: [n2] });
+    await inject(cluster, 2, { kind: 'pause', nodes: [n3] });
+    expect(await inject(cluster, 3, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "4 of 4 cut links dropped their probes; no link was left open to compare",
       }
     `);
-    expect(await end(cluster, 3)).toMatchInlineSnapshot(`
+    expect(await heal(cluster, 3)).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "4 links reopened to or from a node that is down or paused",
       }
     `);
-    await end(cluster, 2);
-    expect(await begin(cluster, 4, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
+    await heal(cluster, 2);
+    expect(await inject(cluster, 4, { kind: 'partition', cut: isolated(n2) })).toMatchInlineSnapshot(`
       {
         "ok": true,
         "value": "4 of 4 cut links dropped their probes; 2 of 2 open links delivered theirs",
       }
     `);
-    await end(cluster, 1);
-    expect(await end(cluster, 4)).toEqual({ ok: true, value: '4 of 4 links deliver again' });
+    await heal(cluster, 1);
+    expect(await heal(cluster, 4)).toEqual({ ok: true, value: '4 of 4 links deliver again' });
   });
 
-  test('heal although the cut lasted longer than a link stays silent', async () => {
+  test('heal a partition that outlasts the idle timeout of a link', async () => {
     const cluster = await deploy();
-    await begin(cluster, 1, { kind: 'partition', cut: isolated(n1) });
+    await inject(cluster, 1, { kind: 'partition', cut: isolated(n1) });
     await new Promise((resolve) => setTimeout(resolve, 2_500));
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: '4 of 4 links deliver again' });
+    expect(await heal(cluster, 1)).toEqual({ ok: true, value: '4 of 4 links deliver again' });
   });
 });
 
 describe('a local node', () => {
-  test('runs what the environment was opened with, although the program was compiled again since then', async () => {
+  test('runs the program as it was when the environment was opened, even after a recompile', async () => {
     const program = join(temporary, 'node-bundle.js');
     copyFileSync(bundle, program);
     const environment = local(pathToFileURL(program));
@@ -160,11 +166,11 @@ describe('a local node', () => {
     const deployment = deploymentOf({ system: systems.raft });
     const cluster = (await environment.deploy(deployment, new AbortController().signal)) as LocalCluster;
     closing.push(() => cluster[Symbol.asyncDispose]());
-    await begin(cluster, 1, { kind: 'kill', nodes: [n2] });
-    expect(await end(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
+    await inject(cluster, 1, { kind: 'kill', nodes: [n2] });
+    expect(await heal(cluster, 1)).toEqual({ ok: true, value: 'n2: started (incarnation 2) and responding' });
   });
 
-  test('that somebody else sends a signal is trouble and no finding, and names the signal', async () => {
+  test('that is killed externally is an environment failure that states the signal, not a finding', async () => {
     const cluster = await deploy();
     const signals = ['SIGTERM', 'SIGHUP', 'SIGKILL'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
@@ -176,7 +182,7 @@ describe('a local node', () => {
       ),
     );
     expect(cluster.findings()).toEqual([]);
-    expect(await begin(cluster, 1, { kind: 'pause', nodes: [n1] })).toMatchInlineSnapshot(`
+    expect(await inject(cluster, 1, { kind: 'pause', nodes: [n1] })).toMatchInlineSnapshot(`
       {
         "error": "n1 is not running: it was killed by SIGTERM, which harness did not send",
         "ok": false,
@@ -184,9 +190,9 @@ describe('a local node', () => {
     `);
   });
 
-  test('that somebody else pauses is trouble as soon as it is missed, and one that harness pauses is not', async () => {
+  test('that is paused externally is an environment failure once it times out, unlike one paused by harness', async () => {
     const cluster = await deploy();
-    await begin(cluster, 1, { kind: 'pause', nodes: [n1] });
+    await inject(cluster, 1, { kind: 'pause', nodes: [n1] });
     process.kill(cluster.pids().get(n2) as number, 'SIGSTOP');
     expect(await Promise.all([n1, n2].map((node) => inspect(cluster, node)))).toMatchObject([
       { ok: false },
@@ -196,11 +202,11 @@ describe('a local node', () => {
     expect(cluster.failures()[0]).toMatch(
       /^n2 was paused by something other than harness \(\d+\.\d s into the run\)\.$/,
     );
-    expect(await end(cluster, 1)).toMatchObject({ ok: true });
+    expect(await heal(cluster, 1)).toMatchObject({ ok: true });
     expect(cluster.findings()).toEqual([]);
   });
 
-  test('that crashes is a finding with the end of its log, regardless of signals to others', async () => {
+  test('that crashes is a finding with its log tail, regardless of signals sent to other nodes', async () => {
     const cluster = await deploy({ directory: join(temporary, 'kept') });
     const signals = ['SIGSEGV', 'SIGABRT', 'SIGTERM'] as const;
     for (const [index, pid] of [...cluster.pids().values()].entries()) process.kill(pid, signals[index]);
@@ -216,14 +222,14 @@ describe('a local node', () => {
     ]);
   });
 
-  test('whose address is taken while it is down does not start again, and that is trouble and no finding', async () => {
+  test('whose address is taken while it is down fails to restart, which is an environment failure', async () => {
     const cluster = await deploy();
-    await begin(cluster, 1, { kind: 'kill', nodes: [n1] });
+    await inject(cluster, 1, { kind: 'kill', nodes: [n1] });
     const [folder] = leftRuns() as [string];
     const address = join(temporary, folder, 'n1.clients');
     rmSync(address);
     mkdirSync(join(address, 'taken'), { recursive: true });
-    expect(await end(cluster, 1)).toMatchObject({ ok: false });
+    expect(await heal(cluster, 1)).toMatchObject({ ok: false });
     expect(cluster.findings()).toEqual([]);
     expect(cluster.failures()).toEqual([
       expect.stringMatching(
@@ -232,12 +238,12 @@ describe('a local node', () => {
     ]);
   });
 
-  test('whose log is damaged does not start again, and that is trouble and no finding', async () => {
+  test('whose log is corrupt fails to restart, which is an environment failure', async () => {
     const directory = join(temporary, 'kept');
     const cluster = await deploy({ directory });
-    await begin(cluster, 1, { kind: 'kill', nodes: [n1] });
+    await inject(cluster, 1, { kind: 'kill', nodes: [n1] });
     appendFileSync(join(directory, 'n1/data/log'), '1 1 x\n1 1 y\n');
-    const ended = await end(cluster, 1);
+    const ended = await heal(cluster, 1);
     expect(ended).toMatchObject({ ok: false });
     expect((ended as { error: string }).error).toMatch(
       /n1 did not start: it exited with code 71[^]*does not match its checksum/,
@@ -250,18 +256,18 @@ describe('a local node', () => {
     ]);
   });
 
-  test('keeps its data in the folder of the deployment, over several lives', async () => {
+  test("keeps its data in the deployment's folder across incarnations", async () => {
     const directory = join(temporary, 'kept');
     const cluster = await deploy({ directory });
-    await begin(cluster, 1, { kind: 'kill', nodes: [n1] });
-    await end(cluster, 1);
+    await inject(cluster, 1, { kind: 'kill', nodes: [n1] });
+    await heal(cluster, 1);
     await cluster[Symbol.asyncDispose]();
     expect(existsSync(join(directory, 'n1/data/log'))).toBe(true);
   });
 });
 
 describe('a deployment', () => {
-  test('is refused with the end of the log of a node that dies at start, and leaves nothing behind', async () => {
+  test('rejects with the log tail of a node that exits on startup, and leaves nothing behind', async () => {
     const deployed = deploy({ system: { ...ledger, name: 'unheard-of' } });
     await expect(deployed).rejects.toThrow(
       /^n\d did not start: it exited with code 64: Unknown system unheard-of\.\nIts log ends with\n {4}Unknown system unheard-of\.$/m,
@@ -280,17 +286,17 @@ describe('a deployment', () => {
     },
   );
 
-  test('ends once, in every state of its nodes, and leaves no process', async () => {
+  test('can be disposed of twice with its nodes in any state, and leaves no process behind', async () => {
     const cluster = await deploy();
     const pids = [...cluster.pids().values(), cluster.supervisor as number];
-    await begin(cluster, 1, { kind: 'pause', nodes: [n1] });
-    await begin(cluster, 2, { kind: 'kill', nodes: [n2] });
-    const ending = end(cluster, 2);
+    await inject(cluster, 1, { kind: 'pause', nodes: [n1] });
+    await inject(cluster, 2, { kind: 'kill', nodes: [n2] });
+    const ending = heal(cluster, 2);
     await Promise.all([cluster[Symbol.asyncDispose](), cluster[Symbol.asyncDispose]()]);
     expect(await ending).toMatchObject({ ok: false });
     expect(pids.filter((pid) => identify(pid) !== null)).toEqual([]);
     expect(leftRuns()).toEqual([]);
     expect(await inspect(cluster, n1)).toMatchObject({ ok: false });
-    expect(await begin(cluster, 3, { kind: 'partition', cut: [[n1, nodeId('n2')]] })).toMatchObject({ ok: false });
+    expect(await inject(cluster, 3, { kind: 'partition', cut: [[n1, nodeId('n2')]] })).toMatchObject({ ok: false });
   });
 });

@@ -1,4 +1,4 @@
-/** Problems of the machine are reported as such, and not as findings about the system. */
+/** Problems with the host are reported as environment failures, not as findings about the system. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
@@ -38,11 +38,11 @@ const deploymentIn = (directory: string | null) => ({
 const deploy = (directory: string | null) =>
   local(ledgerNode).deploy(deploymentIn(directory), new AbortController().signal);
 
-/** Removes the time at the end. */
-const withoutTime = (troubles: readonly string[] | undefined): string[] =>
-  (troubles ?? []).map((text) => text.replace(/ \([\d.]+ s into the run\)\.$/, ''));
+/** Strips the trailing timestamp from each failure. */
+const withoutTime = (failures: readonly string[] | undefined): string[] =>
+  (failures ?? []).map((text) => text.replace(/ \([\d.]+ s into the run\)\.$/, ''));
 
-test('a node that was killed does not start without its data, which somebody has deleted meanwhile', async () => {
+test('a killed node does not restart if its data was deleted in the meantime', async () => {
   const directory = join(temporary, 'nodes');
   await using cluster = await deploy(directory);
   const kill: Fault = { kind: 'kill', nodes: [n1] };
@@ -57,7 +57,7 @@ test('a node that was killed does not start without its data, which somebody has
   expect(existsSync(directory)).toBe(false);
 });
 
-test('a node that finds no space names the disk, and what to do', async ({ skip }) => {
+test('a node that runs out of disk space reports the disk, with advice', async ({ skip }) => {
   const whyNot = whyNoSmallDisk();
   skip(whyNot !== null, whyNot ?? '');
   using disk = new SmallDisk(256);
@@ -72,7 +72,7 @@ test('a node that finds no space names the disk, and what to do', async ({ skip 
   ]);
 });
 
-test('the sockets of the nodes are missed when somebody deletes them', async () => {
+test('deleting the socket folder is reported as a failure', async () => {
   await using cluster = await deploy(null);
   expect(cluster.failures?.()).toEqual([]);
   rmSync(temporary, { recursive: true });
@@ -83,7 +83,7 @@ test('the sockets of the nodes are missed when somebody deletes them', async () 
   ]);
 });
 
-test.skipIf(!existsSync('/dev/full'))('a node whose log cannot be written goes on', async () => {
+test.skipIf(!existsSync('/dev/full'))('a node keeps running if its log cannot be written', async () => {
   const socket = (name: string): string => `unix:${join(temporary, name)}`;
   const config = buildNodeConfig(deploymentIn(null), {
     self: n1,

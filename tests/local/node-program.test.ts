@@ -13,28 +13,28 @@ import { bundle, ledgerNode } from './programs.ts';
 const run = (input: string) => execa(process.execPath, [fileURLToPath(ledgerNode), '-'], { input, reject: false });
 
 describe('a node that reads its configuration from its standard input', () => {
-  test('says what is wrong with it', async () => {
+  test('reports an invalid configuration', async () => {
     const { exitCode, stdout } = await run('{"system":"ledger"}\n');
     expect(stdout).toContain('The configuration of the node is invalid:');
     expect(exitCode).toBe(exitCodes.cannotStart);
   });
 
-  test('reads its first line only', async () => {
+  test('reads only the first line', async () => {
     const { exitCode, stdout } = await run('{"system":"ledger"}\nand more');
     expect(stdout).toContain('The configuration of the node is invalid:');
     expect(exitCode).toBe(exitCodes.cannotStart);
   });
 
-  test.each([['nothing'], ['half a line']])('says so when it ends after %s', async (text) => {
+  test.each([['nothing'], ['half a line']])('reports input that ends after %s', async (text) => {
     const { exitCode, stdout } = await run(text === 'nothing' ? '' : text);
     expect(stdout).toBe('The node received no configuration: its standard input ended.');
     expect(exitCode).toBe(exitCodes.cannotStart);
   });
 });
 
-test('a node that crashes names the line of its system, although all systems are in one program', async () => {
+test("a crash reports the system's source line, although all systems are bundled", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'node-'));
-  // The log of a Raft node that lacks its first four entries.
+  // A Raft log whose first four entries are missing.
   writeFileSync(join(directory, 'log'), frameRecord('{"kind":"entries","from":5,"entries":[]}'));
   const listen = { peers: `unix:${directory}/peers`, clients: `unix:${directory}/clients` };
   const config = {
@@ -61,24 +61,24 @@ test('a node that crashes names the line of its system, although all systems are
   expect(crashIn(stdout)).toMatch(/^Invariant broken: a gap: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/);
 });
 
-test('a position in the program of all systems is translated to that in the sources', () => {
-  const begin = 'class RealDisk ';
+test('a position in the bundle is mapped to its source position', () => {
+  const declaration = 'class RealDisk ';
   const line =
     readFileSync(bundle, 'utf8')
       .split('\n')
-      .findIndex((text) => text.includes(begin)) + 1;
+      .findIndex((text) => text.includes(declaration)) + 1;
   const translated = inSources(`at step (${bundle.href}:${line}:1)`);
   const source = /^at step \(src\/runtimes\/real\/disk\.ts:(\d+):\d+\)$/.exec(translated)?.[1];
   const sources = readFileSync(new URL('../../src/runtimes/real/disk.ts', import.meta.url), 'utf8');
-  expect(sources.split('\n')[Number(source) - 1]).toContain(begin);
+  expect(sources.split('\n')[Number(source) - 1]).toContain(declaration);
 });
 
-test('a position in a program without a map stays as it is', () => {
+test('a position in a program without a source map is unchanged', () => {
   const stack = `Error: x\n    at step (${import.meta.url}:7:3)\n    at node:internal/timers:1:2`;
   expect(inSources(stack)).toBe(stack);
 });
 
-test('so does one whose map is broken', () => {
+test('a position in a program with a broken source map is unchanged', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-'));
   const program = pathToFileURL(join(folder, 'program.js')).href;
   writeFileSync(join(folder, 'program.js.map'), '{"version":3,');

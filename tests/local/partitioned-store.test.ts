@@ -1,11 +1,11 @@
-/** Somebody's store as local processes that are cut off from each other, which takes root on Linux. */
+/** Tests partitions between the local processes of a user-defined store, which require root on Linux. */
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { expect, test } from 'vitest';
 import { whyNoNamespaces } from '../../src/environments/local/namespace-network.ts';
 import { Workplace } from '../integration/harness-program.ts';
 
-/** The first node has the data, and the others ask it. */
+/** The first node holds the data, and the others forward requests to it. */
 const server = `
 import { createServer } from 'node:http';
 const [listen, first] = process.argv.slice(2);
@@ -41,18 +41,24 @@ export default defineStore({
 
 const networks = (): readonly string[] => Object.keys(networkInterfaces()).filter((name) => name.startsWith('hns'));
 
-test('the links of local processes are cut with proof, or it is said before the start what that takes', async () => {
-  using place = new Workplace();
-  writeFileSync(place.path('server.mjs'), server);
-  writeFileSync(place.path('store.mjs'), store);
+test('partitions of local processes are confirmed, or the run is rejected up front with the prerequisites', async () => {
+  using project = new Workplace();
+  writeFileSync(project.path('server.mjs'), server);
+  writeFileSync(project.path('store.mjs'), store);
   const before = networks();
   const command = 'test --system ./store.mjs --env local --nemesis partition:one --node-count 3 --seed 1';
-  const { code, out, err } = await place.harness(...command.split(' '), '--time-limit', '6', '--nemesis-interval', '1');
-  const obstacle = whyNoNamespaces();
-  const proven = /faults +(\d+) injected, (?:all )?confirmed and healed: \1 partition/.test(out);
-  expect(obstacle === null ? { code, proven } : { code, err }).toEqual(
-    obstacle === null ? { code: 0, proven: true } : { code: 254, err: obstacle },
+  const { code, out, err } = await project.harness(
+    ...command.split(' '),
+    '--time-limit',
+    '6',
+    '--nemesis-interval',
+    '1',
   );
-  // Other runs may have networks at the same time.
+  const obstacle = whyNoNamespaces();
+  const confirmed = /faults +(\d+) injected, (?:all )?confirmed and healed: \1 partition/.test(out);
+  expect(obstacle === null ? { code, confirmed } : { code, err }).toEqual(
+    obstacle === null ? { code: 0, confirmed: true } : { code: 254, err: obstacle },
+  );
+  // Other runs may create networks concurrently.
   expect(networks().filter((name) => !before.includes(name)).length).toBeLessThanOrEqual(1);
 });

@@ -1,7 +1,7 @@
 /** The compiled programs of tests/fixtures that tests start as processes. */
 const compiled = (name: string): URL => new URL(`../../dist/tests/fixtures/${name}.js`, import.meta.url);
 
-/** The program of the nodes of all registered systems. */
+/** The node program with all built-in systems. */
 export const bundle: URL = new URL('../../dist/src/cli/node-bundle.js', import.meta.url);
 
 export const ledgerNode: URL = compiled('ledger-node');

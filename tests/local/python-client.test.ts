@@ -1,4 +1,4 @@
-/** The client in Python that docs/other-languages.md shows, with the store of the other examples. */
+/** Tests the Python client from docs/other-languages.md against the example store. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -11,7 +11,7 @@ import { root } from '../layers/program.ts';
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
-it.runIf(hasPython)('examples/client.py reads what it has written, and reports a store that is gone', async () => {
+it.runIf(hasPython)('examples/client.py reads its own writes, and reports an unreachable store', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -1,4 +1,4 @@
-/** How the programs of a store are found, started together and protected. */
+/** Tests how a store's programs are located, run as a group and password-protected. */
 import { chmodSync, mkdirSync, readFileSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -33,68 +33,73 @@ const optionsOf = ({ options }: ServiceSystem) => ({
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });
 
-const deploy = (system: ServiceSystem, place: Workplace) =>
+const deploy = (system: ServiceSystem, project: Workplace) =>
   local(ledgerNode).deploy(
-    { system, options: optionsOf(system), bug: null, nodes: [n1], seed: 1, directory: place.folder },
+    { system, options: optionsOf(system), bug: null, nodes: [n1], seed: 1, directory: project.folder },
     new AbortController().signal,
   );
 
-function start(place: Workplace, programs: NodeCommand) {
-  const life = new ProcessLauncher({
-    launch: () => ({ command: nodeCommand('mykv', programs), directory: place.folder }),
-    folder: place.folder,
-    place: inTemporary(place.folder),
+function start(project: Workplace, programs: NodeCommand) {
+  const incarnation = new ProcessLauncher({
+    launch: () => ({ command: nodeCommand('mykv', programs), directory: project.folder }),
+    folder: project.folder,
+    location: inTemporary(project.folder),
     onStarted: () => {},
     onGone: () => {},
   }).launch(1);
-  return { life, [Symbol.dispose]: () => life.kill() };
+  return { incarnation, [Symbol.dispose]: () => incarnation.kill() };
 }
 
 /** A program that writes its pid to a file and keeps running. */
-const sleeper = (place: Workplace, name: string) => ['sh', '-c', 'echo $$ >"$0" && exec sleep 600', place.path(name)];
+const sleeper = (project: Workplace, name: string) => [
+  'sh',
+  '-c',
+  'echo $$ >"$0" && exec sleep 600',
+  project.path(name),
+];
 
-async function pidOf(place: Workplace, name: string): Promise<number> {
-  const read = (): number => Number(readFileSync(place.path(name), 'utf8'));
+async function pidOf(project: Workplace, name: string): Promise<number> {
+  const read = (): number => Number(readFileSync(project.path(name), 'utf8'));
   await expect.poll(read).toBeGreaterThan(1);
   return read();
 }
 
 describe('a node with several programs', () => {
   test('has all of them paused, resumed and killed', async () => {
-    using place = new Workplace();
-    using node = start(place, { one: sleeper(place, 'one'), two: sleeper(place, "it's two") });
-    const pids = [await pidOf(place, 'one'), await pidOf(place, "it's two")];
-    expect(await node.life.stop(60_000)).toBe('is stopped (state T)');
+    using project = new Workplace();
+    using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, "it's two") });
+    const pids = [await pidOf(project, 'one'), await pidOf(project, "it's two")];
+    expect(await node.incarnation.stop(60_000)).toBe('is stopped (state T)');
     expect(pids.map(stoppedThreads)).toEqual([1, 1]);
-    await node.life.resume(60_000);
+    await node.incarnation.resume(60_000);
     await expect.poll(() => pids.map(stoppedThreads)).toEqual([0, 0]);
-    node.life.kill();
+    node.incarnation.kill();
     await expect.poll(() => pids.map(identify)).toEqual([null, null]);
   });
 
-  test.each([0, 3])('ends when one of them exits with status %i, and the log names it', async (code) => {
-    using place = new Workplace();
-    using node = start(place, { one: sleeper(place, 'one'), two: ['sh', '-c', `exit ${code}`] });
-    expect(await node.life.exited).toEqual({ code, how: `exited with code ${code}` });
-    expect(readFileSync(place.path('node.log'), 'utf8')).toBe(`Error: the program two exited with status ${code}.\n`);
+  test.each([0, 3])('exits when one of them exits with status %i, and logs which one', async (code) => {
+    using project = new Workplace();
+    using node = start(project, { one: sleeper(project, 'one'), two: ['sh', '-c', `exit ${code}`] });
+    expect(await node.incarnation.exited).toEqual({ code, how: `exited with code ${code}` });
+    expect(readFileSync(project.path('node.log'), 'utf8')).toBe(`Error: the program two exited with status ${code}.\n`);
   });
 
   test.each(['SIGKILL', 'SIGTERM'])('is not blamed if another process sends %s to one of them', async (signal) => {
-    using place = new Workplace();
-    using node = start(place, { one: sleeper(place, 'one'), two: sleeper(place, 'two') });
-    const other = await pidOf(place, 'one');
-    process.kill(await pidOf(place, 'two'), signal);
+    using project = new Workplace();
+    using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, 'two') });
+    const other = await pidOf(project, 'one');
+    process.kill(await pidOf(project, 'two'), signal);
     const how = `was killed by ${signal}, which harness did not send`;
-    expect(await node.life.exited).toMatchObject({ how, isEnvironmentFailure: true });
+    expect(await node.incarnation.exited).toMatchObject({ how, isEnvironmentFailure: true });
     await expect.poll(() => identify(other)).toBeNull();
   });
 });
 
 test('Redis is refused without redis-sentinel', async () => {
-  using place = new Workplace();
-  for (const name of ['sh', 'redis-server']) symlinkSync((await findProgram(name)) ?? name, place.path(name));
-  vi.stubEnv('PATH', place.folder);
-  await expect(deploy(redis, place).finally(() => vi.unstubAllEnvs())).rejects.toThrow(
+  using project = new Workplace();
+  for (const name of ['sh', 'redis-server']) symlinkSync((await findProgram(name)) ?? name, project.path(name));
+  vi.stubEnv('PATH', project.folder);
+  await expect(deploy(redis, project).finally(() => vi.unstubAllEnvs())).rejects.toThrow(
     /^redis is not installed here: the program redis-sentinel was not found\. On Debian, run: apt-get install/,
   );
 });
@@ -103,23 +108,23 @@ test.each([
   { system: redis, refusal: /Connection is closed/ },
   { system: postgres, refusal: /password/ },
 ])('$system.name refuses a client without the password', async ({ system, refusal }) => {
-  using place = new Workplace();
-  chmodSync(place.folder, 0o755);
+  using project = new Workplace();
+  chmodSync(project.folder, 0o755);
   using connect = vi.spyOn(system, 'connect');
-  await using cluster = await deploy(system, place);
+  await using cluster = await deploy(system, project);
   expect(cluster.findings()).toEqual([]);
   const [host = '', port = 0, given] = connect.mock.lastCall ?? [];
   const { addresses: _, ...foreign } = given as ConnectionPlace;
-  // Otherwise pg throws outside of any call when the node is killed, which only the command line catches.
+  // Close the open clients. Otherwise pg throws an uncaught error when the node is killed, which only the CLI handles.
   for (const opened of connect.mock.settledResults) if (opened.type === 'fulfilled') opened.value.close();
   await expect(system.connect(host, port, foreign)).rejects.toThrow(refusal);
 });
 
 test('other users cannot read the password of Redis in its files', async () => {
-  using place = new Workplace();
-  await using cluster = await deploy(redis, place);
+  using project = new Workplace();
+  await using cluster = await deploy(redis, project);
   expect(cluster.findings()).toEqual([]);
-  const modes = readdirSync(place.folder, { recursive: true, withFileTypes: true })
+  const modes = readdirSync(project.folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name))
     .filter((path) => readFileSync(path, 'utf8').includes(password))
@@ -127,10 +132,10 @@ test('other users cannot read the password of Redis in its files', async () => {
   expect(modes).toEqual([0o600, 0o600]);
 });
 
-/** The output of the command of a node, in which stand-ins print what they are asked. */
-async function outputOf(system: ServiceSystem, place: Workplace, env: Record<string, string>): Promise<string> {
-  chmodSync(place.folder, 0o755);
-  const directory = place.path('node');
+/** Runs a node's command against stub programs that echo their arguments, and returns the output. */
+async function outputOf(system: ServiceSystem, project: Workplace, env: Record<string, string>): Promise<string> {
+  chmodSync(project.folder, 0o755);
+  const directory = project.path('node');
   const address = (): string => '127.0.0.1:1';
   const { command, files = {} } = system.launch({
     self: n1,
@@ -145,29 +150,29 @@ async function outputOf(system: ServiceSystem, place: Workplace, env: Record<str
   });
   for (const [path, text] of Object.entries(files)) write(`${directory}/${path}`, text);
   const [program = '', ...words] = command;
-  const PATH = `${place.path('bin')}:${process.env['PATH']}`;
+  const PATH = `${project.path('bin')}:${process.env['PATH']}`;
   return (await execa(program, words, { env: { PATH, ...env }, all: true, reject: false })).all;
 }
 
 const echo = '#!/bin/sh\necho "$0 $*"\n';
 
-describe('an installation on the PATH is preferred to the one of Debian:', () => {
+describe("an installation on the PATH is preferred to Debian's:", () => {
   test('PostgreSQL', async () => {
-    using place = new Workplace();
-    for (const name of ['postgres', 'initdb']) write(place.path('bin', name), `${echo}exit 1`);
-    expect(await outputOf(postgres, place, {})).toContain(place.path('bin/initdb --pgdata'));
+    using project = new Workplace();
+    for (const name of ['postgres', 'initdb']) write(project.path('bin', name), `${echo}exit 1`);
+    expect(await outputOf(postgres, project, {})).toContain(project.path('bin/initdb --pgdata'));
   });
 
   test('ZooKeeper', async () => {
-    using place = new Workplace();
-    for (const path of ['bin/zkServer.sh', 'bin/java', 'lib/zookeeper-9.jar']) write(place.path(path), echo);
-    expect(await outputOf(zookeeper, place, { JAVA_HOME: '' })).toContain(`-cp ${place.folder}/bin/../lib/* `);
+    using project = new Workplace();
+    for (const path of ['bin/zkServer.sh', 'bin/java', 'lib/zookeeper-9.jar']) write(project.path(path), echo);
+    expect(await outputOf(zookeeper, project, { JAVA_HOME: '' })).toContain(`-cp ${project.folder}/bin/../lib/* `);
   });
 
   test('MariaDB, with the Galera library beside it', async () => {
-    using place = new Workplace();
+    using project = new Workplace();
     const paths = ['bin/mariadbd', 'bin/mariadb-install-db', 'lib64/galera-4/libgalera_smm.so'];
-    for (const path of paths) write(place.path(path), echo);
-    expect(await outputOf(galera, place, {})).toContain(`--wsrep-provider=${place.path(paths[2] ?? '')} `);
+    for (const path of paths) write(project.path(path), echo);
+    expect(await outputOf(galera, project, {})).toContain(`--wsrep-provider=${project.path(paths[2] ?? '')} `);
   });
 });

@@ -1,11 +1,12 @@
-/** Transactions of somebody's store, whose definition says how they are isolated. */
+/** Tests transactions on a user-defined store whose definition claims an isolation level. */
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Workplace } from '../integration/harness-program.ts';
 
 /**
- * The first node has the data, and the others ask it. A transaction works on a snapshot, and is refused if somebody else has
- * changed a list that it writes: that allows write skew. With `serializable`, the snapshot is taken and written back at once.
+ * The first node holds the data, and the others forward requests to it. A transaction works on a snapshot and aborts if
+ * another transaction has changed a list that it writes, which allows write skew. With `serializable`, the snapshot is
+ * taken and written back atomically.
  */
 const server = `
 import { createServer } from 'node:http';
@@ -54,47 +55,50 @@ export default defineStore({
   promise: PROMISE,
 });
 `;
-const promising = (promise: string): string => store.replace('PROMISE', `'${promise}'`);
+const storeClaiming = (claim: string): string => store.replace('PROMISE', `'${claim}'`);
 
-let place: Workplace;
+let project: Workplace;
 beforeAll(() => {
-  place = new Workplace();
-  writeFileSync(place.path('server.mjs'), server);
-  writeFileSync(place.path('store.mjs'), promising('serializable'));
+  project = new Workplace();
+  writeFileSync(project.path('server.mjs'), server);
+  writeFileSync(project.path('store.mjs'), storeClaiming('serializable'));
 });
-afterAll(() => place[Symbol.dispose]());
+afterAll(() => project[Symbol.dispose]());
 
 const run = (...more: readonly string[]) =>
-  place.harness(
+  project.harness(
     ...'test --system ./store.mjs --env local --node-count 3 --concurrency 9 --time-limit 5 --seed 1'.split(' '),
     ...more,
   );
 
-test('a store with transactions alone is tested with them, and keeps its promise', async () => {
+test('a store that supports only transactions is tested with them, and passes', async () => {
   const { code, out } = await run();
   expect(out).toContain('✓ Lists passed: the history is serializable.');
   expect(out).toMatch(/txn \d+ of \d+ ok/);
   expect(code).toBe(0);
 });
 
-test('one that only looks serializable is found', async () => {
+test('a store that claims serializability but provides snapshot isolation fails', async () => {
   const { code, out } = await run('--set', 'isolation=snapshot');
   expect(out).toContain('✗ Lists violated serializability.');
   expect(out).toMatch(/serializable +violated \(claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(1);
 });
 
-test('the same store keeps a promise of snapshot isolation', async () => {
-  writeFileSync(place.path('store.mjs'), promising('snapshot-isolation'));
+test('the same store passes if it claims snapshot isolation', async () => {
+  writeFileSync(project.path('store.mjs'), storeClaiming('snapshot-isolation'));
   const { code, out } = await run('--set', 'isolation=snapshot');
   expect(out).toContain('✓ Lists passed: the history satisfies snapshot isolation.');
   expect(out).toMatch(/serializable +does not hold \(not claimed\): G2-item anomaly in \d+ operations/);
   expect(code).toBe(0);
 });
 
-test('a store without transactions is refused for the workload, in one sentence', async () => {
-  writeFileSync(place.path('plain.mjs'), promising('linearizable').replace('async txn(parts)', 'async add(parts)'));
-  const { code, err } = await place.harness(
+test('a store without transactions is rejected for a transactional workload', async () => {
+  writeFileSync(
+    project.path('plain.mjs'),
+    storeClaiming('linearizable').replace('async txn(parts)', 'async add(parts)'),
+  );
+  const { code, err } = await project.harness(
     ...'test --system ./plain.mjs --env local --node-count 1 --workload append --seed 1'.split(' '),
   );
   expect(err).toContain(

@@ -1,4 +1,4 @@
-/** After a harness dies, nothing of it is left, and other harnesses are not disturbed. */
+/** When harness dies, it leaves nothing behind and does not disturb other harness processes. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,19 +26,19 @@ afterEach(async () => {
 
 interface Harness {
   readonly pid: number;
-  /** Its nodes, the first of them stopped, and its supervisor. */
+  /** The PIDs of its nodes, the first of which is paused, and of its supervisor. */
   readonly pids: readonly number[];
   readonly kill: () => Promise<void>;
 }
 
-/** Another harness in its own process, with the temporary folder of this test. */
+/** Starts another harness process that uses this test's temporary folder. */
 const harness = async (): Promise<Harness> => {
   const child = execa(process.execPath, [fileURLToPath(clusterDriver)], { env: { TMPDIR: temporary }, reject: false });
   closing.push(() => child.kill('SIGKILL'));
-  let said = '';
-  child.stdout.on('data', (chunk: Buffer) => (said += chunk.toString()));
-  await expect.poll(() => said).toContain('\n');
-  const { pids, answer } = JSON.parse(said) as { pids: number[]; answer: unknown };
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  await expect.poll(() => output).toContain('\n');
+  const { pids, answer } = JSON.parse(output) as { pids: number[]; answer: unknown };
   expect(answer).toEqual({ ok: true, value: 'n1: is stopped (state T)' });
   const kill = async (): Promise<void> => {
     child.kill('SIGKILL');
@@ -49,7 +49,7 @@ const harness = async (): Promise<Harness> => {
 
 const alive = (pids: readonly number[]): readonly number[] => pids.filter((pid) => identify(pid) !== null);
 
-/** From `ps`, which every system has. */
+/** Lists child processes with `ps`, which is portable. */
 const childrenOf = (parent: number): readonly number[] =>
   execFileSync('ps', ['-A', '-o', 'ppid=,pid='], { encoding: 'utf8' })
     .trim()
@@ -70,14 +70,14 @@ const deploy = async (): Promise<Cluster> => {
   return cluster;
 };
 
-const lives = async (cluster: Cluster): Promise<unknown> =>
+const inspectAll = async (cluster: Cluster): Promise<unknown> =>
   await Promise.all(
     cluster.nodes.map((node) => new Promise((resolve) => cluster.faults.inspect(node, (answer) => resolve(answer)))),
   );
 
 const unharmed = Array.from({ length: 3 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
 
-/** Whether the process handles SIGHUP (the first bit of the mask). Node itself does not. */
+/** Reports whether the process handles SIGHUP, the lowest bit of the signal mask. By default, Node does not. */
 const catchesHangups = (pid: number): boolean =>
   Number.parseInt(
     execFileSync('ps', ['-o', 'caught=', '-p', String(pid)], { encoding: 'utf8' })
@@ -96,30 +96,30 @@ test('a harness that is killed while a node is stopped leaves no process and no 
   expect(leftFiles()).toEqual([]);
 });
 
-test('when the supervisor was killed too, the next start clears up, and disturbs nobody else', async () => {
+test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
   vi.stubEnv('TMPDIR', temporary);
   closing.push(() => vi.unstubAllEnvs());
-  const neighbour = await deploy();
+  const neighbor = await deploy();
   const { pid, pids, kill } = await harness();
   const supervisor = pids.at(-1) as number;
   // A stopped harness cannot start another supervisor.
   process.kill(pid, 'SIGSTOP');
   process.kill(supervisor, 'SIGKILL');
   await kill();
-  // The stopped node cannot see that its harness is gone.
+  // The paused node cannot notice that its harness is gone.
   await expect.poll(() => alive(pids)).toEqual([pids[0]]);
 
   const next = await deploy();
   await expect.poll(() => alive(pids)).toEqual([]);
-  expect(await lives(neighbour)).toEqual(unharmed);
-  expect(await lives(next)).toEqual(unharmed);
-  await neighbour[Symbol.asyncDispose]();
-  expect(await lives(next)).toEqual(unharmed);
+  expect(await inspectAll(neighbor)).toEqual(unharmed);
+  expect(await inspectAll(next)).toEqual(unharmed);
+  await neighbor[Symbol.asyncDispose]();
+  expect(await inspectAll(next)).toEqual(unharmed);
   await next[Symbol.asyncDispose]();
   expect(leftFiles()).toEqual([]);
 });
 
-test('a supervisor that was asked to end with all the others clears up all the same', async () => {
+test('a supervisor ignores termination signals and still cleans up', async () => {
   const { pid, pids, kill } = await harness();
   const supervisor = pids.at(-1) as number;
   await expect.poll(() => catchesHangups(supervisor)).toBe(true);
@@ -131,7 +131,7 @@ test('a supervisor that was asked to end with all the others clears up all the s
   expect(leftFiles()).toEqual([]);
 });
 
-test('a supervisor that dies is replaced by another one, which has the state of the first one', async () => {
+test('a supervisor that dies is replaced by one with the same state', async () => {
   const { pid, pids, kill } = await harness();
   const first = pids.at(-1) as number;
   process.kill(first, 'SIGKILL');

@@ -4,7 +4,7 @@
  */
 import { requireEngine } from '../../environments/docker/engine.ts';
 import { removeImages } from '../../environments/docker/images/images.ts';
-import { type RunRemains, reapDeadRuns } from '../../environments/docker/leftovers.ts';
+import { type RunResources, reapDeadRuns } from '../../environments/docker/leftovers.ts';
 import { checkCleanFlags, cleanRuns } from './clean-runs.ts';
 import type { FlagValues } from '../flag-values.ts';
 import type { Terminal } from '../terminal.ts';
@@ -31,7 +31,7 @@ export async function cleanCommand(flags: FlagValues, terminal: Terminal): Promi
   return failures.length === 0 ? 0 : 255;
 }
 
-function explainKept({ fate, owner, run }: RunRemains): string {
+function explainKept({ fate, owner, run }: RunResources): string {
   if (owner === null) return 'its labels do not identify the harness process that created it';
   const ownerProcess = `its harness process (PID ${owner.process.pid} on ${owner.host})`;
   if (fate === 'alive') return `${ownerProcess} is still running`;
@@ -41,7 +41,7 @@ function explainKept({ fate, owner, run }: RunRemains): string {
   );
 }
 
-const formatResources = ({ containers, networks, volumes }: RunRemains): string =>
+const formatResources = ({ containers, networks, volumes }: RunResources): string =>
   [
     [containers.length, 'container'],
     [networks.length, 'network'],

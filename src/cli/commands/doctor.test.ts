@@ -60,11 +60,11 @@ describe('harness doctor', () => {
         "code": 2,
         "found": [
           {
-            "advice": "Check DOCKER_HOST, or unset it to use the engine of this machine.",
+            "advice": "Check DOCKER_HOST, or unset it to use the local engine.",
             "environment": "docker",
             "facts": [],
             "faults": [],
-            "summary": "No engine: there is no socket at unix:///nowhere/docker.sock.",
+            "summary": "No Docker engine: there is no socket at unix:///nowhere/docker.sock.",
             "usable": false,
           },
         ],

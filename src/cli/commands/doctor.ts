@@ -1,7 +1,7 @@
 /** `harness doctor`: probes every environment and fault, and explains how to fix the ones that do not work here. */
 import { unknownName } from '../../core/suggest.ts';
-import { dockerCapabilities } from '../../environments/docker/capabilities/docker-capabilities.ts';
-import { type PullPolicy, pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { dockerCapabilities } from '../../environments/docker/docker-capabilities.ts';
+import { type PullPolicy, resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { type FaultSupport, type Capabilities, unusable } from '../../environments/capabilities.ts';
 import { localCapabilities } from '../../environments/local/local-capabilities.ts';
 import { simulatedCapabilities } from '../../environments/simulation/simulation.ts';
@@ -32,7 +32,7 @@ export async function doctorCommand(flags: FlagValues, { print, note }: Terminal
   const wanted = readString(flags, 'env');
   if (wanted !== undefined && !Object.hasOwn(probes, wanted))
     throw unknownName('environment', wanted, Object.keys(probes));
-  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const pull = resolvePullPolicy(readString(flags, 'pull'));
   const found = await interruptible(
     note,
     async (signal) => {

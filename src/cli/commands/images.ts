@@ -1,8 +1,8 @@
 /** `harness images`: builds the images of the docker environment before the first run needs them. */
 import { UsageError } from '../../core/errors.ts';
 import { requireEngine } from '../../environments/docker/engine.ts';
-import { sizesOf, ensureImages } from '../../environments/docker/images/images.ts';
-import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { imageSizes, ensureImages } from '../../environments/docker/images/images.ts';
+import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { type FlagValues, readString } from '../flag-values.ts';
 import { type Terminal, interruptible } from '../terminal.ts';
 
@@ -13,7 +13,7 @@ export async function imagesCommand(flags: FlagValues, { print, note }: Terminal
     throw new UsageError(
       '--base must be an image name, for example node:22-bookworm-slim. Omit it to use the best available image.',
     );
-  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const pull = resolvePullPolicy(readString(flags, 'pull'));
   const engine = await requireEngine();
   const start = performance.now();
   const images = await interruptible(
@@ -21,7 +21,7 @@ export async function imagesCommand(flags: FlagValues, { print, note }: Terminal
     (signal) => ensureImages(engine, { pull, progress: note, signal, ...(base === undefined ? {} : { base }) }),
     'Interrupted. Docker removes the unfinished images.',
   );
-  const sizes = await sizesOf(engine, images);
+  const sizes = await imageSizes(engine, images);
   if (flags['json'] === true) {
     print(JSON.stringify({ ...images, sizes }, null, 2));
     return 0;

@@ -4,7 +4,7 @@
  */
 import { stores } from '../../../stores/index.ts';
 import { UsageError } from '../../core/errors.ts';
-import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import { currentFlagName } from '../../core/aliases.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
 import { expand } from '../../harness/plan/expand.ts';
@@ -31,7 +31,7 @@ export async function matrixCommand(given: FlagValues, terminal: Terminal): Prom
   requireFolder(store, '--store');
   const shard = parseShardFlag(flags);
   const { system: _system, ...shared } = readRequest({ ...flags, system: '', bug: undefined }, []);
-  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const pull = resolvePullPolicy(readString(flags, 'pull'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), shared.cluster);
   const seeds = readCount(flags, 'seeds', choice.name === 'sim' ? 20 : 1, undefined, maxSeeds);
   const jobs = flags['jobs'] === undefined ? null : readCount(flags, 'jobs', 1);

@@ -1,7 +1,7 @@
 /** `harness test`: one run, or several with consecutive seeds. */
 import { UnsupportedError, UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
-import { pullPolicyOf } from '../../environments/docker/images/pull-policy.ts';
+import { resolvePullPolicy } from '../../environments/docker/images/pull-policy.ts';
 import type { EnvironmentName } from '../../environments/environment.ts';
 import { type PlanRequest, expand } from '../../harness/plan/expand.ts';
 import type { Catalogue } from '../../harness/plan/catalogue.ts';
@@ -29,7 +29,7 @@ export async function testCommand(given: FlagValues, terminal: Terminal): Promis
   const schedule = file === undefined ? undefined : readSchedule(file, flags['liveness'] === true);
   const requested = { ...readRequest(flags, Object.keys(catalogue.systems)), schedule, source };
   const count = readCount(flags, 'seeds', 1);
-  const pull = pullPolicyOf(readString(flags, 'pull'));
+  const pull = resolvePullPolicy(readString(flags, 'pull'));
   rejectCustomProtocolOnRealNodes(catalogue.systems[requested.system], readString(flags, 'env'));
   const choice = await chooseEnvironment(readString(flags, 'env'), readNodeLimits(flags), requested.cluster);
   const request = given['time-limit'] === undefined ? extendForSchedule(requested, choice.name) : requested;

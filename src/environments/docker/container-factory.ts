@@ -1,46 +1,45 @@
 /** Creates the two containers of a node, and the volume that they share. */
 import type Docker from 'dockerode';
 import type { NodeId } from '../../core/ids.ts';
-import { confinement, kept } from './attached.ts';
-import { Holder, holderProgram } from './holder/holder.ts';
-import type { Labels } from './labels.ts';
-import type { Launch } from './launch.ts';
-import { clockFile, volume } from './launch.ts';
+import { confinement, attachedStdio } from './container-streams.ts';
+import { type Launch, clockFile, volume } from './launch.ts';
+import type { Labels } from './leftovers.ts';
 import type { DockerParts, Reach } from './parts.ts';
+import { Sidecar, sidecarEntrypoint } from './sidecar/sidecar.ts';
 
-export interface Site {
+export interface FactoryOptions {
   readonly parts: DockerParts;
   readonly launch: Launch;
-  /** The name of the run, which is part of all names. */
+  /** The run's name, which appears in the names of its containers and volumes. */
   readonly run: string;
   readonly labels: Labels;
 }
 
-/** Creates containers, and starts none. */
+/** Creates containers without starting them. */
 export class ContainerFactory {
-  readonly #site: Site;
-  /** What the container of each node runs, as text. */
-  readonly #made = new Map<NodeId, string>();
+  readonly #options: FactoryOptions;
+  /** The serialized launch settings of each node's current container. */
+  readonly #settings = new Map<NodeId, string>();
 
-  constructor(site: Site) {
-    this.#site = site;
+  constructor(options: FactoryOptions) {
+    this.#options = options;
   }
 
-  async createHolder(node: NodeId, network: string, address: string, reach: Reach): Promise<Holder> {
-    const { parts, launch, run, labels } = this.#site;
+  async createSidecar(node: NodeId, network: string, address: string, reach: Reach): Promise<Sidecar> {
+    const { parts, launch, run, labels } = this.#options;
     const port = `${launch.ports.clients}/tcp`;
-    // Created explicitly, because Podman ignores the labels of volumes that are created together with a container.
+    // Create the volume explicitly, because Podman drops the labels of volumes that are created along with a container.
     await parts.engine.docker.createVolume({ Name: this.#volume(node), Driver: 'local', Labels: { ...labels } });
-    return await Holder.create(parts.engine.docker, `harness-${run}-${node}-net`, address, {
-      ...kept,
+    return await Sidecar.create(parts.engine.docker, `harness-${run}-${node}-net`, address, {
+      ...attachedStdio,
       Image: parts.images.holder,
-      Entrypoint: [...holderProgram],
+      Entrypoint: [...sidecarEntrypoint],
       Cmd: [clockFile, parts.images.faketime ?? ''],
       Hostname: node,
       Labels: labels,
       ExposedPorts: { [port]: {} },
       HostConfig: {
-        ...confinement(launch.holderCapabilities),
+        ...confinement(launch.sidecarCapabilities),
         NetworkMode: network,
         Mounts: [this.#mount(node)],
         ...(reach === 'published' ? { PortBindings: { [port]: [{ HostIp: '127.0.0.1', HostPort: '' }] } } : {}),
@@ -49,18 +48,18 @@ export class ContainerFactory {
     });
   }
 
-  async createNode(node: NodeId, holder: Holder, life: number = 1): Promise<Docker.Container> {
-    const { parts, launch, run, labels } = this.#site;
+  async createNode(node: NodeId, sidecar: Sidecar, incarnation: number = 1): Promise<Docker.Container> {
+    const { parts, launch, run, labels } = this.#options;
     const { limits } = parts;
-    this.#made.set(node, JSON.stringify(launch.containerOf(node, life)));
+    this.#settings.set(node, JSON.stringify(launch.containerSettings(node, incarnation)));
     return await parts.engine.docker.createContainer({
-      ...kept,
-      ...launch.containerOf(node, life),
+      ...attachedStdio,
+      ...launch.containerSettings(node, incarnation),
       name: `harness-${run}-${node}`,
       Labels: labels,
       HostConfig: {
         ...confinement([]),
-        NetworkMode: `container:${holder.id}`,
+        NetworkMode: `container:${sidecar.id}`,
         Mounts: [this.#mount(node)],
         ...(limits.memory === null ? {} : { Memory: limits.memory, MemorySwap: limits.memory }),
         ...(limits.cpus === null ? {} : { NanoCpus: Math.round(limits.cpus * 1e9) }),
@@ -68,9 +67,9 @@ export class ContainerFactory {
     });
   }
 
-  /** Whether the container of the node can also run this life. */
-  hasMade(node: NodeId, life: number): boolean {
-    return this.#made.get(node) === JSON.stringify(this.#site.launch.containerOf(node, life));
+  /** Reports whether the node's existing container has the right settings for this incarnation. */
+  canReuse(node: NodeId, incarnation: number): boolean {
+    return this.#settings.get(node) === JSON.stringify(this.#options.launch.containerSettings(node, incarnation));
   }
 
   #mount(node: NodeId): Docker.MountSettings {
@@ -78,6 +77,6 @@ export class ContainerFactory {
   }
 
   #volume(node: NodeId): string {
-    return `harness-${this.#site.run}-${node}`;
+    return `harness-${this.#options.run}-${node}`;
   }
 }

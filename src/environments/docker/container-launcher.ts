@@ -1,31 +1,31 @@
 /**
- * Starts nodes as containers, and lets the engine kill, pause and unpause them. Their output goes to their log files.
+ * Runs nodes as containers. The engine kills, pauses and resumes them, and their output goes to their log files. When a
+ * container exits unexpectedly, the launcher determines whether the system or the environment caused it.
  */
 import { mkdirSync } from 'node:fs';
+import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { messageOf } from '../../core/errors.ts';
+import { exitCodes } from '../../runtimes/real/exit-codes.ts';
+import { type Exit, exitBySignal, interruption } from '../real/exit.ts';
 import { appendToLog } from '../real/node-log.ts';
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
-import type { Exit } from '../real/exit.ts';
 import { withTimeout, poll } from '../real/timeouts.ts';
-import type { Attached } from './attached.ts';
-import { attach } from './attached.ts';
-import type { EndedContainer } from './container-exit.ts';
-import { exitOf, isLeft } from './container-exit.ts';
+import { type ContainerStreams, attach } from './container-streams.ts';
 
-export interface ContainerOptions extends Omit<EndedContainer, 'container'> {
-  /** The folder of its log. */
+export interface ContainerOptions extends Omit<ExitedContainer, 'container'> {
+  /** The folder for the node's log. */
   readonly folder: string;
-  /** The container of the node, made before its first life. */
+  /** Returns the node's container, which is created before the first incarnation. */
   container(): Docker.Container;
-  /** Prepares the start of a life. Resolves to the first input for the container's standard input. */
-  prepare(life: number): Promise<string>;
-  /** Fires when the cluster is closed. Connections to an engine that hangs would otherwise stay open forever. */
+  /** Prepares an incarnation for its start. Resolves to the text to write to its standard input. */
+  prepare(incarnation: number): Promise<string>;
+  /** Aborts when the cluster is closed. Connections to a hung engine would otherwise stay open forever. */
   readonly closed: AbortSignal;
 }
 
-/** Timeout for the last output of a container that has exited, in milliseconds. */
-const lastWords = 1_000;
+/** How long to wait for the remaining output of a container that has exited. */
+const outputTimeoutMs = 1_000;
 
 export class ContainerLauncher implements NodeLauncher {
   readonly absence: string = 'has no running container';
@@ -35,41 +35,41 @@ export class ContainerLauncher implements NodeLauncher {
     this.#options = options;
   }
 
-  launch(life: number): Incarnation {
-    return new ContainerLife(this.#options, life);
+  launch(incarnation: number): Incarnation {
+    return new ContainerIncarnation(this.#options, incarnation);
   }
 }
 
-class ContainerLife implements Incarnation {
+class ContainerIncarnation implements Incarnation {
   readonly exited: Promise<Exit>;
   readonly started: Promise<unknown>;
   readonly #options: ContainerOptions;
-  /** Whether harness has killed it, so that the reason for the exit is known. */
-  #isEnded = false;
+  /** Set if harness killed the container, in which case the cause of the exit is known. */
+  #wasKilled = false;
 
-  constructor(options: ContainerOptions, life: number) {
+  constructor(options: ContainerOptions, incarnation: number) {
     this.#options = options;
-    const running = this.#run(life);
+    const running = this.#run(incarnation);
     this.started = running.catch(() => null);
     this.exited = running.then(
       ({ streams }) => this.#watch(streams),
-      // The program has not started yet, so the failure is the engine's or ours.
+      // The program never started, so the engine or harness is at fault.
       async (error: unknown): Promise<Exit> => ({
         code: null,
-        how: `could not be started: ${words(error)}`,
+        how: `could not be started: ${formatError(error)}`,
         isEnvironmentFailure: true,
-        // Somebody has removed its container or its network holder.
-        ...((await isLeft({ ...this.#options, container: this.#container })) ? {} : { isInterruption: true }),
+        // The container or its network sidecar was removed externally.
+        ...((await stillExists({ ...this.#options, container: this.#container })) ? {} : { isInterruption: true }),
       }),
     );
   }
 
   get killed(): string {
-    return 'has no process any more: its container was killed';
+    return 'exited after its container was killed';
   }
 
   kill(): void {
-    this.#isEnded = true;
+    this.#wasKilled = true;
     void this.started.then(() =>
       this.#container
         .kill({ signal: 'SIGKILL' })
@@ -93,13 +93,13 @@ class ContainerLife implements Incarnation {
   }
 
   /** Retries until the state is reached, because a busy kernel is sometimes "unable to freeze" a container. */
-  async #change(within: number, wanted: NodeState, ask: () => Promise<unknown>): Promise<true | null> {
+  async #change(within: number, wanted: NodeState, request: () => Promise<unknown>): Promise<true | null> {
     let refusal: unknown = null;
     const changed = await poll(within, async () => {
       const seen = await this.observe();
       if (seen === wanted) return true;
       if (seen === 'down') return false;
-      await ask().catch((error: unknown) => (refusal = error));
+      await request().catch((error: unknown) => (refusal = error));
       return (await this.observe()) === wanted ? true : null;
     });
     if (changed === true) return true;
@@ -117,23 +117,24 @@ class ContainerLife implements Incarnation {
     return this.#options.container();
   }
 
-  async #run(life: number): Promise<{ readonly streams: Attached }> {
+  async #run(incarnation: number): Promise<{ readonly streams: ContainerStreams }> {
     const { docker, folder, closed } = this.#options;
     mkdirSync(folder, { recursive: true });
-    const words = await this.#options.prepare(life);
+    const input = await this.#options.prepare(incarnation);
     const streams = await attach(docker, this.#container);
     const close = (): void => streams.close();
     closed.addEventListener('abort', close);
     void streams.ended.then(() => closed.removeEventListener('abort', close));
-    // Written at once: when the node has exited, the end of its log is read.
+    // Append synchronously, because the tail of the log is read as soon as the node exits.
     for (const output of [streams.stdout, streams.stderr])
       output.on('data', (chunk: Buffer) => appendToLog(folder, chunk));
     streams.stdin.on('error', () => {});
-    streams.stdin.write(words);
+    streams.stdin.write(input);
     try {
       await this.#container.start();
     } catch (error) {
-      // 304: it is already running, because an answer was lost. An earlier life is always gone before the next start.
+      // 304 means that the container is already running: an earlier start succeeded but its response was lost. It
+      // cannot be the previous incarnation, which is always gone by now.
       if ((error as { readonly statusCode?: unknown }).statusCode !== 304) {
         streams.close();
         throw error;
@@ -142,18 +143,139 @@ class ContainerLife implements Incarnation {
     return { streams };
   }
 
-  async #watch(streams: Attached): Promise<Exit> {
+  async #watch(streams: ContainerStreams): Promise<Exit> {
     try {
       const { closed: abortSignal } = this.#options;
       const { StatusCode: code } = (await this.#container.wait({ abortSignal })) as { readonly StatusCode: number };
       // The log is read immediately after the exit is reported, so wait for the last output.
-      await withTimeout(lastWords, streams.ended);
-      if (this.#isEnded) return { code, how: `exited with code ${code}` };
-      return await exitOf(code, { ...this.#options, container: this.#container });
+      await withTimeout(outputTimeoutMs, streams.ended);
+      if (this.#wasKilled) return { code, how: `exited with code ${code}` };
+      return await classifyExit(code, { ...this.#options, container: this.#container });
     } catch (error) {
-      return { code: null, how: `was lost sight of: ${words(error)}`, isEnvironmentFailure: true };
+      return { code: null, how: `could no longer be monitored: ${formatError(error)}`, isEnvironmentFailure: true };
     }
   }
 }
 
-const words = (error: unknown): string => messageOf(error).trim().replace(/\.$/, '');
+const formatError = (error: unknown): string => messageOf(error).trim().replace(/\.$/, '');
+
+export interface ExitedContainer {
+  readonly docker: Docker;
+  readonly container: Docker.Container;
+  /** Reports whether the container's network sidecar is still running. Never rejects. */
+  isSidecarRunning(): Promise<boolean>;
+  /** Whether the container runs the built-in node program, whose exit codes have a known meaning. */
+  readonly isBuiltIn: boolean;
+  /** The memory limit in bytes, or null for none. */
+  readonly memory: number | null;
+}
+
+/** How long after an exit the engine may still record its cause, such as an out-of-memory kill. */
+const causeDelayMs = 1_000;
+/** Additional time for the engine to respond. */
+const eventsTimeoutMs = 2_000;
+
+/**
+ * Determines why a container exited with `code`. The code alone does not reveal an external stop: a program that is
+ * asked to stop may exit with any code, often 0, and only the engine has a record of the request.
+ */
+export async function classifyExit(code: number, ended: ExitedContainer): Promise<Exit> {
+  const exited: Exit = { code, how: `exited with code ${code}` };
+  // An exception in a step is always the system's own failure.
+  if (ended.isBuiltIn && code === exitCodes.crashed) return exited;
+  const signal = decodeSignal(code);
+  const state = await inspectState(ended.container);
+  if (state !== null) {
+    const [wasOutOfMemory, sent] = await Promise.all([
+      poll(causeDelayMs, () => checkOutOfMemory(ended.container)),
+      withTimeout(causeDelayMs + eventsTimeoutMs, findExternalSignal(ended, state)),
+    ]);
+    if (wasOutOfMemory === true) return outOfMemoryExit(code, ended.memory);
+    if (sent !== null && (signal === null || signal === sent))
+      return { code, how: `${exited.how} after an external ${sent} sent through the engine`, ...interruption };
+  }
+  if (state === null || !(await ended.isSidecarRunning()))
+    return {
+      code,
+      how: `${exited.how} and its container, its network sidecar or the engine is gone`,
+      isEnvironmentFailure: true,
+    };
+  // A server exits cleanly only on request. The request came either as a signal sent directly to its process, or
+  // through Podman, which does not report stopping a container.
+  if (code === 0 && !ended.isBuiltIn)
+    return { code, how: `${exited.how}, probably because it was stopped externally`, isEnvironmentFailure: true };
+  return signal === null ? exited : exitBySignal(signal, code);
+}
+
+/** Reports whether a container and its network sidecar both still exist. Never rejects. */
+const stillExists = async ({
+  container,
+  isSidecarRunning,
+}: Pick<ExitedContainer, 'container' | 'isSidecarRunning'>): Promise<boolean> =>
+  (await inspectState(container)) !== null && (await isSidecarRunning());
+
+type State = Docker.ContainerInspectInfo['State'];
+
+/** Returns the container's state, or null if the container or the engine is gone. */
+const inspectState = (container: Docker.Container): Promise<State | null> =>
+  container.inspect().then(
+    ({ State: state }) => state,
+    () => null,
+  );
+
+const checkOutOfMemory = async (container: Docker.Container): Promise<true | null> =>
+  (await inspectState(container))?.OOMKilled === true ? true : null;
+
+/** Exceeding a configured limit is the system's fault. Running out of the machine's memory is not. */
+function outOfMemoryExit(code: number, limit: number | null): Exit {
+  if (limit === null) return { code, how: 'was killed because its host ran out of memory', isEnvironmentFailure: true };
+  const how = `was killed because it used more memory than --node-memory allows (${limit / 2 ** 20} MiB)`;
+  return { code, how, isExplained: true };
+}
+
+/** Returns the last signal that was sent to this incarnation through the engine, or null. */
+async function findExternalSignal(
+  { docker, container }: ExitedContainer,
+  { StartedAt, FinishedAt }: State,
+): Promise<string | null> {
+  try {
+    // Use the engine's timestamps, because its clock may differ from ours. It records a signal only after sending it.
+    const [since, until] = [Date.parse(StartedAt) / 1_000, (Date.parse(FinishedAt) + causeDelayMs) / 1_000];
+    const filters = { container: [container.id], event: ['kill'] };
+    const events = (await docker.getEvents({ since, until, filters })) as unknown as Readable;
+    const timer = setTimeout(() => events.destroy(), causeDelayMs + eventsTimeoutMs);
+    let text = '';
+    for await (const chunk of events.setEncoding('utf8')) text += chunk as string;
+    clearTimeout(timer);
+    const last = text.trim().split('\n').at(-1) ?? '';
+    return last === '' ? null : normalizeSignal((JSON.parse(last) as KillEvent).Actor.Attributes.signal ?? '');
+  } catch {
+    // Fall back to the exit code alone.
+    return null;
+  }
+}
+
+interface KillEvent {
+  readonly Actor: { readonly Attributes: { readonly signal?: string } };
+}
+
+/**
+ * Signal names in the order of their Linux numbers; see signal(7). Containers run Linux, whereas this machine may
+ * number signals differently.
+ */
+const signals: readonly string[] =
+  'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS'.split(
+    ' ',
+  );
+
+/** Normalizes a signal to a name such as `SIGTERM`. Engines report either a number or a name. */
+const normalizeSignal = (text: string): string => {
+  const name = signals[Number(text) - 1] ?? text.replace(/^SIG/i, '').toUpperCase();
+  return name === '' ? 'a signal' : `SIG${name}`;
+};
+
+/**
+ * Decodes an exit code above 128 into the signal that killed the program or a shell's child. Otherwise returns null.
+ */
+const decodeSignal = (code: number): string | null =>
+  code > 128 && code - 129 < signals.length ? normalizeSignal(String(code - 128)) : null;

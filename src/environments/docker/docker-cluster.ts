@@ -1,25 +1,316 @@
+/**
+ * A cluster of containers on its own network. Each node has a network sidecar that owns the network namespace, a
+ * container that joins the namespace but cannot change it, and a volume. Every resource is labeled with its owner.
+ */
+import { randomBytes } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type Docker from 'dockerode';
+import pLimit, { type LimitFunction } from 'p-limit';
+import { HarnessError, messageOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/ids.ts';
+import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
-import { RealCluster } from '../real/real-cluster.ts';
-import { ContainerPlatform } from './container-platform.ts';
-import type { DockerParts } from './parts.ts';
+import type { FaultKind } from '../faults.ts';
+import { ClockFaults } from '../real/clock-faults.ts';
+import { FirewalledLinks } from '../real/firewalled-links.ts';
+import { type CommonParts, type NodePlatform, RealCluster } from '../real/real-cluster.ts';
+import type { FaultHandler } from '../real/real-faults.ts';
+import { Supervisor } from '../real/supervisor.ts';
+import { withTimeout } from '../real/timeouts.ts';
+import { ContainerFactory } from './container-factory.ts';
+import { ContainerLauncher } from './container-launcher.ts';
+import { type Launch, createLaunch } from './launch.ts';
+import { type Labels, runLabels, currentOwner, removeRun, temporaryFolder } from './leftovers.ts';
+import { type RunNetwork, createNetwork, isOwnAddress } from './network.ts';
+import { PacketFaults } from './packet-faults.ts';
+import type { DockerParts, Reach } from './parts.ts';
+import { saveData } from './save-data.ts';
+import type { Sidecar } from './sidecar/sidecar.ts';
+import { TunnelListener } from './sidecar/tunnel-listener.ts';
 
-/** A cluster of containers. */
+/** The timeout for inspecting a container. */
+const inspectTimeoutMs = 2_000;
+/**
+ * The interval between the starts of two sidecar programs. They are staggered because each start takes 250 ms of CPU
+ * time while clients are already running.
+ */
+const sidecarStartIntervalMs = 500;
+
+export class ContainerPlatform implements NodePlatform {
+  readonly title: string = 'docker';
+  readonly epoch: number = Date.now();
+  readonly folder: string = temporaryFolder('docker');
+  readonly links: FirewalledLinks;
+  readonly cleanupSteps: NodePlatform['cleanupSteps'];
+  readonly members: NodePlatform['members'];
+  readonly run: string = randomBytes(4).toString('hex');
+  readonly supervisor: Supervisor;
+  readonly #parts: DockerParts;
+  readonly #deployment: Deployment;
+  readonly #launch: Launch;
+  readonly #labels: Labels = runLabels(this.run, currentOwner());
+  readonly #factory: ContainerFactory;
+  readonly #sidecars = new Map<NodeId, Sidecar>();
+  readonly #containers = new Map<NodeId, Docker.Container>();
+  readonly #addresses = new Map<NodeId, Address>();
+  readonly #listeners: TunnelListener[] = [];
+  #network: RunNetwork | null = null;
+  /** For each node, resolves when its sidecar and container are ready. */
+  #ready: ReadonlyMap<NodeId, Promise<void>> = new Map();
+  /** Resolves when no resources are being created anymore. */
+  #prepared: Promise<unknown> = Promise.resolve();
+  /**
+   * Limits how many sidecars start concurrently. Setting up their networks dominates the startup time, so the limit
+   * lets the first nodes serve and elect a leader while the rest are still being created.
+   */
+  readonly #starts: LimitFunction;
+  readonly #failures: string[] = [];
+  #closing = false;
+  readonly #closed = new AbortController();
+
+  constructor(deployment: Deployment, parts: DockerParts) {
+    this.#parts = parts;
+    this.#starts = pLimit(parts.engine.facts.cpus + 1);
+    this.#deployment = deployment;
+    // Every incarnation of every node temporarily adds two listeners.
+    setMaxListeners(0, this.#closed.signal);
+    this.#launch = createLaunch({
+      deployment,
+      parts,
+      epoch: this.epoch,
+      addressOf: (node) => this.#network?.address(deployment.nodes.indexOf(node)) ?? '',
+    });
+    this.#factory = new ContainerFactory({ parts, launch: this.#launch, run: this.run, labels: this.#labels });
+    this.members = this.#launch.members;
+    const { peers, clients } = this.#launch.ports;
+    this.links = new FirewalledLinks(this.#sidecars, {
+      cut: this.#launch.linkPorts,
+      probe: peers[0] ?? clients,
+    });
+    this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
+    this.supervisor.register(this.run, { kind: 'run', run: this.run, location: parts.engine.location });
+    this.supervisor.register(this.folder, { kind: 'remove', path: this.folder });
+    this.cleanupSteps = [
+      // This comes first, so that no more sidecars start while the data is collected.
+      () => (this.#closing = true),
+      () => (deployment.directory === null ? null : saveData(this.#sidecars, deployment.directory, this.epoch)),
+      () => this.#disconnect(),
+      () => this.#remove(),
+      () => this.#closed.abort(),
+      () => this.supervisor.close(),
+      () => rmSync(this.folder, { recursive: true, force: true }),
+    ];
+  }
+
+  addressOf(node: NodeId): Address {
+    return this.#addresses.get(node) ?? { kind: 'tcp', host: '127.0.0.1', port: 1 };
+  }
+
+  failures(): readonly string[] {
+    return this.#failures;
+  }
+
+  createLauncher(node: NodeId, folder: string): ContainerLauncher {
+    return new ContainerLauncher({
+      docker: this.#parts.engine.docker,
+      folder,
+      container: () => this.#containers.get(node) as Docker.Container,
+      prepare: async (incarnation) => {
+        const sidecar = this.#sidecars.get(node);
+        if (sidecar === undefined) throw new HarnessError(`${node} has no network to join`);
+        sidecar.assertConnected();
+        if (!this.#factory.canReuse(node, incarnation)) await this.#replaceContainer(node, incarnation, sidecar);
+        return await this.#launch.provide(node, incarnation, sidecar);
+      },
+      isBuiltIn: this.#deployment.system.kind === 'protocol',
+      memory: this.#parts.limits.memory,
+      closed: this.#closed.signal,
+      isSidecarRunning: async () => (await this.#inspectSidecar(node)) === 'there',
+    });
+  }
+
+  /**
+   * Replaces the node's container. A container's command is immutable, but a service may need another one on restart.
+   */
+  async #replaceContainer(node: NodeId, incarnation: number, sidecar: Sidecar): Promise<void> {
+    await this.#containers.get(node)?.remove({ force: true, v: true });
+    this.#containers.set(node, await this.#factory.createNode(node, sidecar, incarnation));
+  }
+
+  extraHandlers(parts: CommonParts): ReadonlyMap<FaultKind, FaultHandler> {
+    const common = { ...parts, sidecars: this.#sidecars };
+    const all = new Map<FaultKind, FaultHandler>([
+      ['clock', new ClockFaults({ ...parts, clocks: this.#sidecars, epoch: this.epoch })],
+      ['packets', new PacketFaults({ ...common, port: this.#launch.linkPorts?.[0] ?? null })],
+    ]);
+    return new Map([...all].filter(([kind]) => this.#parts.faults.has(kind)));
+  }
+
+  /** Creates the network, and starts creating the sidecars and node containers in the background. */
+  async prepare(signal: AbortSignal): Promise<void> {
+    const preparing = this.#prepare(signal);
+    this.#prepared = preparing.then(
+      () => Promise.allSettled(this.#ready.values()),
+      () => null,
+    );
+    await preparing;
+  }
+
+  async whenStartable(node: NodeId): Promise<void> {
+    await this.#ready.get(node);
+  }
+
+  afterStart(): void {
+    void this.#startSidecarPrograms();
+  }
+
+  /** Starts the sidecar programs one at a time. A fault that is injected earlier starts the ones it needs on demand. */
+  async #startSidecarPrograms(): Promise<void> {
+    for (const sidecar of this.#sidecars.values()) {
+      await sleep(sidecarStartIntervalMs, null, { ref: false });
+      if (this.#closing) return;
+      // Any error is reported later, when a fault needs this sidecar.
+      await sidecar.clock().catch(() => null);
+    }
+  }
+
+  async #prepare(signal: AbortSignal): Promise<void> {
+    const { docker, facts } = this.#parts.engine;
+    await this.#launch.prepare(signal);
+    const isPublished = this.#parts.reach === undefined ? this.#isDesktop : this.#parts.reach === 'published';
+    // Podman writes no firewall rules for internal networks. If Docker runs on the same host and blocks all other
+    // forwarding, Podman's containers could then not reach each other.
+    const internal = facts.product !== 'Podman' && !isPublished;
+    const network = await createNetwork(docker, { name: `harness-${this.run}`, labels: this.#labels, internal });
+    this.#network = network;
+    signal.throwIfAborted();
+    const reach = this.#parts.reach ?? (await this.#chooseReach(network));
+    const { nodes } = this.#deployment;
+    this.#ready = new Map(nodes.map((node) => [node, this.#createContainers(node, network, reach)]));
+  }
+
+  /** Creates and starts a node's sidecar, and creates the node's container. */
+  async #createContainers(node: NodeId, network: RunNetwork, reach: Reach): Promise<void> {
+    const address = network.address(this.#deployment.nodes.indexOf(node));
+    const sidecar = await this.#factory.createSidecar(node, network.name, address, reach);
+    const parts = [
+      this.#factory.createNode(node, sidecar).then((container) => this.#containers.set(node, container)),
+      this.#starts(() => this.#start(node, sidecar))
+        .then(() => this.#locate(node, sidecar, reach))
+        .then((location) => this.#addresses.set(node, location)),
+    ];
+    // Wait for both even if one fails, because a resource created after the cleanup would leak.
+    await Promise.allSettled(parts);
+    await Promise.all(parts);
+  }
+
+  /** Starts a sidecar and only then registers it, because requests to a sidecar that is not running would hang. */
+  async #start(node: NodeId, sidecar: Sidecar): Promise<void> {
+    try {
+      if (this.#closing) throw new HarnessError('The cluster was closed during startup.');
+      await sidecar.start();
+    } catch (error) {
+      sidecar.close();
+      throw error;
+    }
+    this.#sidecars.set(node, sidecar);
+    void sidecar.ended.then(() => this.#reportSidecarLoss(node));
+  }
+
+  /**
+   * Chooses how clients connect to the nodes. Container addresses are unreachable if the engine runs on another host or
+   * in a virtual machine.
+   */
+  async #chooseReach({ gateway }: RunNetwork): Promise<Reach> {
+    if (await isOwnAddress(gateway)) return 'addresses';
+    return this.#isDesktop ? 'published' : 'tunnels';
+  }
+
+  /** Whether the engine runs in a local virtual machine, which can publish ports on this host. */
+  get #isDesktop(): boolean {
+    const { desktop, remote } = this.#parts.engine.facts;
+    return desktop && !remote;
+  }
+
+  async #locate(node: NodeId, sidecar: Sidecar, reach: Reach): Promise<Address> {
+    if (reach === 'tunnels') {
+      const listener = await TunnelListener.open(sidecar, this.#launch.ports.clients);
+      this.#listeners.push(listener);
+      return listener.address;
+    }
+    if (reach === 'addresses') return { kind: 'tcp', host: sidecar.address, port: this.#launch.ports.clients };
+    const { NetworkSettings: settings } = await this.#parts.engine.docker.getContainer(sidecar.id).inspect();
+    const port = Number(settings.Ports[`${this.#launch.ports.clients}/tcp`]?.[0]?.HostPort);
+    if (!Number.isInteger(port)) throw new HarnessError(`The engine did not publish the port of ${node}.`);
+    return { kind: 'tcp', host: '127.0.0.1', port };
+  }
+
+  async #inspectSidecar(node: NodeId): Promise<'there' | 'gone' | 'silent'> {
+    const running = this.#sidecars.get(node)?.isRunning() ?? Promise.resolve(false);
+    const seen = await withTimeout(
+      inspectTimeoutMs,
+      running.catch(() => null),
+    );
+    if (seen === null) return 'silent';
+    return seen ? 'there' : 'gone';
+  }
+
+  /**
+   * Records the loss of a sidecar as a failure. Without its sidecar, a node cannot be restarted and its faults cannot
+   * be injected or healed, so the run is inconclusive.
+   */
+  async #reportSidecarLoss(node: NodeId): Promise<void> {
+    if (this.#closing) return;
+    const seen = await this.#inspectSidecar(node);
+    const { endpoint } = this.#parts.engine.facts;
+    const texts = {
+      there: `The engine at ${endpoint} closed the connection to the network sidecar of ${node}.`,
+      gone: `The network sidecar of ${node} has exited: its container was stopped externally.`,
+      silent: `The engine at ${endpoint} stopped responding, and the connection to the network sidecar of ${node} was lost.`,
+    };
+    this.#failures.push(texts[seen]);
+  }
+
+  /** Closes all tunnel listeners and all connections to sidecars. */
+  #disconnect(): void {
+    for (const listener of this.#listeners) listener.close();
+    for (const sidecar of this.#sidecars.values()) sidecar.close();
+  }
+
+  async #remove(): Promise<void> {
+    // Wait for resources that are still being created, so that the cleanup finds them.
+    await this.#prepared;
+    this.#disconnect();
+    let failures: readonly string[];
+    try {
+      failures = await removeRun(this.#parts.engine.docker, this.run);
+    } catch (error) {
+      failures = [messageOf(error)];
+    }
+    if (failures.length > 0)
+      throw new HarnessError(`${failures.join('; ')}. To remove the leftovers, run: harness clean`);
+    this.supervisor.forget(this.run, { kind: 'gone', run: this.run });
+  }
+}
+
 export class DockerCluster extends RealCluster {
   readonly #platform: ContainerPlatform;
 
-  /** Starts nothing but its supervisor. */
+  /** Starts only the supervisor process. */
   constructor(deployment: Deployment, parts: DockerParts) {
     const platform = new ContainerPlatform(deployment, parts);
     super(deployment, platform);
     this.#platform = platform;
   }
 
-  /** The name of its run, with which everything that it creates is labelled. */
+  /** The name of the run, which labels every resource that the cluster creates. */
   get runName(): string {
     return this.#platform.run;
   }
 
-  /** The pid of the process that cleans up if harness is killed. */
+  /** The PID of the process that cleans up if harness is killed. */
   get supervisor(): number | undefined {
     return this.#platform.supervisor.pid;
   }

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { posix, relative, sep } from 'node:path';
 import { UsageError } from '../../core/errors.ts';
 import type { Environment, Limitations } from '../environment.ts';
@@ -6,42 +7,42 @@ import { compiledPath } from '../real/compiled-path.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
-import { detectCapabilities } from './detect-capabilities.ts';
+import { confinement, attachedStdio } from './container-streams.ts';
 import { DockerCluster } from './docker-cluster.ts';
-import { awaitEngine } from './engine-return.ts';
-import type { Engine } from './engine.ts';
-import { type ImageOptions, ensureImages } from './images/images.ts';
+import { awaitEngine, type Engine } from './engine.ts';
+import { type ImageOptions, ensureImages, type Images } from './images/images.ts';
 import { packageRoot } from './images/package-root.ts';
-import { pullPolicyOf } from './images/pull-policy.ts';
-import { reapDeadRuns } from './leftovers.ts';
+import { resolvePullPolicy } from './images/pull-policy.ts';
+import { runLabels, currentOwner, reapDeadRuns, removeRun } from './leftovers.ts';
 import { packetLimitations } from './packet-faults.ts';
 import type { DockerParts, NodeLimits, Reach } from './parts.ts';
+import type { SidecarCapabilities } from './sidecar/protocol.ts';
+import { sidecarEntrypoint, Sidecar } from './sidecar/sidecar.ts';
 
 export interface DockerOptions extends Omit<ImageOptions, 'program'> {
   readonly limits?: Partial<NodeLimits>;
   readonly reach?: Reach;
-  /** Whether to check which packet faults the kernel supports, which takes a second. Default: no packet faults. */
+  /** Whether to detect the packet faults that the kernel supports, which takes a second. If unset, none are offered. */
   readonly tryPackets?: boolean;
 }
 
-/** All fault kinds that containers may support. Which ones they do is only known after the images are built. */
+/** The fault kinds that containers may support. Actual support is known only after the images are built. */
 export const dockerFaultKinds: ReadonlySet<FaultKind> = new Set<FaultKind>([...basicFaultKinds, 'clock', 'packets']);
 
 /** Faults that containers do not support with any kernel. */
 export const dockerLimitations: Limitations = packetLimitations(null);
 
 /**
- * Nodes in containers. `nodeProgram` is what a node runs: in the CLI `new URL('./node-bundle.js', import.meta.url)`; a
- * path in the sources is translated to the compiled file. Builds missing images, and rejects with a UsageError if that
- * is impossible.
+ * Opens the Docker environment. `nodeProgram` is the program that each node runs, such as node-bundle.js; a source path
+ * is translated to its compiled file. Builds any missing images, and rejects with a UsageError if that fails.
  */
 export async function openDocker(engine: Engine, nodeProgram: URL, options: DockerOptions = {}): Promise<Environment> {
   const program = relative(await packageRoot(), compiledPath(nodeProgram)).replaceAll(sep, '/');
-  const { pull = pullPolicyOf(undefined) } = options;
+  const { pull = resolvePullPolicy(undefined) } = options;
   const images = await ensureImages(engine, { ...options, program, pull });
   const { memory = null, cpus = null } = options.limits ?? {};
-  const abilities = options.tryPackets === true ? await detectCapabilities(engine, images) : null;
-  const canShape = abilities !== null && (abilities.rate || abilities.delay);
+  const capabilities = options.tryPackets === true ? await detectCapabilities(engine, images) : null;
+  const canShape = capabilities !== null && (capabilities.rate || capabilities.delay);
   const faults = new Set<FaultKind>([
     ...basicFaultKinds,
     ...(images.faketime === null ? [] : ['clock' as const]),
@@ -61,7 +62,7 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   return {
     name: 'docker',
     faults,
-    limitations: packetLimitations(abilities),
+    limitations: packetLimitations(capabilities),
     deploy: async (deployment, signal) => {
       // Each client may connect to every node. The engine needs a few connections per container.
       requireOpenFiles(((deployment.clients ?? 0) + 6) * deployment.nodes.length + 30);
@@ -74,13 +75,37 @@ export async function openDocker(engine: Engine, nodeProgram: URL, options: Dock
   };
 }
 
-/** The entry points of many images call chown and drop privileges if they run as root, which fails without capabilities. */
+/**
+ * Adds advice to permission errors. Many entry points call chown and drop privileges when run as root, which fails
+ * without Linux capabilities.
+ */
 function withPermissionAdvice(error: unknown): unknown {
   const isDenied = /not permitted|permission denied|read-only file system/i;
   if (!(error instanceof UsageError) || !isDenied.test(error.message)) return error;
   const advice =
-    'In a container, a node has no capabilities even as root: it cannot call chown or change its user, and can write ' +
-    "only to me.folder, /tmp, /run and the image's volumes. If the image has its own user, name it in the description " +
-    "of the store, as in user: 'redis'.";
+    'A node in a container has no Linux capabilities, even as root. It cannot call chown or switch users, and can write ' +
+    "only to me.folder, /tmp, /run and the image's volumes. If the image has its own user, set it in the store " +
+    "definition, as in user: 'redis'.";
   return new UsageError(`${error.message}\n${advice}`, { cause: error });
+}
+
+/** Detects the packet faults that the engine's kernel supports, using a temporary network sidecar. */
+async function detectCapabilities({ docker }: Engine, images: Images): Promise<SidecarCapabilities> {
+  const run = randomBytes(4).toString('hex');
+  try {
+    const sidecar = await Sidecar.create(docker, `harness-${run}-trial`, '', {
+      ...attachedStdio,
+      Image: images.holder,
+      Entrypoint: [...sidecarEntrypoint],
+      Cmd: ['/tmp/clock', ''],
+      Labels: { ...runLabels(run, currentOwner()) },
+      HostConfig: { ...confinement(['NET_ADMIN']), NetworkMode: 'none' },
+    });
+    await sidecar.start();
+    const capabilities = await sidecar.capabilities();
+    sidecar.close();
+    return capabilities;
+  } finally {
+    await removeRun(docker, run);
+  }
 }

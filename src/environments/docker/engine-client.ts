@@ -1,45 +1,46 @@
-/** The client of an engine at a place. */
+/** Creates the client for an engine, and limits how long its requests may take. */
 import { readFileSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { messageOf } from '../../core/errors.ts';
-import { NoEngine } from './engine-failure.ts';
-import type { EnginePlace, Tls } from './engine-place.ts';
+import { messageOf, HarnessError } from '../../core/errors.ts';
+import { type EngineLocation, NoEngine, type Tls } from './engine-location.ts';
 
 /**
- * Does not connect yet. Sets all options explicitly, because the client would otherwise read Docker's variables itself.
+ * Creates a client without connecting. All options are set explicitly, because dockerode would otherwise read Docker's
+ * environment variables itself.
  */
-export function clientFor({ endpoint, tls }: EnginePlace): Docker {
+export function clientFor({ endpoint, tls }: EngineLocation): Docker {
   const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(endpoint)?.[1];
   if (socketPath !== undefined) return open({ socketPath, host: undefined });
   const { protocol, hostname: host, port, username } = new URL(endpoint);
   if (protocol === 'ssh:') {
-    // The client handles ssh addresses in a way that Node reports as deprecated. Users cannot fix that.
+    // dockerode handles ssh addresses in a way that triggers a deprecation warning, which users cannot act on.
     process.noDeprecation = true;
     return open({ protocol: 'ssh', host, port, username, sshOptions: { agent: process.env['SSH_AUTH_SOCK'] } });
   }
-  return open(tls === null ? { protocol: 'http', host, port } : { protocol: 'https', host, port, ...secrets(tls) });
+  return open(tls === null ? { protocol: 'http', host, port } : { protocol: 'https', host, port, ...tlsOptions(tls) });
 }
 
 function open(options: object): Docker {
   try {
     return new Docker(options);
   } catch (error) {
-    // With any options, the client also reads the three files in the folder of DOCKER_CERT_PATH.
-    throw new NoEngine(`DOCKER_CERT_PATH names no folder of certificates: ${messageOf(error)}`, certificateAdvice);
+    // dockerode reads the three files in DOCKER_CERT_PATH regardless of the options.
+    throw new NoEngine(`DOCKER_CERT_PATH is not a folder of certificates: ${messageOf(error)}`, certificateAdvice);
   }
 }
 
-function secrets({ certificates, isVerified }: Tls): object {
-  const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem'].map((name) => read(join(certificates, name)));
+function tlsOptions({ certificates, isVerified }: Tls): object {
+  const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem'].map((name) => readCertificate(join(certificates, name)));
   return { ca, cert, key, ...(isVerified ? {} : { agent: new Agent({ rejectUnauthorized: false }) }) };
 }
 
-const certificateAdvice = 'The folder has to hold ca.pem, cert.pem and key.pem, and you have to be able to read them.';
+const certificateAdvice =
+  'Make sure that the folder contains ca.pem, cert.pem and key.pem, and that you can read them.';
 
-/** Undefined if the file does not exist. Then Node's default certificates are used, or the engine requires none. */
-function read(path: string): Buffer | undefined {
+/** Returns undefined if the file does not exist. Node then uses its default CAs, or sends no client certificate. */
+function readCertificate(path: string): Buffer | undefined {
   try {
     return readFileSync(path);
   } catch (error) {
@@ -47,3 +48,56 @@ function read(path: string): Buffer | undefined {
     throw new NoEngine(`a certificate cannot be read: ${messageOf(error)}`, certificateAdvice);
   }
 }
+
+/** Generous, because starting a container takes many seconds on a busy machine. */
+const defaultTimeoutMs = 60_000;
+
+interface EngineRequest {
+  readonly method: string;
+  readonly path: string;
+  /** The request body, which may be large. */
+  readonly file?: unknown;
+  abortSignal?: AbortSignal | undefined;
+}
+
+type Callback = (error: unknown, response: unknown) => void;
+
+interface Modem {
+  dial(request: EngineRequest, callback: Callback): void;
+}
+
+/**
+ * Patches the client so that its requests reject after `limit` milliseconds without a response, and returns it. An
+ * unresponsive engine could otherwise keep a run from ending. The client's own timeout is unsuitable: it measures
+ * inactivity, and would also abort requests that are legitimately idle.
+ */
+export function withRequestTimeout(docker: Docker, endpoint: string, limit: number = defaultTimeoutMs): Docker {
+  const modem = docker.modem as Modem;
+  const dial = modem.dial.bind(modem);
+  modem.dial = (request, callback) => {
+    if (hasOwnTimeout(request)) return dial(request, callback);
+    const controller = new AbortController();
+    const timer = setTimeout(() => controller.abort(), limit);
+    const what = `${request.method} ${request.path.split('?', 1)[0]}`;
+    request.abortSignal = controller.signal;
+    dial(request, (error, response) => {
+      clearTimeout(timer);
+      const hasTimedOut = controller.signal.aborted;
+      callback(
+        hasTimedOut ? new HarnessError(describeTimeout(endpoint, limit, what)) : error,
+        hasTimedOut ? null : response,
+      );
+    });
+  };
+  return docker;
+}
+
+/** Pass this as `file` to send no body. Unlike an upload, such a request has the normal timeout. */
+export const emptyBody: Buffer = Buffer.alloc(0);
+
+/** Callers set their own timeout for requests with an abort signal and for uploads (builds and imports). */
+const hasOwnTimeout = ({ abortSignal, file }: EngineRequest): boolean =>
+  abortSignal !== undefined || (file !== undefined && file !== emptyBody);
+
+const describeTimeout = (endpoint: string, limit: number, what: string): string =>
+  `The engine at ${endpoint} did not respond within ${limit / 1000} s (${what})`;

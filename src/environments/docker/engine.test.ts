@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { messageOf } from '../../core/errors.ts';
 import { engineMessage, explainFailure } from './engine-failure.ts';
-import type { EnginePlace } from './engine-place.ts';
-import { architectureOf, probeEngine, requireEngine } from './engine.ts';
+import type { EngineLocation } from './engine-location.ts';
+import { toNodeArchitecture, probeEngine, requireEngine, awaitEngine } from './engine.ts';
 
 let folder: string;
 
@@ -20,7 +20,7 @@ beforeEach(async () => {
 
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-/** Something that speaks HTTP on a socket, as an engine does, and what the probe makes of it. */
+/** Runs `probe` against a mock engine that serves HTTP on a Unix socket. */
 async function probing<T>(answer: RequestListener, probe: (host: string) => Promise<T>): Promise<T> {
   const socket = join(folder, 'engine.sock');
   const server = createServer(answer);
@@ -51,10 +51,15 @@ const info = {
   MemTotal: 8_000_000_000,
 };
 
-const usual: EnginePlace = { endpoint: 'unix:///var/run/docker.sock', tls: null, because: 'it is usual', advice: '' };
+const usual: EngineLocation = {
+  endpoint: 'unix:///var/run/docker.sock',
+  tls: null,
+  because: 'it is usual',
+  advice: '',
+};
 
-describe('the way to an engine', () => {
-  it('reports the facts about the engine, with the architecture names of Node', async () => {
+describe('probeEngine', () => {
+  it("reports the engine's facts, with the architecture in Node's notation", async () => {
     const probe = await probing(engine({ Version: '27.3.1', ApiVersion: '1.47' }, info), (host) =>
       probeEngine({ variables: { DOCKER_HOST: host } }),
     );
@@ -82,7 +87,7 @@ describe('the way to an engine', () => {
     );
     expect(probe).toEqual({
       available: false,
-      reason: `the engine at unix://${folder}/engine.sock is 18.09.1 with API 1.39, and 1.41 is the oldest we use`,
+      reason: `the engine at unix://${folder}/engine.sock is too old: version 18.09.1 has API 1.39, but harness needs 1.41`,
       advice: 'Install Docker Engine 20.10 or newer.',
     });
   });
@@ -92,15 +97,15 @@ describe('the way to an engine', () => {
       () => {},
       (host) => probeEngine({ variables: { DOCKER_HOST: host }, timeout: 100 }),
     );
-    expect(probe).toMatchObject({ available: false, reason: `unix://${folder}/engine.sock did not answer in time` });
+    expect(probe).toMatchObject({ available: false, reason: `unix://${folder}/engine.sock did not respond in time` });
   });
 
-  it('is patient with a living engine that takes long to say what it is', async () => {
+  it('waits for a responsive engine that is slow to report its version', async () => {
     const alive = new AbortController();
     using timeouts = vi.spyOn(AbortSignal, 'timeout');
     timeouts.mockImplementationOnce(() => alive.signal);
     const slow: RequestListener = (request, response) => {
-      // By now the time for a sign of life is over.
+      // Let the ping timeout expire.
       if (request.url !== '/_ping') alive.abort();
       engine({ Version: '4.3.1', ApiVersion: '1.41' }, info)(request, response);
     };
@@ -108,13 +113,13 @@ describe('the way to an engine', () => {
     expect({ available: probe.available, isOver: alive.signal.aborted }).toEqual({ available: true, isOver: true });
   });
 
-  it('limits every later question to an engine that hangs, but not what lasts until its asker has enough', async () => {
+  it('times out later requests to a hung engine, except those with their own abort signal', async () => {
     const hangs: RequestListener = (request, response) => {
       if (/^\/(?:_ping|version|info)/.test(request.url ?? ''))
         engine({ Version: '27.3.1', ApiVersion: '1.47' }, info)(request, response);
     };
     const [question, waiting] = await probing(hangs, async (host) => {
-      const { docker } = await requireEngine({ variables: { DOCKER_HOST: host }, answerLimit: 100 });
+      const { docker } = await requireEngine({ variables: { DOCKER_HOST: host }, requestTimeout: 100 });
       const enough = new AbortController();
       const lasting = docker.getContainer('n1').wait({ abortSignal: enough.signal });
       const asked = await docker.getContainer('n1').remove({ force: true }).catch(messageOf);
@@ -123,24 +128,24 @@ describe('the way to an engine', () => {
       return [asked, [first, await lasting.catch(({ name }: Error) => name)]];
     });
     expect(question).toBe(
-      `The engine at unix://${folder}/engine.sock did not answer within 0.1 s (DELETE /containers/n1)`,
+      `The engine at unix://${folder}/engine.sock did not respond within 0.1 s (DELETE /containers/n1)`,
     );
     expect(waiting).toEqual(['waits still', 'AbortError']);
   });
 
-  it('says that there is no socket, and what to do', async () => {
+  it('reports a missing socket with advice', async () => {
     const host = `unix://${folder}/none.sock`;
     expect(await probeEngine({ variables: { DOCKER_HOST: host } })).toEqual({
       available: false,
       reason: `there is no socket at ${host}`,
-      advice: 'Check DOCKER_HOST, or unset it to use the engine of this machine.',
+      advice: 'Check DOCKER_HOST, or unset it to use the local engine.',
     });
     await expect(requireEngine({ variables: { DOCKER_HOST: host } })).rejects.toThrow(
       `No Docker engine: there is no socket at ${host}. Check DOCKER_HOST`,
     );
   });
 
-  it('says which group one has to be in where the socket is forbidden', () => {
+  it('suggests joining the docker group if access to the socket is denied', () => {
     const error = Object.assign(new Error('connect EACCES /var/run/docker.sock'), { code: 'EACCES' });
     expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
       {
@@ -150,7 +155,7 @@ describe('the way to an engine', () => {
     `);
   });
 
-  it('says that a left-over socket has no engine', () => {
+  it('reports a stale socket', () => {
     const error = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
     expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
       {
@@ -160,34 +165,34 @@ describe('the way to an engine', () => {
     `);
   });
 
-  it('goes on to the next socket where the first has no engine, and says so', async () => {
-    const dead: EnginePlace = { ...usual, endpoint: `unix://${folder}/dead.sock` };
+  it('falls back to the next socket, and reports why the first one failed', async () => {
+    const dead: EngineLocation = { ...usual, endpoint: `unix://${folder}/dead.sock` };
     const probe = await probing(engine({ Version: '27.3.1', ApiVersion: '1.47' }, info), (endpoint) =>
-      probeEngine({ places: [dead, { ...usual, endpoint }] }),
+      probeEngine({ locations: [dead, { ...usual, endpoint }] }),
     );
     expect(probe).toMatchObject({
       available: true,
-      place: {
+      location: {
         endpoint: `unix://${folder}/engine.sock`,
         because: `it is usual (there is no socket at unix://${folder}/dead.sock)`,
       },
     });
     const neither = { ...dead, endpoint: `unix://${folder}/neither.sock` };
-    expect(await probeEngine({ places: [dead, neither] })).toMatchObject({
+    expect(await probeEngine({ locations: [dead, neither] })).toMatchObject({
       available: false,
       reason: `there is no socket at ${dead.endpoint}; there is no socket at ${neither.endpoint}`,
     });
   });
 
-  it('refuses an address that no engine can have', async () => {
+  it('rejects an unsupported address', async () => {
     expect(await probeEngine({ variables: { DOCKER_HOST: 'ftp://x' } })).toMatchObject({
       available: false,
-      reason: 'DOCKER_HOST is ftp://x, which is no unix://, tcp:// or ssh:// address',
+      reason: 'DOCKER_HOST is ftp://x, which is not a unix://, tcp:// or ssh:// address',
     });
   });
 });
 
-describe('an engine that speaks TLS', () => {
+describe('an engine with TLS', () => {
   const certificates = fileURLToPath(new URL('../../../tests/fixtures/tls', import.meta.url));
   const file = (name: string): Buffer => readFileSync(join(certificates, name));
 
@@ -210,32 +215,32 @@ describe('an engine that speaks TLS', () => {
     }
   }
 
-  it('is reached by any value of DOCKER_TLS_VERIFY, with the certificates of DOCKER_CERT_PATH', async () => {
+  it('accepts a connection with any value of DOCKER_TLS_VERIFY and the certificates in DOCKER_CERT_PATH', async () => {
     for (const value of ['1', '0', 'yes'])
       expect(await probingTls({ DOCKER_TLS_VERIFY: value, DOCKER_CERT_PATH: certificates })).toEqual({
         available: true,
       });
   });
 
-  it('is refused when nobody vouches for it, unless DOCKER_TLS allows that', async () => {
+  it('is rejected if its certificate is untrusted, unless only DOCKER_TLS is set', async () => {
     for (const name of ['cert.pem', 'key.pem']) await writeFile(join(folder, name), file(name));
-    const advice = `Its ca.pem, cert.pem and key.pem are looked for in ${folder}; DOCKER_CERT_PATH names another folder.`;
+    const advice = `Check ca.pem, cert.pem and key.pem in ${folder}, or set DOCKER_CERT_PATH to another folder.`;
     const own = { DOCKER_CERT_PATH: folder };
     expect(await probingTls({ ...own, DOCKER_TLS_VERIFY: '1' })).toEqual({
       available: false,
-      reason: 'no TLS connection to tcp://127.0.0.1:PORT could be made: self-signed certificate',
+      reason: 'the TLS connection to tcp://127.0.0.1:PORT failed: self-signed certificate',
       advice,
     });
     expect(await probingTls({ ...own, DOCKER_TLS: '1' })).toEqual({ available: true });
     await rm(join(folder, 'cert.pem'));
     expect(await probingTls({ ...own, DOCKER_TLS: '1' })).toEqual({
       available: false,
-      reason: 'no TLS connection to tcp://127.0.0.1:PORT could be made: tlsv13 alert certificate required',
+      reason: 'the TLS connection to tcp://127.0.0.1:PORT failed: tlsv13 alert certificate required',
       advice,
     });
   });
 
-  it('is never asked without TLS while DOCKER_TLS_VERIFY is set', async () => {
+  it('is never contacted in plain text while DOCKER_TLS_VERIFY is set', async () => {
     let first: number | undefined;
     const server = createTcpServer((socket) => {
       socket
@@ -250,29 +255,64 @@ describe('an engine that speaks TLS', () => {
     const variables = { HOME: folder, DOCKER_HOST: `tcp://127.0.0.1:${port}`, DOCKER_TLS_VERIFY: '0' };
     expect(await probeEngine({ variables })).toMatchObject({
       available: false,
-      reason: expect.stringMatching(/^no TLS connection to tcp:/),
+      reason: expect.stringMatching(/^the TLS connection to tcp:\S+ failed/),
     });
-    // The record of a handshake, RFC 8446, 5.1.
+    // 22 is the record type of a TLS handshake (RFC 8446, section 5.1).
     expect(first).toBe(22);
     server.close();
   });
 });
 
-describe('words of an engine', () => {
-  it('come without those of the library', () => {
+describe('engine responses', () => {
+  it("are stripped of dockerode's error prefix", () => {
     expect(engineMessage(new Error('(HTTP code 500) server error - dial tcp: no such host '))).toBe(
       'dial tcp: no such host',
     );
     expect(engineMessage(new Error('(HTTP code 404) unexpected - '))).toBe('(HTTP code 404) unexpected -');
   });
 
-  it('name architectures as Node does, and leave those it does not know', () => {
-    expect(['x86_64', 'amd64', 'aarch64', 'arm64', 'riscv64'].map(architectureOf)).toEqual([
+  it("have known architectures converted to Node's notation, and others unchanged", () => {
+    expect(['x86_64', 'amd64', 'aarch64', 'arm64', 'riscv64'].map(toNodeArchitecture)).toEqual([
       'x64',
       'x64',
       'arm64',
       'arm64',
       'riscv64',
     ]);
+  });
+});
+
+describe('awaitEngine', () => {
+  const location = { endpoint: 'unix:///run/engine.sock', tls: null, because: 'it is usual', advice: 'Start it.' };
+  const { signal } = new AbortController();
+
+  /** Returns a mock engine that responds after `failures` failed pings. */
+  function restartingEngine(failures: number) {
+    let pings = 0;
+    const ping = async (): Promise<string> => {
+      if (++pings > failures) return 'OK';
+      throw Object.assign(new Error('connect ENOENT /run/engine.sock'), { code: 'ENOENT' });
+    };
+    return { docker: { ping }, location, pings: () => pings };
+  }
+
+  it('returns as soon as the engine responds again', async () => {
+    const restarted = restartingEngine(3);
+    await awaitEngine(restarted, signal, 0);
+    expect(restarted.pings()).toBe(4);
+  });
+
+  it('gives up with advice if the engine does not come back', async () => {
+    const gone = restartingEngine(Infinity);
+    await expect(awaitEngine(gone, signal, 0)).rejects.toThrow(
+      'The engine has stopped: there is no socket at unix:///run/engine.sock. Start it.',
+    );
+    expect(gone.pings()).toBe(30);
+  });
+
+  it('does not retry after an abort', async () => {
+    const gone = restartingEngine(Infinity);
+    await expect(awaitEngine(gone, AbortSignal.abort(), 0)).rejects.toThrow('The engine has stopped');
+    expect(gone.pings()).toBe(1);
   });
 });

@@ -1,39 +1,44 @@
-/** Finds the engine that runs the containers: the first one that answers. */
+/** Finds the container engine by trying each candidate location until one responds. */
 import type Docker from 'dockerode';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../core/errors.ts';
-import { withAnswerLimit } from './answer-limit.ts';
-import type { Variables } from './docker-context.ts';
-import { clientFor } from './engine-client.ts';
-import { type EngineFailure, NoEngine, explainFailure } from './engine-failure.ts';
-import { enginePlaces } from './engine-places.ts';
-import { type EnginePlace } from './engine-place.ts';
+import { MachineError } from '../../core/machine-error.ts';
+import { withRequestTimeout, clientFor } from './engine-client.ts';
+import { explainFailure } from './engine-failure.ts';
+import {
+  type EngineFailure,
+  NoEngine,
+  type Variables,
+  findEngineLocations,
+  type EngineLocation,
+} from './engine-location.ts';
 
-/** A connection to an engine that answered, and the facts that it reported. */
+/** A connection to a responsive engine, with the facts that it reported. */
 export interface Engine {
   readonly docker: Docker;
   readonly facts: EngineFacts;
-  readonly place: EnginePlace;
+  readonly location: EngineLocation;
 }
 
 export interface EngineFacts {
-  /** Where it was reached, as in DOCKER_HOST. */
+  /** The engine's address, in the format of DOCKER_HOST. */
   readonly endpoint: string;
   /** The product behind the Docker API. */
   readonly product: 'Docker' | 'Podman';
   readonly version: string;
   readonly apiVersion: string;
-  /** The operating system by its name, such as Debian GNU/Linux 12 (bookworm). */
+  /** The name of the operating system, such as Debian GNU/Linux 12 (bookworm). */
   readonly system: string;
-  /** `linux` wherever our images can run. */
+  /** The operating system of the containers. Harness's images require `linux`. */
   readonly os: string;
-  /** As `process.arch` spells it: x64, arm64. */
+  /** In the notation of `process.arch`: x64, arm64. */
   readonly architecture: string;
   readonly kernel: string;
   readonly cgroup: 1 | 2;
   readonly rootless: boolean;
-  /** Docker Desktop and its like: the engine is in a virtual machine, and container addresses cannot be reached. */
+  /** Whether the engine runs in a virtual machine, as with Docker Desktop. Container addresses are then unreachable. */
   readonly desktop: boolean;
-  /** Reached over a network, so on another machine as far as we know. */
+  /** Whether the engine is reached over a network, and so presumably runs on another host. */
   readonly remote: boolean;
   readonly cpus: number;
   /** In bytes. */
@@ -42,70 +47,70 @@ export interface EngineFacts {
 
 export type EngineProbe = ({ readonly available: true } & Engine) | ({ readonly available: false } & EngineFailure);
 
-/** Options for finding an engine. */
 export interface EngineProbeOptions {
   readonly variables: Variables;
-  /** The places to try. Default: those that Docker's variables and settings name. */
-  readonly places: readonly EnginePlace[];
-  /** Timeout for the first answer of each place, in milliseconds. */
+  /** The locations to try. Defaults to those given by Docker's environment variables and configuration. */
+  readonly locations: readonly EngineLocation[];
+  /** The timeout for the first response from each location, in milliseconds. */
   readonly timeout: number;
   /** Timeout for every later request, in milliseconds. */
-  readonly answerLimit: number;
+  readonly requestTimeout: number;
 }
 
-/** The API version of engine 20.10. Older engines are no longer supported by Docker and were never tested. */
-const oldestApi = '1.41';
-/** Timeout for the facts about an engine, in milliseconds. Podman asks the package manager, which takes seconds. */
-const factsWithin = 60_000;
+/** The API version of Docker Engine 20.10. Older engines are end-of-life and untested. */
+const minApiVersion = '1.41';
+/** The timeout for the version and info requests. Podman queries the package manager for them, which takes seconds. */
+const factsTimeoutMs = 60_000;
 
-/** Tries one place after the other until an engine answers. Does not throw. */
-export async function probeEngine(surroundings: Partial<EngineProbeOptions> = {}): Promise<EngineProbe> {
-  const { variables = process.env, timeout = 10_000, answerLimit } = surroundings;
+/** Tries each location in turn until an engine responds. Failures are returned, not thrown. */
+export async function probeEngine(options: Partial<EngineProbeOptions> = {}): Promise<EngineProbe> {
+  const { variables = process.env, timeout = 10_000, requestTimeout } = options;
   const failures: EngineFailure[] = [];
   try {
-    for (const place of surroundings.places ?? (await enginePlaces(variables)))
+    for (const location of options.locations ?? (await findEngineLocations(variables)))
       try {
-        const engine = await ask(place, timeout, answerLimit);
-        const besides = failures.length === 0 ? '' : ` (${reasonsOf(failures)})`;
-        return { available: true, ...engine, place: { ...place, because: place.because + besides } };
+        const engine = await connect(location, timeout, requestTimeout);
+        const skipped = failures.length === 0 ? '' : ` (${joinReasons(failures)})`;
+        return { available: true, ...engine, location: { ...location, because: location.because + skipped } };
       } catch (error) {
-        failures.push(explainFailure(error, place));
+        failures.push(explainFailure(error, location));
       }
   } catch (error) {
     if (!(error instanceof NoEngine)) throw error;
     failures.push(error);
   }
-  return { available: false, reason: reasonsOf(failures), advice: failures[0]?.advice ?? '' };
+  return { available: false, reason: joinReasons(failures), advice: failures[0]?.advice ?? '' };
 }
 
-const reasonsOf = (failures: readonly EngineFailure[]): string => failures.map(({ reason }) => reason).join('; ');
+const joinReasons = (failures: readonly EngineFailure[]): string => failures.map(({ reason }) => reason).join('; ');
 
-async function ask(
-  place: EnginePlace,
+async function connect(
+  location: EngineLocation,
   timeout: number,
-  answerLimit: number | undefined,
-): Promise<Omit<Engine, 'place'>> {
-  const { endpoint } = place;
-  const docker = withAnswerLimit(clientFor(place), endpoint, answerLimit);
-  // dockerode accepts a signal here, although its types do not say so. Without one, a silent engine would keep the process alive.
-  const questions = docker as unknown as Questions;
-  const lively = AbortSignal.timeout(timeout);
-  await within(questions.ping({ abortSignal: lively }), lively);
-  const signal = AbortSignal.timeout(factsWithin);
-  const asked = [questions.version({ abortSignal: signal }), questions.info({ abortSignal: signal })] as const;
-  const [version, info] = await within(Promise.all(asked), signal);
-  if (isOlder(version.ApiVersion, oldestApi)) throw tooOld(endpoint, version);
-  return { docker, facts: factsOf(endpoint, version, info) };
+  requestTimeout: number | undefined,
+): Promise<Omit<Engine, 'location'>> {
+  const { endpoint } = location;
+  const docker = withRequestTimeout(clientFor(location), endpoint, requestTimeout);
+  // dockerode accepts an abort signal here, although its types omit it. Without one, a hung engine would keep the
+  // process alive.
+  const api = docker as unknown as AbortableApi;
+  const pingSignal = AbortSignal.timeout(timeout);
+  await abortable(api.ping({ abortSignal: pingSignal }), pingSignal);
+  const signal = AbortSignal.timeout(factsTimeoutMs);
+  const requests = [api.version({ abortSignal: signal }), api.info({ abortSignal: signal })] as const;
+  const [version, info] = await abortable(Promise.all(requests), signal);
+  if (isOlder(version.ApiVersion, minApiVersion)) throw tooOld(endpoint, version);
+  return { docker, facts: toFacts(endpoint, version, info) };
 }
 
-/** Throws with the reason and advice if no engine answers. */
-export async function requireEngine(surroundings: Partial<EngineProbeOptions> = {}): Promise<Engine> {
-  const probe = await probeEngine(surroundings);
+/** Like `probeEngine`, but throws a UsageError with the reason and advice if no engine responds. */
+export async function requireEngine(options: Partial<EngineProbeOptions> = {}): Promise<Engine> {
+  const probe = await probeEngine(options);
   if (probe.available) return probe;
   throw new UsageError(`No Docker engine: ${probe.reason}. ${probe.advice}`);
 }
 
-interface Questions {
+interface AbortableApi {
   ping(options: { readonly abortSignal: AbortSignal }): Promise<unknown>;
   version(options: { readonly abortSignal: AbortSignal }): Promise<EngineVersion>;
   info(options: { readonly abortSignal: AbortSignal }): Promise<EngineInfo>;
@@ -128,7 +133,7 @@ interface EngineInfo {
   readonly MemTotal: number;
 }
 
-function factsOf(endpoint: string, { Version, ApiVersion, Components }: EngineVersion, info: EngineInfo): EngineFacts {
+function toFacts(endpoint: string, { Version, ApiVersion, Components }: EngineVersion, info: EngineInfo): EngineFacts {
   return {
     endpoint,
     product: (Components ?? []).some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker',
@@ -136,7 +141,7 @@ function factsOf(endpoint: string, { Version, ApiVersion, Components }: EngineVe
     apiVersion: ApiVersion,
     system: info.OperatingSystem,
     os: info.OSType,
-    architecture: architectureOf(info.Architecture),
+    architecture: toNodeArchitecture(info.Architecture),
     kernel: info.KernelVersion,
     cgroup: info.CgroupVersion === '2' ? 2 : 1,
     rootless: (info.SecurityOptions ?? []).some((option) => option.includes('name=rootless')),
@@ -147,14 +152,14 @@ function factsOf(endpoint: string, { Version, ApiVersion, Components }: EngineVe
   };
 }
 
-/** Docker spells architectures as uname does, Node in its own way. */
-export function architectureOf(machine: string): string {
+/** Converts an architecture from the notation of uname, which Docker uses, to that of `process.arch`. */
+export function toNodeArchitecture(machine: string): string {
   const known: { readonly [machine: string]: string } = { x86_64: 'x64', amd64: 'x64', aarch64: 'arm64' };
   return known[machine] ?? machine;
 }
 
-/** Rejects if the signal fires first. An engine behind a dead network would otherwise block for minutes. */
-export function within<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+/** Waits for the promise, but rejects as soon as the signal aborts. An unreachable engine could block for minutes. */
+export function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const stop = (): void => reject(signal.reason as Error);
     if (signal.aborted) stop();
@@ -165,12 +170,35 @@ export function within<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> 
 
 function isOlder(version: string, than: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [leastMajor = 0, leastMinor = 0] = than.split('.').map(Number);
-  return major < leastMajor || (major === leastMajor && minor < leastMinor);
+  const [minMajor = 0, minMinor = 0] = than.split('.').map(Number);
+  return major < minMajor || (major === minMajor && minor < minMinor);
 }
 
 const tooOld = (endpoint: string, { Version, ApiVersion }: EngineVersion): NoEngine =>
   new NoEngine(
-    `the engine at ${endpoint} is ${Version} with API ${ApiVersion}, and ${oldestApi} is the oldest we use`,
+    `the engine at ${endpoint} is too old: version ${Version} has API ${ApiVersion}, but harness needs ${minApiVersion}`,
     'Install Docker Engine 20.10 or newer.',
   );
+
+const maxPings = 30;
+
+/**
+ * Waits for an engine that may be restarting, so that a restart costs only the run that it interrupted. Retries every
+ * `pause` milliseconds, and rejects with a MachineError if the engine does not come back.
+ */
+export async function awaitEngine(
+  { docker, location }: { readonly docker: Pick<Engine['docker'], 'ping'>; readonly location: Engine['location'] },
+  signal: AbortSignal,
+  pause: number = 1_000,
+): Promise<void> {
+  for (let left = maxPings - 1; ; left--)
+    try {
+      await docker.ping();
+      return;
+    } catch (error) {
+      const { reason, advice } = explainFailure(error, location);
+      if (left === 0 || signal.aborted)
+        throw new MachineError(`The engine has stopped: ${reason}. ${advice}`, { cause: error });
+      await sleep(pause, undefined, { signal });
+    }
+}

@@ -1,4 +1,4 @@
-/** Defines what runs in the container of a node: our host with a protocol, or the program of an existing service. */
+/** Defines what runs in a node's container: the built-in node program, or the program of an existing service. */
 import { posix } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
@@ -6,32 +6,32 @@ import type { Deployment } from '../environment.ts';
 import { clockVariables } from '../real/faketime.ts';
 import { buildNodeConfig } from '../real/build-node-config.ts';
 import { Roster, type ServiceMembers } from '../real/service-membership.ts';
-import type { Holder } from './holder/holder.ts';
+import type { Sidecar } from './sidecar/sidecar.ts';
 import { serviceImage } from './images/service-image.ts';
 import type { DockerParts } from './parts.ts';
 
 /** The mount point of the volume in both containers of a node. */
 export const volume = '/data';
 export const clockFile: string = `${volume}/clock`;
-/** The folder where our nodes keep their log of records. */
+/** The folder where built-in nodes keep their record log. */
 export const recordsFolder: string = `${volume}/records`;
 
-/** Below the range of ephemeral ports, so that they are still free after a restart. */
+/** These ports are below the ephemeral range, so they are still free after a restart. */
 const ownPorts = { peers: [7000], clients: 7001 } as const;
 
 export interface Launch {
   readonly ports: { readonly peers: readonly number[]; readonly clients: number };
-  /** Only for services: who belongs to the cluster. */
+  /** The cluster membership. Only services have it. */
   readonly members?: ServiceMembers;
-  /** The ports that faults of links affect. Null: all, because the nodes of a service may talk over any connection. */
+  /** The ports that link faults affect. Null means all ports, because a service's nodes may use any of them. */
   readonly linkPorts: readonly number[] | null;
-  /** The Linux capabilities of a network holder. */
-  readonly holderCapabilities: readonly string[];
-  /** Makes sure that the images exist. */
+  /** The Linux capabilities of the network sidecar. */
+  readonly sidecarCapabilities: readonly string[];
+  /** Ensures that the images exist. */
   prepare(signal: AbortSignal): Promise<void>;
-  containerOf(
+  containerSettings(
     node: NodeId,
-    life: number,
+    incarnation: number,
   ): {
     readonly Image: string;
     readonly Entrypoint: string[];
@@ -39,44 +39,42 @@ export interface Launch {
     readonly Env: string[];
     readonly User?: string;
   };
-  /**
-   * Writes the files that a life needs to the volume. Resolves to the first input for the container's standard input.
-   */
-  provide(node: NodeId, life: number, holder: Holder): Promise<string>;
+  /** Writes the files that an incarnation needs to the volume. Resolves to the text to write to its standard input. */
+  provide(node: NodeId, incarnation: number, sidecar: Sidecar): Promise<string>;
 }
 
-export interface LaunchPlace {
+export interface LaunchContext {
   readonly deployment: Deployment;
   readonly parts: DockerParts;
-  /** In milliseconds since 1970. */
+  /** The start of the run in milliseconds since the Unix epoch. */
   readonly epoch: number;
   readonly addressOf: (node: NodeId) => string;
 }
 
-export const launchOf = (place: LaunchPlace): Launch => {
-  const { system } = place.deployment;
-  return system.kind === 'service' ? serviceLaunch(place, system) : protocolLaunch(place);
+export const createLaunch = (context: LaunchContext): Launch => {
+  const { system } = context.deployment;
+  return system.kind === 'service' ? serviceLaunch(context, system) : protocolLaunch(context);
 };
 
-function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchPlace): Launch {
+function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchContext): Launch {
   const { images, program } = parts;
   const clock = images.faketime === null ? {} : clockVariables(images.faketime, clockFile);
   const [peers] = ownPorts.peers;
   return {
     ports: ownPorts,
     linkPorts: ownPorts.peers,
-    holderCapabilities: ['NET_ADMIN'],
+    sidecarCapabilities: ['NET_ADMIN'],
     prepare: async () => undefined,
-    containerOf: () => ({
+    containerSettings: () => ({
       Image: images.node,
       Entrypoint: ['/usr/local/bin/node', program],
       Cmd: ['-'],
       Env: variables(clock),
     }),
-    async provide(self, life) {
+    async provide(self, incarnation) {
       const config = buildNodeConfig(deployment, {
         self,
-        life,
+        life: incarnation,
         epoch,
         listen: { peers: `tcp:${addressOf(self)}:${peers}`, clients: `tcp:${addressOf(self)}:${ownPorts.clients}` },
         peer: (other) => `tcp:${addressOf(other)}:${peers}`,
@@ -88,34 +86,35 @@ function protocolLaunch({ deployment, parts, epoch, addressOf }: LaunchPlace): L
   };
 }
 
-function serviceLaunch({ deployment, parts, addressOf }: LaunchPlace, system: ServiceSystem): Launch {
+function serviceLaunch({ deployment, parts, addressOf }: LaunchContext, system: ServiceSystem): Launch {
   const { nodes, options } = deployment;
   const { clients, peers } = system.ports;
   const clientOf = (node: NodeId): string => `${addressOf(node)}:${clients}`;
   const peerOf = (node: NodeId): string => `${addressOf(node)}:${peers[0] ?? clients}`;
   const roster = new Roster(nodes);
-  const of = (self: NodeId, life: number = 1) =>
-    system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life });
-  /** Null: the image of our own nodes. */
+  const launchNode = (self: NodeId, incarnation: number = 1) =>
+    system.launch({ ...roster.placement(self, volume), options, addressOf, clientOf, peerOf, life: incarnation });
+  /** The image of each node. Null stands for harness's node image. */
   const images = new Map<NodeId, string | null>();
   return {
     ports: system.ports,
     linkPorts: null,
-    // The engine gives a new volume the files, owner and mode of the image's /data, and the holder must still write to
-    // it. The volume option NoCopy would need no capabilities, but would hide the files that an image has there.
-    holderCapabilities: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER'],
+    // The engine initializes a new volume with the files, owner and mode of the image's /data, and the sidecar must
+    // still be able to write to it. The volume option NoCopy would need no capabilities, but would hide the image's
+    // files there.
+    sidecarCapabilities: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER'],
     members: { roster, all: () => nodes.map((name) => ({ name, client: clientOf(name), peer: peerOf(name) })) },
     prepare: async (signal) => {
       const { engine, pull, progress } = parts;
       const { packages = [] } = system;
-      // Once per image, so that a slow registry is waited for once, and all nodes get the same fallback.
-      for (const image of new Set(nodes.map((node) => of(node).image))) {
+      // Resolve each image once, so that a slow registry delays the run only once and all nodes get the same fallback.
+      for (const image of new Set(nodes.map((node) => launchNode(node).image))) {
         const name = await serviceImage(engine, { image, packages }, { pull, progress, signal });
-        for (const node of nodes) if (of(node).image === image) images.set(node, name);
+        for (const node of nodes) if (launchNode(node).image === image) images.set(node, name);
       }
     },
-    containerOf: (node, life) => {
-      const { user, command, environment = {} } = of(node, life);
+    containerSettings: (node, incarnation) => {
+      const { user, command, environment = {} } = launchNode(node, incarnation);
       return {
         Image: images.get(node) ?? parts.images.node,
         Entrypoint: command.slice(0, 1),
@@ -124,19 +123,19 @@ function serviceLaunch({ deployment, parts, addressOf }: LaunchPlace, system: Se
         ...(user === undefined ? {} : { User: user }),
       };
     },
-    async provide(node, life, holder) {
+    async provide(node, incarnation, sidecar) {
       if (!roster.takeFresh(node)) return '';
       const { directory } = roster.placement(node, volume);
-      const { files = {} } = of(node, life);
-      for (const folder of foldersOf(Object.keys(files))) await holder.share(posix.join(directory, folder));
-      for (const [path, text] of Object.entries(files)) await holder.write(`${directory}/${path}`, text);
+      const { files = {} } = launchNode(node, incarnation);
+      for (const folder of ancestorFolders(Object.keys(files))) await sidecar.share(posix.join(directory, folder));
+      for (const [path, text] of Object.entries(files)) await sidecar.write(`${directory}/${path}`, text);
       return '';
     },
   };
 }
 
-/** The folders that contain these relative paths, at any depth. The first is `.`, and parents precede their children. */
-const foldersOf = (paths: readonly string[]): ReadonlySet<string> =>
+/** Returns all ancestor folders of these relative paths. The first is `.`, and parents precede their children. */
+const ancestorFolders = (paths: readonly string[]): ReadonlySet<string> =>
   new Set([
     '.',
     ...paths.flatMap((path) => path.split('/').map((_, depth, names) => names.slice(0, depth).join('/') || '.')),

@@ -1,15 +1,91 @@
-/** Finds what runs have left on an engine by its labels, and removes it if the owner is dead. */
+/**
+ * Tracks who owns containers, networks, volumes and temporary folders, and removes those whose owner has died.
+ *
+ * Every resource of a run is labeled with the run's name and its owner: PID, start time, machine, boot and PID
+ * namespace. A temporary folder records its owner in a file. Another process may remove a resource only if the owner is
+ * known to be dead.
+ */
+import { existsSync, lstatSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname, tmpdir, userInfo } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import * as v from 'valibot';
 import { messageOf } from '../../core/errors.ts';
-import { type Liveness, pidScope } from '../real/process-table.ts';
+import {
+  type Liveness,
+  type PidScope,
+  type ProcessIdentity,
+  compareScopes,
+  checkLiveness,
+  ownIdentity,
+  pidScope,
+} from '../real/process-table.ts';
+import { makeTemporary, temporaryError } from '../real/temporary-folder.ts';
 import type { Engine } from './engine.ts';
-import type { Labels, Owner, Vantage } from './labels.ts';
-import { fateOf, ownerIn, runLabel } from './labels.ts';
-import { reapFolders } from './temporary-folders.ts';
 
-/** The names or ids of everything that belongs to one run. */
-export interface RunRemains {
+export interface Owner {
+  readonly process: ProcessIdentity;
+  readonly scope: PidScope;
+  /** The host name, for messages. */
+  readonly host: string;
+}
+
+export type Labels = { readonly [name: string]: string };
+
+const prefix = 'harness.owner.';
+
+/** The label that holds the run's name. Resources without it are never removed. */
+const runLabel = 'harness.run';
+
+/** Returns this process as an owner. */
+export const currentOwner = (): Owner => ({ process: ownIdentity(), scope: pidScope(), host: hostname() });
+
+export const runLabels = (run: string, { process: { pid, startedAt }, scope, host }: Owner): Labels => ({
+  [runLabel]: run,
+  [`${prefix}pid`]: String(pid),
+  [`${prefix}started`]: startedAt,
+  [`${prefix}machine`]: scope.machine,
+  [`${prefix}boot`]: scope.boot,
+  [`${prefix}namespace`]: scope.namespace,
+  [`${prefix}host`]: host,
+});
+
+/** Reads the owner from a resource's labels. Returns null if a label is missing. */
+export function parseOwner(labels: Labels): Owner | null {
+  const of = (name: string): string => labels[`${prefix}${name}`] ?? '';
+  const pid = Number(of('pid'));
+  const [startedAt, boot, namespace] = ['started', 'boot', 'namespace'].map(of);
+  // A machine without an ID is identified by its host name. Version 0.1.0 left the label empty in that case.
+  const machine = labels[`${prefix}machine`] === '' ? of('host') : of('machine');
+  if (!Number.isInteger(pid) || pid < 2 || !startedAt || !machine || !boot || !namespace) return null;
+  return { process: { pid, startedAt }, scope: { machine, boot, namespace }, host: of('host') };
+}
+
+/** Describes the process that checks an owner's liveness. */
+export interface Observer {
+  readonly scope: PidScope;
+  /**
+   * Whether the engine is on another host. A remote engine may be shared with clones of this virtual machine, which
+   * have the same machine ID.
+   */
+  readonly remote: boolean;
+}
+
+/**
+ * Checks whether an owner is alive. Returns `unknown` if it belongs to another machine or PID namespace, or if the
+ * process table cannot be read.
+ */
+export function checkOwner(owner: Owner | null, { scope: here, remote }: Observer): Liveness {
+  if (owner === null) return 'unknown';
+  const scope = compareScopes(owner.scope, here);
+  // Containers survive a reboot, but processes do not.
+  if (scope === 'rebooted') return remote ? 'unknown' : 'dead';
+  return scope === 'same' ? checkLiveness(owner.process) : 'unknown';
+}
+
+/** The names or IDs of all resources that belong to one run. */
+export interface RunResources {
   readonly run: string;
   readonly owner: Owner | null;
   readonly fate: Liveness;
@@ -18,29 +94,29 @@ export interface RunRemains {
   readonly volumes: readonly string[];
 }
 
-export interface Found {
+export interface Resource {
   readonly kind: 'containers' | 'networks' | 'volumes';
   readonly name: string;
   readonly labels: Labels;
 }
 
-/** Finds everything of all runs, including active ones. */
-export async function findRuns({ docker, facts }: Engine): Promise<readonly RunRemains[]> {
+/** Finds the resources of all runs on the engine, including active runs. */
+export async function findRuns({ docker, facts }: Engine): Promise<readonly RunResources[]> {
   const here = { scope: pidScope(), remote: facts.remote };
-  const runs = new Map<string, Found[]>();
+  const runs = new Map<string, Resource[]>();
   for (const found of await findAll(docker, runLabel)) {
     const run = found.labels[runLabel] ?? '';
     runs.set(run, [...(runs.get(run) ?? []), found]);
   }
-  return [...runs].map(([run, found]) => remainsOf(run, found, here));
+  return [...runs].map(([run, found]) => groupResources(run, found, here));
 }
 
-export function remainsOf(run: string, found: readonly Found[], here: Vantage): RunRemains {
-  const owners = found.map(({ labels }) => ownerIn(labels));
-  const fates = owners.map((owner) => fateOf(owner, here));
-  // If the owners differ or one is missing, the most cautious answer counts for the whole run.
+export function groupResources(run: string, found: readonly Resource[], here: Observer): RunResources {
+  const owners = found.map(({ labels }) => parseOwner(labels));
+  const fates = owners.map((owner) => checkOwner(owner, here));
+  // If the owners differ or one is missing, the most conservative result applies to the whole run.
   const fate = (['alive', 'unknown', 'dead'] as const).find((each) => fates.includes(each)) ?? 'unknown';
-  const named = (kind: Found['kind']): readonly string[] =>
+  const named = (kind: Resource['kind']): readonly string[] =>
     found.filter((each) => each.kind === kind).map(({ name }) => name);
   return {
     run,
@@ -53,7 +129,7 @@ export function remainsOf(run: string, found: readonly Found[], here: Vantage): 
   };
 }
 
-async function findAll(docker: Docker, label: string): Promise<readonly Found[]> {
+async function findAll(docker: Docker, label: string): Promise<readonly Resource[]> {
   const filters = { label: [label] };
   const [containers, networks, { Volumes: volumes }] = await Promise.all([
     docker.listContainers({ all: true, filters }),
@@ -61,22 +137,20 @@ async function findAll(docker: Docker, label: string): Promise<readonly Found[]>
     docker.listVolumes({ filters }),
   ]);
   return [
-    ...containers.map(({ Id, Labels }): Found => ({ kind: 'containers', name: Id, labels: Labels })),
-    ...networks.map(({ Id, Labels }): Found => ({ kind: 'networks', name: Id, labels: Labels ?? {} })),
-    ...(volumes ?? []).map(({ Name, Labels }): Found => ({ kind: 'volumes', name: Name, labels: Labels ?? {} })),
+    ...containers.map(({ Id, Labels }): Resource => ({ kind: 'containers', name: Id, labels: Labels })),
+    ...networks.map(({ Id, Labels }): Resource => ({ kind: 'networks', name: Id, labels: Labels ?? {} })),
+    ...(volumes ?? []).map(({ Name, Labels }): Resource => ({ kind: 'volumes', name: Name, labels: Labels ?? {} })),
   ];
 }
 
-/**
- * Milliseconds before each attempt. Things that were still being created, or were busy, are removed by a later attempt.
- */
-const usualPauses = [0, 0, 200, 500, 1_000, 2_000];
+/** The delay before each removal attempt. Later attempts catch resources that were busy or still being created. */
+const retryDelaysMs = [0, 0, 200, 500, 1_000, 2_000];
 
-/** Removes everything of a run, in any state. Returns what could not be removed, with the reasons. */
+/** Removes all resources of a run, whatever their state. Returns an error message for each one that remains. */
 export async function removeRun(
   docker: Docker,
   run: string,
-  pauses: readonly number[] = usualPauses,
+  pauses: readonly number[] = retryDelaysMs,
 ): Promise<readonly string[]> {
   let failures: readonly string[] = [];
   for (const pause of pauses) {
@@ -89,12 +163,12 @@ export async function removeRun(
 }
 
 /**
- * Removes networks and volumes only after the last container. Podman would allow removing a network earlier, but could
+ * Removes the containers first, then the networks and volumes. Podman would allow removing a network earlier, but could
  * then not remove the interfaces and firewall rules of its containers.
  */
-async function removeAll(docker: Docker, found: readonly Found[]): Promise<readonly string[]> {
+async function removeAll(docker: Docker, found: readonly Resource[]): Promise<readonly string[]> {
   const failures: string[] = [];
-  const attempt = (kind: Found['kind'], remove: (name: string) => Promise<unknown>): Promise<unknown> =>
+  const attempt = (kind: Resource['kind'], remove: (name: string) => Promise<unknown>): Promise<unknown> =>
     Promise.all(
       found
         .filter((each) => each.kind === kind)
@@ -113,25 +187,91 @@ async function removeAll(docker: Docker, found: readonly Found[]): Promise<reado
   return failures;
 }
 
-/** Whether it no longer exists, or is already being removed. */
+/** Reports whether the error means that the resource no longer exists or is already being removed. */
 function isGone(error: unknown): boolean {
   const { statusCode } = error as { readonly statusCode?: number };
   return statusCode === 404 || (statusCode === 409 && messageOf(error).includes('already in progress'));
 }
 
-export interface Cleaned {
-  readonly removed: readonly RunRemains[];
-  readonly left: readonly RunRemains[];
+export interface CleanupResult {
+  readonly removed: readonly RunResources[];
+  readonly left: readonly RunResources[];
   readonly failures: readonly string[];
-  /** Temporary folders on this machine. */
+  /** The temporary folders that were removed from this machine. */
   readonly folders: readonly string[];
 }
 
-/** Removes what belongs to dead owners, and nothing else. Fast and silent if there is nothing. */
-export async function reapDeadRuns(engine: Engine): Promise<Cleaned> {
+/** Removes the resources of dead owners, and nothing else. It is cheap if there are none. */
+export async function reapDeadRuns(engine: Engine): Promise<CleanupResult> {
   const folders = reapFolders();
   const runs = await findRuns(engine);
   const removed = runs.filter(({ fate }) => fate === 'dead');
   const failures = await Promise.all(removed.map(({ run }) => removeRun(engine.docker, run)));
   return { removed, left: runs.filter(({ fate }) => fate !== 'dead'), failures: failures.flat(), folders };
 }
+
+/** Matches the names of harness's temporary folders. Other folders are never removed. */
+const folderPattern = /^harness-(?:docker|debian)-[A-Za-z0-9]{6}$/;
+const ownerFile = 'owner.json';
+
+const nonEmpty = v.pipe(v.string(), v.minLength(1));
+const ownerSchema = v.object({
+  process: v.object({ pid: v.pipe(v.number(), v.safeInteger(), v.minValue(2)), startedAt: nonEmpty }),
+  // A machine without an ID is identified by its host name. Version 0.1.0 wrote an empty string in that case.
+  scope: v.object({ machine: v.string(), boot: nonEmpty, namespace: nonEmpty }),
+  host: nonEmpty,
+});
+
+/**
+ * Creates a temporary folder that records its owner, so that a later start can remove it if both harness and its
+ * supervisor are killed.
+ */
+export function temporaryFolder(
+  kind: 'docker' | 'debian',
+  parent: string = tmpdir(),
+  owner: Owner = currentOwner(),
+): string {
+  const folder = makeTemporary(parent, `harness-${kind}-`);
+  try {
+    writeFileSync(join(folder, ownerFile), JSON.stringify(owner));
+    return folder;
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true });
+    throw temporaryError(error, parent);
+  }
+}
+
+/** Removes the folders of dead owners and returns their paths. */
+export function reapFolders(parent: string = tmpdir(), here: PidScope = pidScope()): readonly string[] {
+  const folders = listFolder(parent)
+    .filter((each) => folderPattern.test(each))
+    .map((each) => join(parent, each));
+  return folders.filter((folder) => {
+    try {
+      const stat = lstatSync(folder);
+      if (!stat.isDirectory() || stat.uid !== userInfo().uid) return false;
+      const { process, scope, host } = v.parse(ownerSchema, JSON.parse(readFileSync(join(folder, ownerFile), 'utf8')));
+      const owner = { process, scope: { ...scope, machine: scope.machine || host }, host };
+      if (checkOwner(owner, { scope: here, remote: false }) !== 'dead' || isMounted(folder)) return false;
+      rmSync(folder, { recursive: true, force: true });
+      return true;
+    } catch {
+      // Another process has already removed the folder, or its owner is unknown.
+      return false;
+    }
+  });
+}
+
+function listFolder(parent: string): readonly string[] {
+  try {
+    return readdirSync(parent);
+  } catch (error) {
+    throw temporaryError(error, parent);
+  }
+}
+
+/** Reports whether /proc is mounted inside the folder. A killed debootstrap may leave /proc and /sys mounted. */
+const isMounted = (folder: string): boolean => existsSync(join(systemFolder(folder), 'proc', 'self'));
+
+/** Returns the subfolder, next to the owner file, in which debootstrap builds its system. */
+export const systemFolder = (folder: string): string => join(folder, 'system');

@@ -1,9 +1,8 @@
 import { createSocket } from 'node:dgram';
-import type Docker from 'dockerode';
 import { HarnessError, messageOf } from '../../core/errors.ts';
-import type { Labels } from './labels.ts';
-import type { AddressRange } from '../real/subnet.ts';
-import { formatAddress, freeSubnets, hostRanges, parseRange } from '../real/subnet.ts';
+import { type AddressRange, formatAddress, freeSubnets, hostRanges, parseRange } from '../real/subnet.ts';
+import type { Labels } from './leftovers.ts';
+import type Docker from 'dockerode';
 
 export interface RunNetwork {
   readonly name: string;
@@ -12,8 +11,8 @@ export interface RunNetwork {
   address(index: number): string;
 }
 
-/** Others may take a subnet between our check and our request. */
-const mostTries = 20;
+/** Retries are needed because another process may take a subnet between our check and our request. */
+const maxAttempts = 20;
 /** The offset of the first node's address in the subnet. */
 const firstNode = 10;
 
@@ -21,8 +20,8 @@ export interface NetworkOptions {
   readonly name: string;
   readonly labels: Labels;
   /**
-   * Whether the network has no access to other networks. The engine's machine can still reach the nodes, but cannot
-   * publish ports.
+   * Whether the network is isolated from other networks. The engine's host can still reach the nodes, but ports cannot
+   * be published.
    */
   readonly internal: boolean;
 }
@@ -30,9 +29,9 @@ export interface NetworkOptions {
 /** Creates the network of a run, in a subnet that neither the engine nor this machine uses. */
 export async function createNetwork(docker: Docker, { name, labels, internal }: NetworkOptions): Promise<RunNetwork> {
   let tries = 0;
-  let last: unknown = new Error('every private subnet is taken');
+  let last: unknown = new Error('all private subnets are in use');
   for (const { first } of freeSubnets([...hostRanges(), ...(await engineRanges(docker))], Math.random())) {
-    if (tries++ >= mostTries) break;
+    if (tries++ >= maxAttempts) break;
     const gateway = formatAddress(first + 1);
     try {
       await docker.createNetwork({
@@ -50,7 +49,7 @@ export async function createNetwork(docker: Docker, { name, labels, internal }: 
       if (!/overlap/i.test(messageOf(error))) break;
     }
   }
-  throw new HarnessError(`No network could be made for the nodes: ${messageOf(last)}`, { cause: last });
+  throw new HarnessError(`Could not create a network for the nodes: ${messageOf(last)}`, { cause: last });
 }
 
 async function engineRanges(docker: Docker): Promise<readonly AddressRange[]> {
@@ -62,8 +61,8 @@ async function engineRanges(docker: Docker): Promise<readonly AddressRange[]> {
 }
 
 /**
- * Whether this machine has the address. Tries to bind a socket to it, because a bridge without containers is not listed
- * among the network interfaces.
+ * Reports whether the address belongs to this machine. It tries to bind a socket, because a bridge without containers
+ * is not listed among the network interfaces.
  */
 export function isOwnAddress(address: string): Promise<boolean> {
   return new Promise((resolve) => {

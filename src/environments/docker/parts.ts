@@ -1,4 +1,4 @@
-/** What all clusters of one Docker environment share. */
+/** The settings and resources that all clusters of a Docker environment share. */
 import type { FaultKind } from '../faults.ts';
 import type { Engine } from './engine.ts';
 import type { Images } from './images/images.ts';
@@ -8,10 +8,10 @@ export interface DockerParts {
   readonly engine: Engine;
   readonly images: Images;
   readonly pull: PullPolicy;
-  /** The compiled program of a node, as a path in the image. */
+  /** The path of the compiled node program inside the image. */
   readonly program: string;
   readonly limits: NodeLimits;
-  /** Default: the first one that works. */
+  /** Defaults to the first method that works. */
   readonly reach?: Reach | undefined;
   /** Called with one line per slow step. */
   readonly progress: (line: string) => void;
@@ -20,14 +20,17 @@ export interface DockerParts {
 }
 
 /**
- * How clients connect to the nodes. `addresses`: directly. `published`: through ports on loopback, for engines in a
- * virtual machine. `tunnels`: through the engine, which may be on any machine.
+ * How clients connect to the nodes.
+ *
+ * - `addresses`: directly.
+ * - `published`: through ports on loopback, for engines in a virtual machine.
+ * - `tunnels`: through the engine's API, which works for an engine on any host.
  */
 export type Reach = 'addresses' | 'published' | 'tunnels';
 
-/** Resource limits of one node. Null: no limit. */
+/** The resource limits of one node. Null means no limit. */
 export interface NodeLimits {
-  /** Bytes. */
+  /** In bytes. */
   readonly memory: number | null;
   readonly cpus: number | null;
 }

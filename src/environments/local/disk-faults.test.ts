@@ -6,10 +6,10 @@ import { DiskFaults } from './disk-faults.ts';
 
 const [node] = nodeNames(1) as [NodeId];
 
-/** What the program of the node does when its disk is full. */
-type Habit = 'goes on' | 'ends' | 'hangs until it is restarted';
+/** How the node's program reacts to a full disk. */
+type Reaction = 'keeps serving' | 'exits' | 'hangs until it is restarted';
 
-function stage(habit: Habit, syncMs = 1) {
+function setUp(reaction: Reaction, syncMs = 1) {
   const log: string[] = [];
   const state = { isAlive: true, isServing: true, isFull: false, pause: 0 };
   const faults = new DiskFaults({
@@ -20,15 +20,15 @@ function stage(habit: Habit, syncMs = 1) {
         {
           async fill() {
             state.isFull = true;
-            if (habit === 'ends') state.isAlive = false;
-            if (habit !== 'goes on') state.isServing = false;
+            if (reaction === 'exits') state.isAlive = false;
+            if (reaction !== 'keeps serving') state.isServing = false;
           },
           async requireFull() {
             if (!state.isFull) throw new Error('the disk is not full');
             return 'No space left on device';
           },
           isFilled: () => state.isFull,
-          async makeRoom() {
+          async freeSpace() {
             state.isFull = false;
           },
           slowDown: (writes) => void (state.pause = writes === null ? 0 : 1000 / writes),
@@ -66,22 +66,25 @@ function stage(habit: Habit, syncMs = 1) {
 }
 
 it.each([
-  ['goes on', [], 'serves'],
-  ['ends', ['stop', 'start'], 'serves'],
-  ['hangs until it is restarted', ['stop', 'start'], 'serves after a restart'],
-] as const)('a store that %s is up again when its disk has room', async (habit, done, how) => {
-  const { ask, faults, log } = stage(habit);
+  ['keeps serving', [], 'is serving'],
+  ['exits', ['stop', 'start'], 'is serving'],
+  ['hangs until it is restarted', ['stop', 'start'], 'is serving after a restart'],
+] as const)('a store that %s is up again once its disk has free space', async (reaction, done, how) => {
+  const { ask, faults, log } = setUp(reaction);
   const full = { type: 'full' } as const;
   expect(await ask('inject', full)).toEqual({ ok: true, value: 'the disk of n1 is full: No space left on device' });
   expect(faults.mayExit(node)).toBe(true);
   expect((await ask('checkActive', full)).ok).toBe(true);
-  expect(await ask('heal', full)).toEqual({ ok: true, value: `the disk of n1 has room again, and the node ${how}` });
+  expect(await ask('heal', full)).toEqual({
+    ok: true,
+    value: `the disk of n1 has free space again, and the node ${how}`,
+  });
   expect(log).toEqual(done);
   expect(faults.mayExit(node)).toBe(false);
 });
 
-it('does not take a disk for full if somebody else has made room', async () => {
-  const { ask, state } = stage('goes on');
+it('detects that disk space was freed externally', async () => {
+  const { ask, state } = setUp('keeps serving');
   await ask('inject', { type: 'full' });
   state.isFull = false;
   expect(await ask('checkActive', { type: 'full' })).toMatchInlineSnapshot(`
@@ -92,9 +95,9 @@ it('does not take a disk for full if somebody else has made room', async () => {
   `);
 });
 
-it('a slow disk is proven by the time that syncs take', async () => {
+it('confirms a slow disk by timing syncs', async () => {
   const slow = { type: 'slow', sync: milliseconds(100) } as const;
-  const { ask, state } = stage('goes on');
+  const { ask, state } = setUp('keeps serving');
   expect(await ask('inject', slow)).toMatchInlineSnapshot(`
     {
       "ok": true,
@@ -111,8 +114,8 @@ it('a slow disk is proven by the time that syncs take', async () => {
   expect((await ask('heal', slow)).ok).toBe(true);
 });
 
-it('refuses what only the simulation has', async () => {
-  expect(await stage('goes on').ask('inject', { type: 'torn' })).toMatchInlineSnapshot(`
+it('rejects disk faults that only the simulation supports', async () => {
+  expect(await setUp('keeps serving').ask('inject', { type: 'torn' })).toMatchInlineSnapshot(`
     {
       "error": "n1: torn is possible in the simulation only",
       "ok": false,

@@ -1,6 +1,6 @@
 /**
- * Full and slow disks for nodes of a store, each of which has a disk of its own. A store that ends because its disk is full is
- * not to blame. It is started again when the disk has room, as its operators would do.
+ * Injects full and slow disks into the nodes of a store, each of which has its own disk. A store that exits because its
+ * disk is full is not at fault. It is restarted once the disk has space again, as an operator would do.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
@@ -9,6 +9,7 @@ import { inMilliseconds } from '../../core/time.ts';
 import {
   combineResults,
   failure,
+  formatElapsed,
   success,
   type Result,
   type DiskProblem,
@@ -24,89 +25,91 @@ import type { NodeDisk } from './node-disk.ts';
 export interface DiskParts {
   readonly disks: ReadonlyMap<
     NodeId,
-    Pick<NodeDisk, 'fill' | 'requireFull' | 'isFilled' | 'makeRoom' | 'slowDown' | 'timeSyncs'>
+    Pick<NodeDisk, 'fill' | 'requireFull' | 'isFilled' | 'freeSpace' | 'slowDown' | 'timeSyncs'>
   >;
   readonly nodes: ReadonlyMap<NodeId, Pick<RealNode, 'isAlive' | 'settle'>>;
   readonly control: Pick<Control, 'inspect'>;
-  /** Milliseconds until a node must serve again. One that does not is restarted, and has as long again. */
+  /** How long a node may take to serve again. If it does not, it is restarted and gets the same time once more. */
   readonly recoveryMs?: number;
 }
 
 const defaultRecoveryMs = 7_000;
-/** Milliseconds between two attempts. */
-const retryEvery = 200;
+const retryIntervalMs = 200;
 
 export class DiskFaults implements FaultHandler {
   readonly #parts: DiskParts;
-  /** Nodes that had a full disk and have not served since. `down`: one that is being restarted. */
-  readonly #suffering = new Map<NodeId, 'up' | 'down'>();
+  /** The nodes that had a full disk and have not served since. A node is `down` while it is being restarted. */
+  readonly #affected = new Map<NodeId, 'up' | 'down'>();
 
   constructor(parts: DiskParts) {
     this.#parts = parts;
   }
 
   isDown(node: NodeId): boolean {
-    return this.#suffering.get(node) === 'down';
+    return this.#affected.get(node) === 'down';
   }
 
   mayExit(node: NodeId): boolean {
-    return this.#suffering.has(node);
+    return this.#affected.has(node);
   }
 
   async inject(_id: FaultId, fault: Fault): Promise<Result<string>> {
-    return await this.#each(fault, async (node, trouble) => {
+    return await this.#each(fault, async (node, problem) => {
       const disk = this.#disk(node);
-      if (trouble.type === 'slow') return await this.#slowDown(node, inMilliseconds(trouble.sync));
-      if (trouble.type !== 'full') throw new Error(`${trouble.type} is possible in the simulation only`);
-      this.#suffering.set(node, 'up');
+      if (problem.type === 'slow') return await this.#slowDown(node, inMilliseconds(problem.sync));
+      if (problem.type !== 'full') throw new Error(`disk:${problem.type} is supported only in the simulation`);
+      this.#affected.set(node, 'up');
       await disk.fill();
       return `the disk of ${node} is full: ${await disk.requireFull()}`;
     });
   }
 
   async checkActive(_id: FaultId, fault: Fault): Promise<Result<string>> {
-    return await this.#each(fault, async (node, trouble) => {
-      if (trouble.type === 'slow') return await this.#timed(node, inMilliseconds(trouble.sync));
-      if (trouble.type === 'full' && !this.#disk(node).isFilled()) throw new Error('somebody else has made room');
+    return await this.#each(fault, async (node, problem) => {
+      if (problem.type === 'slow') return await this.#confirmSlow(node, inMilliseconds(problem.sync));
+      if (problem.type === 'full' && !this.#disk(node).isFilled()) throw new Error('disk space was freed externally');
       return '';
     });
   }
 
   async heal(_id: FaultId, fault: Fault): Promise<Result<string>> {
-    return await this.#each(fault, async (node, trouble) => {
+    return await this.#each(fault, async (node, problem) => {
       const disk = this.#disk(node);
-      if (trouble.type === 'slow') {
+      if (problem.type === 'slow') {
         disk.slowDown(null);
         const took = await disk.timeSyncs(1);
-        return `the disk of ${node} has no limit any more: a sync took ${took.toFixed(0)} ms`;
+        return `the disk of ${node} is no longer throttled: a sync took ${formatElapsed(took * 1e6)}`;
       }
-      if (trouble.type !== 'full') return 'nothing was changed';
-      await disk.makeRoom();
+      if (problem.type !== 'full') return 'nothing was changed';
+      await disk.freeSpace();
       const how = await this.#recover(node);
-      this.#suffering.delete(node);
-      return `the disk of ${node} has room again, and the node ${how}`;
+      this.#affected.delete(node);
+      return `the disk of ${node} has free space again, and the node ${how}`;
     });
   }
 
   async #slowDown(node: NodeId, sync: number): Promise<string> {
     this.#disk(node).slowDown(1000 / sync);
-    return await this.#timed(node, sync);
+    return await this.#confirmSlow(node, sync);
   }
 
-  /** The kernel lets a few writes pass at once and then none for a while, so only many of them show the limit. */
-  async #timed(node: NodeId, sync: number): Promise<string> {
+  /**
+   * Confirms a slow disk by timing several syncs. The kernel allows writes in bursts, so one sync would not show the
+   * limit.
+   */
+  async #confirmSlow(node: NodeId, sync: number): Promise<string> {
     const count = Math.max(2, Math.ceil(500 / sync));
     const took = await this.#disk(node).timeSyncs(count);
-    const text = `${count} syncs on the disk of ${node} took ${took.toFixed(0)} ms`;
-    if (took < 0.7 * count * sync) throw new Error(`${text}, and should take at least ${count * sync} ms`);
+    const text = `${count} syncs on the disk of ${node} took ${formatElapsed(took * 1e6)}`;
+    if (took < 0.7 * count * sync) throw new Error(`${text} (expected at least ${formatElapsed(count * sync * 1e6)})`);
     return text;
   }
 
-  /** Some stores end when their disk is full, and others go on without serving until they are restarted. */
+  /** Gets a node serving again. Some stores exit when their disk is full, and others hang until they are restarted. */
   async #recover(node: NodeId): Promise<string> {
-    if (await this.#serves(node)) return 'serves';
+    if (await this.#serves(node)) return 'is serving';
     await this.#restart(node);
-    return (await this.#serves(node)) ? 'serves after a restart' : 'was restarted';
+    return (await this.#serves(node)) ? 'is serving after a restart' : 'was restarted';
   }
 
   async #serves(node: NodeId): Promise<boolean> {
@@ -117,35 +120,35 @@ export class DiskFaults implements FaultHandler {
         await control.inspect(node);
         return true;
       } catch {
-        await sleep(retryEvery);
+        await sleep(retryIntervalMs);
         return null;
       }
     });
     return seen === true;
   }
 
-  /** A node that has exited is started again only after it was declared down. */
+  /** Restarts a node. Even a node that has already exited must be marked as down before it can start again. */
   async #restart(node: NodeId): Promise<void> {
     const target = this.#parts.nodes.get(node);
-    this.#suffering.set(node, 'down');
+    this.#affected.set(node, 'down');
     await target?.settle();
-    this.#suffering.set(node, 'up');
+    this.#affected.set(node, 'up');
     await target?.settle();
   }
 
   #disk(node: NodeId): ReturnType<DiskParts['disks']['get']> & object {
     const disk = this.#parts.disks.get(node);
-    if (disk === undefined) throw new Error(`${node} has no disk of its own`);
+    if (disk === undefined) throw new Error(`${node} has no dedicated disk`);
     return disk;
   }
 
-  async #each(fault: Fault, act: (node: NodeId, trouble: DiskProblem) => Promise<string>): Promise<Result<string>> {
-    if (fault.kind !== 'disk') return failure(`${fault.kind} is no fault of disks`);
-    const { nodes, trouble } = fault;
+  async #each(fault: Fault, act: (node: NodeId, problem: DiskProblem) => Promise<string>): Promise<Result<string>> {
+    if (fault.kind !== 'disk') return failure(`${fault.kind} is not a disk fault`);
+    const { nodes, trouble: problem } = fault;
     return combineResults(
       await Promise.all(
         nodes.map((node) =>
-          act(node, trouble).then(success, (error: unknown) => failure(`${node}: ${messageOf(error)}`)),
+          act(node, problem).then(success, (error: unknown) => failure(`${node}: ${messageOf(error)}`)),
         ),
       ),
     );

@@ -1,53 +1,53 @@
 /**
- * A control group for the processes of a node, in which the kernel limits how often they write to a device. Whoever syncs a
- * file then waits for each write. The group is a folder of the kernel, and can be removed when it has no process any more.
+ * A cgroup for a node's processes, in which the kernel limits their write rate to a device. A process that syncs a file
+ * then waits for each write. The cgroup is a folder under /sys, and can be removed once it has no processes.
  */
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 
-export const controlGroups = '/sys/fs/cgroup/';
+export const cgroupRoot = '/sys/fs/cgroup/';
 
-/** The first version of control groups, with which syncs were seen to slow down. */
-const root = `${controlGroups}blkio`;
+/** Uses cgroup v1, the version with which syncs were observed to slow down. */
+const root = `${cgroupRoot}blkio`;
 const limits = 'blkio.throttle.write_iops_device';
 
-let known: string | null | undefined;
+let cachedReason: string | null | undefined;
 
-/** Why no disk can be slowed down here, in whole sentences. Null if it can. */
+/** Explains in whole sentences why disks cannot be slowed down on this machine. Returns null if they can. */
 export function whyNoIoLimits(): string | null {
-  if (known !== undefined) return known;
-  const needs = 'Disks are slowed down by the blkio controller of cgroup v1';
+  if (cachedReason !== undefined) return cachedReason;
+  const needs = 'Slow disks require the blkio controller of cgroup v1';
   try {
     new IoGroup(`harness-trial-${process.pid}`).remove();
-    known = null;
+    cachedReason = null;
   } catch (error) {
-    known = `${needs}, which cannot be used here (${messageOf(error)}). Choose disk:full.`;
+    cachedReason = `${needs}, which is not usable here (${messageOf(error)}). Use disk:full instead.`;
   }
-  return known;
+  return cachedReason;
 }
 
 export class IoGroup {
   readonly path: string;
 
-  /** @throws if the kernel has no such groups, or does not let harness make one. */
+  /** @throws if the kernel lacks the blkio controller, or harness may not create a cgroup. */
   constructor(name: string) {
-    if (!existsSync(join(root, limits))) throw new Error(`there is no ${join(root, limits)}`);
+    if (!existsSync(join(root, limits))) throw new Error(`${join(root, limits)} does not exist`);
     this.path = join(root, name);
     mkdirSync(this.path);
   }
 
-  /** The command that runs the given one in the group, as the same process. */
+  /** Wraps a command so that it runs in this cgroup, keeping its PID. */
   inside(command: readonly string[]): readonly string[] {
     return ['sh', '-c', 'echo $$ > "$0" && exec "$@"', join(this.path, 'cgroup.procs'), ...command];
   }
 
-  /** `device`: such as `7:0`. `writes`: per second. Null: as many as there are. */
+  /** Limits the writes per second to a device such as `7:0`. Null removes the limit. */
   limit(device: string, writes: number | null): void {
     writeFileSync(join(this.path, limits), `${device} ${writes ?? 0}`);
   }
 
-  /** It must be empty. */
+  /** Removes the cgroup, which must be empty. */
   remove(): void {
     rmdirSync(this.path);
   }

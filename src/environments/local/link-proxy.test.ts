@@ -23,14 +23,14 @@ afterEach(() => {
 const path = (name: string): string => join(folder, name);
 
 /** A receiving node, which records its input and answers pings. */
-const receiver = async (name: string): Promise<{ readonly heard: () => string; close(): void }> => {
-  let heard = '';
+const receiver = async (name: string): Promise<{ readonly received: () => string; close(): void }> => {
+  let received = '';
   const sockets: Socket[] = [];
   const server = createServer((socket) => {
     sockets.push(socket);
     socket.on('error', () => {});
     socket.on('data', (chunk: Buffer) => {
-      heard += chunk.toString();
+      received += chunk.toString();
       if (chunk.toString().includes('ping')) socket.write('pong\n');
     });
   });
@@ -40,7 +40,7 @@ const receiver = async (name: string): Promise<{ readonly heard: () => string; c
   };
   closing.push(close);
   await new Promise<void>((resolve) => server.listen(path(name), resolve));
-  return { heard: () => heard, close };
+  return { received: () => received, close };
 };
 
 const proxy = async (name: string, target: string, fates: [number, ProbeFate][] = []): Promise<LinkProxy> => {
@@ -52,51 +52,51 @@ const proxy = async (name: string, target: string, fates: [number, ProbeFate][] 
   return made;
 };
 
-const sender = (name: string): { readonly socket: Socket; readonly heard: () => string } => {
+const sender = (name: string): { readonly socket: Socket; readonly received: () => string } => {
   const socket = connect(path(name));
   closing.push(() => socket.destroy());
-  let heard = '';
-  socket.on('data', (chunk: Buffer) => (heard += chunk.toString()));
+  let received = '';
+  socket.on('data', (chunk: Buffer) => (received += chunk.toString()));
   socket.on('error', () => {});
-  return { socket, heard: () => heard };
+  return { socket, received: () => received };
 };
 
 const probe = (nonce: number): string => encodeFrame('n1', 'n2', { type: 'harness/probe', nonce } as Body);
 
 describe('a link proxy', () => {
-  test('forwards complete frames, and the answers in the opposite direction', async () => {
+  test('forwards complete frames, and the responses in the opposite direction', async () => {
     const n2 = await receiver('n2');
     const link = await proxy('n1>n2', 'n2');
     const n1 = sender('n1>n2');
     n1.socket.write('ping\n{"a":1}\n{"b"');
-    await expect.poll(() => n2.heard()).toBe('ping\n{"a":1}\n');
-    await expect.poll(() => n1.heard()).toBe('pong\n');
+    await expect.poll(() => n2.received()).toBe('ping\n{"a":1}\n');
+    await expect.poll(() => n1.received()).toBe('pong\n');
     n1.socket.write(':2}\n');
-    await expect.poll(() => n2.heard()).toBe('ping\n{"a":1}\n{"b":2}\n');
+    await expect.poll(() => n2.received()).toBe('ping\n{"a":1}\n{"b":2}\n');
     expect(link.counts).toEqual({ forwarded: 2, dropped: 0 });
   });
 
-  test('drops only frames and pings in its direction while it is cut', async () => {
+  test('drops frames and pings only in its own direction while it is cut', async () => {
     const [n1, n2] = [await receiver('n1'), await receiver('n2')];
     const [there, back] = [await proxy('n1>n2', 'n2'), await proxy('n2>n1', 'n1')];
     const [from1, from2] = [sender('n1>n2'), sender('n2>n1')];
     from1.socket.write('{"a":1}\n');
-    await expect.poll(() => n2.heard()).toBe('{"a":1}\n');
+    await expect.poll(() => n2.received()).toBe('{"a":1}\n');
 
     there.cut = true;
     from1.socket.write('ping\n{"a":2}\n{"a":3}\n');
     await expect.poll(() => there.counts).toEqual({ forwarded: 1, dropped: 2 });
     from2.socket.write('ping\n{"b":1}\n');
-    await expect.poll(() => [n1.heard(), from2.heard()]).toEqual(['ping\n{"b":1}\n', 'pong\n']);
+    await expect.poll(() => [n1.received(), from2.received()]).toEqual(['ping\n{"b":1}\n', 'pong\n']);
     expect(back.counts).toEqual({ forwarded: 1, dropped: 0 });
 
     there.cut = false;
     from1.socket.write('{"a":4}\n');
-    await expect.poll(() => n2.heard()).toBe('{"a":1}\n{"a":4}\n');
-    expect(from1.heard()).toBe('');
+    await expect.poll(() => n2.received()).toBe('{"a":1}\n{"a":4}\n');
+    expect(from1.received()).toBe('');
   });
 
-  test('reports the fate of probes: forwarded, cut, or lost because there is no receiver', async () => {
+  test('reports whether a probe was forwarded, cut, or lost for lack of a receiver', async () => {
     const n2 = await receiver('n2');
     const fates: [number, ProbeFate][] = [];
     const link = await proxy('n1>n2', 'n2', fates);
@@ -114,10 +114,10 @@ describe('a link proxy', () => {
     link.inject(probe(4));
     expect(fates).toHaveLength(4);
     expect(fates).toContainEqual([4, 'lost']);
-    expect(n2.heard()).toBe(`{"a":1}\n${probe(1)}\n`);
+    expect(n2.received()).toBe(`{"a":1}\n${probe(1)}\n`);
   });
 
-  test('closes the connection when the receiver is not there', async () => {
+  test('closes the connection if the receiver is not listening', async () => {
     await proxy('n1>n2', 'n2');
     const n1 = sender('n1>n2');
     await expect.poll(() => n1.socket.closed).toBe(true);
@@ -125,7 +125,7 @@ describe('a link proxy', () => {
 
   test('delivers forwarded frames even if their sender has died', async () => {
     const readers: Socket[] = [];
-    let heard = 0;
+    let received = 0;
     const server = createServer((socket) => readers.push(socket.pause()));
     closing.push(() => {
       server.close();
@@ -134,12 +134,12 @@ describe('a link proxy', () => {
     await new Promise<void>((resolve) => server.listen(path('n2'), resolve));
     const link = await proxy('n1>n2', 'n2');
     const n1 = sender('n1>n2');
-    // More than the buffers of the system hold.
+    // This is more than the kernel's socket buffers hold.
     const frames = Array.from({ length: 4_000 }, (_, n) => `{"n":${n},"fill":"${'x'.repeat(500)}"}\n`);
     n1.socket.end(frames.join(''));
     await expect.poll(() => n1.socket.closed).toBe(true);
     expect(link.counts).toEqual({ forwarded: 4_000, dropped: 0 });
-    for (const socket of readers) socket.on('data', (chunk: Buffer) => (heard += chunk.length)).resume();
-    await expect.poll(() => heard).toBe(frames.join('').length);
+    for (const socket of readers) socket.on('data', (chunk: Buffer) => (received += chunk.length)).resume();
+    await expect.poll(() => received).toBe(frames.join('').length);
   });
 });

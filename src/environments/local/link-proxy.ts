@@ -1,7 +1,7 @@
 /**
  * A proxy on the link from one node to another. It forwards complete frames, or drops them while the link is cut. Each
- * ordered pair of nodes has its own proxy, so cutting n1 -> n2 does not affect n2 -> n1. Pings are handled like frames
- * but are not counted: a cut link becomes silent, and its sender dials repeatedly, as with a real network failure.
+ * ordered pair of nodes has its own proxy, so cutting n1 -> n2 does not affect n2 -> n1. Pings are treated like frames
+ * but not counted. A cut link therefore goes silent and its sender keeps reconnecting, as in a real network failure.
  */
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
@@ -9,7 +9,7 @@ import { Lines, textsOf } from '../../runtimes/real/lines.ts';
 import type { ProbeFate } from '../real/link-checker.ts';
 
 export interface LinkAddress {
-  /** `n1>n2` */
+  /** The link's name, such as `n1>n2`. */
   readonly name: string;
   /** Paths of Unix sockets. */
   readonly listen: string;
@@ -21,8 +21,8 @@ export interface FrameCounts {
   readonly dropped: number;
 }
 
-/** Number of bytes that may wait for a node that does not read. Further frames are dropped. */
-const waitingLimit = 8 * 1024 * 1024;
+/** The maximum number of bytes buffered for a node that is not reading. Further frames are dropped. */
+const maxBufferedBytes = 8 * 1024 * 1024;
 const openingBrace = 0x7b;
 
 export class LinkProxy {
@@ -98,10 +98,10 @@ export class LinkProxy {
   }
 
   #pass(whole: Buffer, outbound: Socket | null): void {
-    const passes = !this.cut && outbound !== null && outbound.writable && outbound.writableLength <= waitingLimit;
+    const passes = !this.cut && outbound !== null && outbound.writable && outbound.writableLength <= maxBufferedBytes;
     if (passes) outbound.write(whole);
-    if (passes) this.#forwarded += framesIn(whole);
-    else this.#dropped += framesIn(whole);
+    if (passes) this.#forwarded += countFrames(whole);
+    else this.#dropped += countFrames(whole);
     if (!whole.includes('"harness/probe"')) return;
     for (const line of textsOf(whole)) {
       const probe = /"type":"harness\/probe","nonce":(\d+)/.exec(line);
@@ -110,8 +110,8 @@ export class LinkProxy {
   }
 }
 
-/** Counts the lines that begin like a JSON object. */
-function framesIn(whole: Buffer): number {
+/** Counts the lines that start like a JSON object. */
+function countFrames(whole: Buffer): number {
   let frames = 0;
   for (let from = 0; from < whole.length; from = whole.indexOf(10, from) + 1)
     if (whole[from] === openingBrace) frames++;

@@ -7,7 +7,7 @@ import { LinkProxy } from './link-proxy.ts';
 import type { LinkCommand, LinkReport } from './links.ts';
 
 const port = parentPort;
-invariant(port !== null, () => 'the link proxies run outside of a worker thread');
+invariant(port !== null, () => 'the link proxies must run in a worker thread');
 const proxies = new Map<string, LinkProxy>();
 
 const report = (message: LinkReport): void => port.postMessage(message);

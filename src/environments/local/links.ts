@@ -1,4 +1,4 @@
-/** The control node's side of the link proxies: commands go to their worker thread as messages, in order. */
+/** The control node's side of the link proxies. It sends commands to their worker thread, in order. */
 import { Worker } from 'node:worker_threads';
 import { HarnessError } from '../../core/errors.ts';
 import type { Link } from '../faults.ts';
@@ -14,7 +14,7 @@ export type LinkCommand = { readonly id: number } & LinkRequest;
 
 export type LinkRequest =
   | { readonly kind: 'open'; readonly links: readonly LinkAddress[] }
-  /** From now on, exactly these links are cut. */
+  /** Replaces the set of cut links. */
   | { readonly kind: 'cut'; readonly links: readonly string[] }
   | { readonly kind: 'inject'; readonly link: string; readonly frame: string };
 
@@ -22,7 +22,7 @@ export type LinkReport =
   | { readonly kind: 'done'; readonly id: number; readonly error: string | null }
   | { readonly kind: 'probe'; readonly nonce: number; readonly fate: ProbeFate };
 
-/** Number of probes whose fates are remembered. */
+/** The number of probe results to remember. */
 const fateLimit = 10_000;
 
 export class Links implements LinkObserver {
@@ -38,17 +38,17 @@ export class Links implements LinkObserver {
       for (const { reject } of this.#waiting.values()) reject(failed);
       this.#waiting.clear();
     };
-    this.#worker.on('message', (report: LinkReport) => this.#take(report));
+    this.#worker.on('message', (report: LinkReport) => this.#handleReport(report));
     this.#worker.on('error', (error) => fail(error.message));
-    this.#worker.on('exit', () => fail('their thread has ended'));
+    this.#worker.on('exit', () => fail('their worker thread has exited'));
   }
 
   async open(links: readonly LinkAddress[]): Promise<void> {
-    await this.#ask({ kind: 'open', links });
+    await this.#request({ kind: 'open', links });
   }
 
   async cut(links: readonly Link[]): Promise<void> {
-    await this.#ask({ kind: 'cut', links: links.map(linkName) });
+    await this.#request({ kind: 'cut', links: links.map(linkName) });
   }
 
   async watch(
@@ -60,7 +60,7 @@ export class Links implements LinkObserver {
     const [from, to] = link;
     // If one of the nodes is not available, the proxy itself injects the frame.
     if (send === null)
-      await this.#ask({ kind: 'inject', link: linkName(link), frame: encodeFrame(from, to, probeOf(nonce)) });
+      await this.#request({ kind: 'inject', link: linkName(link), frame: encodeFrame(from, to, probeBody(nonce)) });
     else await send();
     return await poll(within, () => this.#fates.get(nonce) ?? null);
   }
@@ -69,7 +69,7 @@ export class Links implements LinkObserver {
     await this.#worker.terminate();
   }
 
-  async #ask(request: LinkRequest): Promise<void> {
+  async #request(request: LinkRequest): Promise<void> {
     if (this.#failed !== null) throw this.#failed;
     const id = ++this.#commands;
     await new Promise<void>((resolve, reject) => {
@@ -79,7 +79,7 @@ export class Links implements LinkObserver {
     });
   }
 
-  #take(report: LinkReport): void {
+  #handleReport(report: LinkReport): void {
     if (report.kind === 'probe') {
       this.#fates.set(report.nonce, report.fate);
       if (this.#fates.size > fateLimit) this.#fates.delete(this.#fates.keys().next().value as number);
@@ -92,4 +92,4 @@ export class Links implements LinkObserver {
   }
 }
 
-const probeOf = (nonce: number): Body => ({ type: 'harness/probe', nonce }) as Body;
+const probeBody = (nonce: number): Body => ({ type: 'harness/probe', nonce }) as Body;

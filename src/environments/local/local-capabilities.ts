@@ -1,4 +1,4 @@
-/** Checks what local processes support on this machine: pauses and kills a child process, and opens a socket. */
+/** Detects the capabilities of the local environment by opening a socket and by pausing and killing a child process. */
 import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
@@ -11,16 +11,16 @@ import { whyNoIoLimits } from './io-group.ts';
 import { whyNoNamespaces } from './namespace-network.ts';
 import { whyNoClockFaults } from './node-clock.ts';
 import { whyNoDiskFaults } from './node-disk.ts';
-import { socketFolder } from './socket-folder.ts';
+import { socketFolder } from './local-platform.ts';
 
-/** Writes a point every 10 ms; ends with its standard input. */
+/** A program that prints a dot every 10 ms and exits when its standard input closes. */
 const ticking =
   "setInterval(() => process.stdout.write('.'), 10); process.stdin.resume().on('close', () => process.exit());";
-/** Milliseconds without output after which a child counts as stopped, and the timeout for everything else. */
+/** A child counts as stopped after this long without output. */
 const silenceMs = 150;
 const timeoutMs = 5_000;
 
-/** Does not throw. */
+/** Never rejects. */
 export async function localCapabilities(): Promise<Capabilities> {
   try {
     await trySocket();
@@ -28,46 +28,52 @@ export async function localCapabilities(): Promise<Capabilities> {
     return {
       environment: 'local',
       usable: true,
-      summary: `Node ${process.version} on ${process.platform}/${process.arch}: nodes are processes of this machine.`,
+      summary: `Node ${process.version} on ${process.platform}/${process.arch}: nodes run as local processes.`,
       advice: null,
-      facts: [whyNoNamespaces() ?? 'Stores of your own are cut off from each other in network namespaces.'],
+      facts: [whyNoNamespaces() ?? 'The nodes of a store are partitioned with network namespaces.'],
       faults: [
-        supported('partition', 'links are proxies of our own, which let frames through or not'),
+        supported('partition', 'each link runs through a proxy that can drop its frames'),
         ...faults,
-        supported('membership', 'is asked of the system itself, where it can change its members'),
-        ...diskFitness(),
-        clockFitness(),
-        unsupported('packets', 'local processes do not have it', 'Use --env sim.'),
+        supported('membership', 'only for systems that support membership changes'),
+        ...diskSupport(),
+        clockSupport(),
+        unsupported('packets', 'not implemented for local processes', 'Use --env sim.'),
       ],
     };
   } catch (error) {
     return unusable(
       'local',
       `Local processes cannot be used: ${clauseOf(error)}.`,
-      'Give it a short temporary folder that you may write to: TMPDIR=/tmp.',
+      'Set TMPDIR to a writable folder with a short path, such as /tmp.',
     );
   }
 }
 
-function clockFitness(): FaultSupport {
-  const obstacle = whyNoNamespaces() ?? whyNoClockFaults();
-  if (obstacle !== null)
-    return unsupported('clock', 'local processes do not have it', `Use --env docker or sim. ${obstacle}`);
-  return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for our own systems');
+function clockSupport(): FaultSupport {
+  const reason = whyNoNamespaces() ?? whyNoClockFaults();
+  if (reason !== null)
+    return unsupported(
+      'clock',
+      'not available for local processes on this machine',
+      `Use --env docker or sim. ${reason}`,
+    );
+  return supported('clock', 'only for stores that work with libfaketime; use --env docker or sim for built-in systems');
 }
 
-/** The disks of our own systems fail in the simulation only. */
-function diskFitness(): readonly FaultSupport[] {
-  const obstacle = whyNoNamespaces() ?? whyNoDiskFaults();
-  if (obstacle !== null)
-    return ['power', 'disk'].map((fault) => unsupported(fault, 'stores have no disks here', obstacle));
+/** Checks the disk faults for stores. Built-in systems have disk faults only in the simulation. */
+function diskSupport(): readonly FaultSupport[] {
+  const reason = whyNoNamespaces() ?? whyNoDiskFaults();
+  if (reason !== null)
+    return ['power', 'disk'].map((fault) =>
+      unsupported(fault, 'nodes cannot get dedicated disks on this machine', reason),
+    );
   const slow = whyNoIoLimits();
   return [
-    supported('power', 'only for stores, each of which gets a disk that can lose what was not flushed'),
-    supported('disk:full', 'only for stores; use --env sim for our own systems'),
+    supported('power', 'only for stores; each node gets a disk that can lose unflushed writes'),
+    supported('disk:full', 'only for stores; use --env sim for built-in systems'),
     slow === null
-      ? supported('disk:slow', 'only for stores, too')
-      : unsupported('disk:slow', 'no writes can be limited', slow),
+      ? supported('disk:slow', 'only for stores')
+      : unsupported('disk:slow', 'writes cannot be throttled', slow),
   ];
 }
 
@@ -100,13 +106,13 @@ async function tryChild(): Promise<readonly FaultSupport[]> {
     child.kill('SIGKILL');
     await child;
     return [
-      supported('kill', 'a killed child was gone'),
+      supported('kill', 'a child process exited on SIGKILL'),
       stopped
-        ? supported('pause', 'a stopped child fell silent, and went on')
+        ? supported('pause', 'a child process paused on SIGSTOP and resumed on SIGCONT')
         : unsupported(
             'pause',
-            'a stopped child went on',
-            'Use another environment: this system does not stop processes.',
+            'a child process kept running after SIGSTOP',
+            'Use another environment: this operating system does not pause processes.',
           ),
     ];
   } finally {
@@ -114,14 +120,14 @@ async function tryChild(): Promise<readonly FaultSupport[]> {
   }
 }
 
-/** Whether the stream becomes silent. Output from before the stop may still arrive. */
+/** Reports whether the stream goes silent. Output from before the pause may still arrive at first. */
 async function fallsSilent(stream: NodeJS.ReadableStream): Promise<boolean> {
   for (let attempt = 0; attempt < 5; attempt++) {
-    const heard = await once(stream, 'data', { signal: AbortSignal.timeout(silenceMs) }).then(
+    const hasOutput = await once(stream, 'data', { signal: AbortSignal.timeout(silenceMs) }).then(
       () => true,
       () => false,
     );
-    if (!heard) return true;
+    if (!hasOutput) return true;
   }
   return false;
 }

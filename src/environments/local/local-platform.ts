@@ -1,18 +1,18 @@
-/**
- * What all clusters of local processes have in common: a folder, an owner file, and a supervisor that outlives harness.
- */
+/** The base of all local platforms: a temporary folder, an owner file, and a supervisor that outlives harness. */
 import { existsSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import { deletedFolder, inResultsFolder, inTemporary } from '../../core/machine-error.ts';
-import type { Address } from '../../runtimes/real/address.ts';
+import { type Address, checkedSocketPath } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import { requireOpenFiles } from '../real/open-files.ts';
 import { identify } from '../real/process-table.ts';
 import type { NodePlatform } from '../real/real-cluster.ts';
 import { Supervisor } from '../real/supervisor.ts';
-import { OwnerFile } from './owners.ts';
+import { makeTemporary } from '../real/temporary-folder.ts';
+import { OwnerFile, folderPrefix } from './owners.ts';
 import { type ProcessOptions, ProcessLauncher } from './process-launcher.ts';
-import { socketFolder } from './socket-folder.ts';
 
 export abstract class LocalPlatform implements NodePlatform {
   readonly title: string = 'local';
@@ -27,12 +27,12 @@ export abstract class LocalPlatform implements NodePlatform {
   #isDeleted = false;
   #isClosing = false;
 
-  /** `openFiles`: the number of files that this process needs for the cluster. */
+  /** `openFiles` is the number of file descriptors that this process needs for the cluster. */
   constructor(deployment: Deployment, openFiles: number) {
     requireOpenFiles(openFiles);
     this.deployment = deployment;
     this.folder = socketFolder(deployment.nodes);
-    this.#owner = ownerOf(this.folder);
+    this.#owner = createOwnerFile(this.folder);
     this.supervisor = new Supervisor(new URL('./supervisor-program.js', import.meta.url));
     for (const path of [this.folder, this.#owner.path]) this.supervisor.register(path, { kind: 'remove', path });
     this.cleanupSteps = [
@@ -49,13 +49,13 @@ export abstract class LocalPlatform implements NodePlatform {
   abstract createLauncher(node: NodeId, folder: string): ProcessLauncher;
   protected abstract closeLinks(): unknown;
 
-  /** Checks that the folder of the sockets still exists. Without it, nodes cannot reconnect and would seem to fail. */
+  /** Reports a deleted socket folder. Without that folder, nodes cannot reconnect and would appear to fail. */
   failures(): readonly string[] {
     if (!this.#isClosing && !existsSync(this.folder)) this.#isDeleted = true;
     return this.#isDeleted ? [deletedFolder(this.folder).message] : [];
   }
 
-  /** Has the process killed when harness dies. */
+  /** Registers a process to be killed when harness dies. */
   protected own(pid: number): void {
     const process = identify(pid);
     if (process === null) return;
@@ -66,7 +66,8 @@ export abstract class LocalPlatform implements NodePlatform {
   protected launcher(name: NodeId, folder: string, launch: ProcessOptions['launch']): ProcessLauncher {
     const launcher = new ProcessLauncher({
       folder,
-      place: this.deployment.directory === null ? inTemporary(this.folder) : inResultsFolder(this.deployment.directory),
+      location:
+        this.deployment.directory === null ? inTemporary(this.folder) : inResultsFolder(this.deployment.directory),
       launch,
       onStarted: (process) => {
         this.#owner.add(process);
@@ -83,11 +84,25 @@ export abstract class LocalPlatform implements NodePlatform {
 }
 
 /** Writes the owner file. If that fails, removes the folder, because nothing else would clean it up. */
-function ownerOf(folder: string): OwnerFile {
+function createOwnerFile(folder: string): OwnerFile {
   try {
     return new OwnerFile(folder);
   } catch (error) {
     rmSync(folder, { recursive: true, force: true });
     throw error;
   }
+}
+
+/**
+ * Creates a folder for Unix sockets inside `temporary`. Socket paths are limited in length, so it throws if the path
+ * would be too long for any node.
+ */
+export function socketFolder(nodes: readonly NodeId[], temporary: string = tmpdir()): string {
+  const parent = resolve(temporary);
+  const longest = Math.max(...nodes.map((node) => node.length));
+  // The longest name is either `node-node` or `node.clients`. Check it before creating anything.
+  checkedSocketPath(
+    join(parent, `${folderPrefix}XXXXXX`, 'n'.repeat(Math.max(2 * longest + 1, longest + '.clients'.length))),
+  );
+  return makeTemporary(parent, folderPrefix);
 }

@@ -1,19 +1,46 @@
-import type { Environment } from '../environment.ts';
+/** The local environment, which runs nodes as processes on this machine. */
+import type { NodeId } from '../../core/ids.ts';
+import type { Deployment, Environment } from '../environment.ts';
 import type { FaultKind, FaultVariant } from '../faults.ts';
 import { compiledPath } from '../real/compiled-path.ts';
-import { startCluster } from '../real/real-cluster.ts';
+import { RealCluster, startCluster } from '../real/real-cluster.ts';
 import { basicFaultKinds } from '../real/real-faults.ts';
 import { whyNoIoLimits } from './io-group.ts';
-import { KeptProgram } from './kept-program.ts';
-import { LocalCluster } from './local-cluster.ts';
+import type { LocalPlatform } from './local-platform.ts';
 import { whyNoNamespaces } from './namespace-network.ts';
 import { whyNoClockFaults } from './node-clock.ts';
 import { whyNoDiskFaults } from './node-disk.ts';
 import { reapDeadOwners } from './owners.ts';
+import { ProgramSnapshot, ProtocolPlatform } from './protocol-platform.ts';
+import { ServicePlatform } from './service-platform.ts';
 
-const onlySimulated = 'Disks of real nodes can be full or slow. Choose disk:full or disk:slow, or use --env sim.';
+export class LocalCluster extends RealCluster {
+  readonly #platform: LocalPlatform;
 
-/** What local processes support on a machine that lacks nothing. */
+  /** Starts only the helper processes and threads, not the nodes. `program` is the compiled node program. */
+  constructor(deployment: Deployment, program: ProgramSnapshot | string) {
+    const { system } = deployment;
+    const snapshot = typeof program === 'string' ? new ProgramSnapshot(program) : program;
+    const platform =
+      system.kind === 'service' ? new ServicePlatform(deployment, system) : new ProtocolPlatform(deployment, snapshot);
+    super(deployment, platform);
+    this.#platform = platform;
+  }
+
+  get supervisor(): number | undefined {
+    return this.#platform.supervisor.pid;
+  }
+
+  /** Returns the PIDs of the running nodes. */
+  pids(): ReadonlyMap<NodeId, number> {
+    const pids = [...this.#platform.launchers].map(([name, { pid }]) => [name, pid] as const);
+    return new Map(pids.filter((entry): entry is readonly [NodeId, number] => entry[1] !== null));
+  }
+}
+
+const onlySimulated = 'Real nodes support only full and slow disks. Choose disk:full or disk:slow, or use --env sim.';
+
+/** The faults that local processes support on a machine with all prerequisites. */
 export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | 'limitations'> = {
   faults: new Set(basicFaultKinds),
   serviceFaults: new Set(['disk', 'clock']),
@@ -24,23 +51,23 @@ export const localFaultSupport: Pick<Environment, 'faults' | 'serviceFaults' | '
 };
 
 /**
- * Nodes as processes of this machine. `nodeProgram` is what a node process runs: in the CLI `new
- * URL('./node-bundle.js', import.meta.url)`. A path in the sources is translated to the compiled file.
+ * Creates the local environment. `nodeProgram` is the program that each node runs, such as node-bundle.js; a source
+ * path is translated to its compiled file.
  */
 export function local(nodeProgram: URL): Environment {
-  const program = new KeptProgram(compiledPath(nodeProgram));
+  const program = new ProgramSnapshot(compiledPath(nodeProgram));
   return {
     name: 'local',
     ...localFaultSupport,
     serviceLimitations() {
-      const obstacles = new Map<FaultKind | FaultVariant, string | null>([
+      const reasons = new Map<FaultKind | FaultVariant, string | null>([
         ['partition', whyNoNamespaces()],
         ['kill:power', whyNoNamespaces() ?? whyNoDiskFaults()],
         ['disk', whyNoNamespaces() ?? whyNoDiskFaults()],
         ['disk:slow', whyNoIoLimits()],
         ['clock', whyNoNamespaces() ?? whyNoClockFaults()],
       ]);
-      return new Map([...obstacles].flatMap(([part, why]) => (why === null ? [] : [[part, why] as const])));
+      return new Map([...reasons].flatMap(([part, why]) => (why === null ? [] : [[part, why] as const])));
     },
     deploy: (deployment, signal) =>
       startCluster(() => {

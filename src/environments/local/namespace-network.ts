@@ -1,33 +1,41 @@
 /**
- * A network for processes of this machine: one namespace per node, and one with a bridge that connects them with each other
- * and with harness. Everything vanishes when the programs that own the namespaces end.
+ * A network for local processes. Each node has its own network namespace, and one more namespace holds a bridge that
+ * connects the nodes to each other and to harness. Each namespace is owned by a helper process (namespace-program.ts)
+ * and disappears when its processes exit.
  */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { createInterface } from 'node:readline';
+import { execa } from 'execa';
 import { HarnessError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
+import { compiledPath } from '../real/compiled-path.ts';
+import type { LinkEnd } from '../real/firewalled-links.ts';
 import { runTool } from '../real/run-tool.ts';
 import { formatAddress, freeSubnets, hostRanges } from '../real/subnet.ts';
-import { Namespace } from './namespace.ts';
+import type { DialResult } from '../real/tcp-probes.ts';
+import { withTimeout } from '../real/timeouts.ts';
+import type { NamespaceAnswer, NamespaceRequest } from './namespace-program.ts';
 
-/** Fails if one of the tools is missing, or if the kernel does not allow what they do. */
+/** A shell command that fails if a required tool is missing or the kernel refuses it. */
 const trial =
   'ip link add name harness0 type veth peer name harness1 && nsenter --version && ' +
   '{ iptables-nft -S || iptables-legacy -S || iptables -S; }';
 
-let known: string | null | undefined;
+let cachedReason: string | null | undefined;
 
-/** Why there can be no namespaces here, and what to do, in whole sentences. Null if there can. */
-export const whyNoNamespaces = (): string | null => (known === undefined ? (known = findObstacle()) : known);
+/** Explains in whole sentences why network namespaces are unavailable, and what to do. Returns null if they work. */
+export const whyNoNamespaces = (): string | null =>
+  cachedReason === undefined ? (cachedReason = checkPrerequisites()) : cachedReason;
 
-function findObstacle(): string | null {
-  const needs = 'Processes of a store are cut off from each other in network namespaces.';
-  if (process.platform !== 'linux') return `${needs} Only Linux has them: use --env docker.`;
-  if (process.getuid?.() !== 0) return `${needs} Run harness as root for this, or use --env docker.`;
+function checkPrerequisites(): string | null {
+  const needs = 'Each node of the store needs its own network namespace.';
+  if (process.platform !== 'linux') return `${needs} Only Linux has namespaces; use --env docker.`;
+  if (process.getuid?.() !== 0) return `${needs} Run harness as root, or use --env docker.`;
   const { status, stderr, error } = spawnSync('unshare', ['--net', 'sh', '-c', trial], { encoding: 'utf8' });
   if (status === 0) return null;
   const why = (error?.message ?? stderr).trim().split('\n').at(-1);
-  return `${needs} They do not work here (${why}): install iproute2, iptables and util-linux, or use --env docker.`;
+  return `${needs} Creating one failed (${why}). Install iproute2, iptables and util-linux, or use --env docker.`;
 }
 
 /** The offset of the first node's address in the subnet. */
@@ -38,11 +46,11 @@ export class NamespaceNetwork {
   readonly #bridge: Namespace;
   readonly #gateway: string;
 
-  /** Starts the programs that own the namespaces. `hasMounts`: whether the nodes have mounts of their own. */
+  /** Starts the processes that own the namespaces. With `hasMounts`, each node also gets a mount namespace. */
   constructor(nodes: readonly NodeId[], hasMounts = false) {
     const [subnet] = freeSubnets(hostRanges(), Math.random());
     if (subnet === undefined)
-      throw new HarnessError('No network could be made for the nodes: every private subnet is taken.');
+      throw new HarnessError('Could not create a network for the nodes: all private subnets are in use.');
     this.#gateway = formatAddress(subnet.first + 1);
     this.#bridge = new Namespace(this.#gateway);
     this.nodes = new Map(
@@ -81,3 +89,97 @@ export class NamespaceNetwork {
     await Promise.all([this.#bridge, ...this.nodes.values()].map((namespace) => namespace.close()));
   }
 }
+
+/** Generous, because a busy machine starts programs slowly. */
+const timeoutMs = 15_000;
+
+/** Controls a local network namespace through the process that owns it. */
+export class Namespace implements LinkEnd {
+  readonly address: string;
+  readonly #process: ReturnType<typeof spawn>;
+  readonly #waiting = new Map<number, (answer: NamespaceAnswer) => void>();
+  #requests = 0;
+
+  readonly #hasMounts: boolean;
+
+  /** `address` is the node's future IP address. With `hasMounts`, a mount namespace is created as well. */
+  constructor(address: string, hasMounts = false) {
+    this.address = address;
+    this.#hasMounts = hasMounts;
+    this.#process = spawn(hasMounts);
+    this.#process.stdin.on('error', () => {});
+    createInterface({ input: this.#process.stdout }).on('line', (line) => {
+      const answer = JSON.parse(line) as NamespaceAnswer;
+      this.#waiting.get(answer.id)?.(answer);
+    });
+  }
+
+  get pid(): number {
+    return this.#process.pid ?? 0;
+  }
+
+  /** Resolves when the namespace exists and packets can be dropped in it. */
+  async open(): Promise<void> {
+    await this.#request({ kind: 'open' });
+    if (!this.#hasMounts) return;
+    // Use a private /dev/shm, so that files left there by a killed program (as libfaketime does) disappear with the
+    // namespace.
+    const [program = '', ...args] = this.inside(['mount', '-t', 'tmpfs', '-o', 'mode=1777', 'harness', '/dev/shm']);
+    await runTool(program, args);
+  }
+
+  async cut(sources: readonly string[], ports: readonly number[] | null): Promise<void> {
+    await this.#request({ kind: 'cut', sources, ports });
+  }
+
+  async dropped(): Promise<{ readonly [source: string]: number }> {
+    return (await this.#request({ kind: 'dropped' })) as { readonly [source: string]: number };
+  }
+
+  async dial(host: string, port: number, within: number): Promise<DialResult> {
+    return (await this.#request({ kind: 'dial', host, port, within })) as DialResult;
+  }
+
+  /** Runs a batch of ip(8) commands in the namespace. */
+  async ip(commands: readonly string[]): Promise<void> {
+    const [program = '', ...args] = this.inside(['ip', '-batch', '-']);
+    await runTool(program, args, `${commands.join('\n')}\n`);
+  }
+
+  /** Wraps a command so that it runs in this namespace, keeping its PID. */
+  inside(command: readonly string[]): readonly string[] {
+    const mounts = this.#hasMounts ? [`--mount=/proc/${this.pid}/ns/mnt`, `--wdns=${process.cwd()}`] : [];
+    return ['nsenter', `--net=/proc/${this.pid}/ns/net`, ...mounts, '--', ...command];
+  }
+
+  /** Stops the owning process. The namespace disappears once its node has exited too. */
+  async close(): Promise<void> {
+    this.#process.stdin.end();
+    if ((await withTimeout(timeoutMs, this.#process)) === null) this.#process.kill('SIGKILL');
+  }
+
+  async #request(request: NamespaceRequest): Promise<unknown> {
+    const id = ++this.#requests;
+    const answered = new Promise<NamespaceAnswer>((resolve) => this.#waiting.set(id, resolve));
+    this.#process.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
+    const ended = this.#process.then(
+      ({ stderr }) => ({ ok: false, error: `its process has exited: ${stderr}` }) as const,
+    );
+    const answer = await withTimeout(timeoutMs, Promise.race([answered, ended]));
+    this.#waiting.delete(id);
+    if (answer?.ok === true) return answer.value;
+    const why = answer?.error ?? `no response within ${timeoutMs / 1000} s`;
+    throw new HarnessError(`The network namespace of ${this.address} failed (${request.kind}): ${why}`);
+  }
+}
+
+const program = new URL('./namespace-program.js', import.meta.url);
+
+const spawn = (hasMounts: boolean) =>
+  execa('unshare', ['--net', ...(hasMounts ? ['--mount'] : []), process.execPath, compiledPath(program)], {
+    stdin: 'pipe',
+    buffer: { stdout: false },
+    detached: true,
+    cleanup: false,
+    reject: false,
+  });

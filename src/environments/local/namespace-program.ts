@@ -1,7 +1,7 @@
 /**
- * Owns the network namespace of a node, as the holder of a container does. It drops packets on arrival, and tries
- * connections. The namespace ends with its processes, so nothing has to be removed: this one exits when its standard input
- * ends, which harness keeps open.
+ * Owns the network namespace of a local node, like the network sidecar of a container. It drops incoming packets and
+ * probes connections. Harness keeps its standard input open, and it exits when that closes. The namespace disappears
+ * with its last process, so no cleanup is needed.
  */
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../core/errors.ts';

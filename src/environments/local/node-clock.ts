@@ -1,12 +1,14 @@
-/** The wall clock of a node that runs on this machine. libfaketime reads its offset from a file, and changes nobody else's. */
+/**
+ * The wall clock of a local node. libfaketime reads the node's offset from a file, so other processes are unaffected.
+ */
 import type { ClockSkew, FaultId } from '../faults.ts';
 import type { SkewedClock } from '../real/clock-faults.ts';
 import { measureClockOffset, ClockFile, clockVariables, findFaketime } from '../real/faketime.ts';
 
-/** Why no clock can be changed here, and what to do, in whole sentences. Null if it can. */
+/** Explains in whole sentences why clock faults are unavailable, and what to do. Returns null if they work. */
 export function whyNoClockFaults(): string | null {
   if (process.platform === 'linux' && findFaketime() !== null) return null;
-  return 'The clock of a store is changed by libfaketime, which is not installed here. On Debian, run: apt-get install libfaketime.';
+  return 'Clock faults on a store require libfaketime, which is not installed. On Debian, run: apt-get install libfaketime.';
 }
 
 export class NodeClock implements SkewedClock {
@@ -14,14 +16,14 @@ export class NodeClock implements SkewedClock {
   readonly #path: string;
   readonly #file: ClockFile;
 
-  /** `path`: of the file, which the node must be able to read. */
+  /** `path` is the clock file, which the node must be able to read. */
   constructor(path: string) {
     this.#library = findFaketime() ?? '';
     this.#path = path;
     this.#file = new ClockFile(path);
   }
 
-  /** The command that runs the given one with this clock, as the same process. */
+  /** Wraps a command so that it runs with this clock, keeping its PID. */
   inside(command: readonly string[]): readonly string[] {
     const variables = Object.entries(clockVariables(this.#library, this.#path));
     return ['env', ...variables.map(([name, value]) => `${name}=${value}`), ...command];

@@ -3,12 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
-import { Namespace } from './namespace.ts';
-import { whyNoNamespaces } from './namespace-network.ts';
+import { Namespace, whyNoNamespaces } from './namespace-network.ts';
 import { NodeDisk, whyNoDiskFaults } from './node-disk.ts';
 
 it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
-  'a disk that loses power keeps what was flushed, and nothing else, and one that is full takes nothing',
+  'a power failure keeps only flushed writes, and a full disk rejects writes',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
     const namespace = new Namespace('10.0.0.1', true);
@@ -21,7 +20,7 @@ it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
       writeFileSync(join(disk.content, 'written'), 'two');
       expect(readdirSync(disk.content)).toEqual(expect.arrayContaining(['flushed', 'written']));
       await disk.losePower();
-      // The folder is now on the disk of the machine.
+      // Without the mount, the folder is on the host's disk.
       await expect(disk.fill()).rejects.toThrow('the disk is not attached: it has no power');
       expect(await disk.regainPower()).toBe(true);
       expect(readdirSync(disk.content).filter((name) => name !== 'lost+found')).toEqual(['flushed']);
@@ -32,7 +31,7 @@ it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
       expect(await disk.requireFull()).toBe('No space left on device');
       expect(() => writeFileSync(join(disk.content, 'more'), 'x'.repeat(5000))).toThrow('ENOSPC');
       expect(disk.isFilled()).toBe(true);
-      await disk.makeRoom();
+      await disk.freeSpace();
       writeFileSync(join(disk.content, 'more'), 'x'.repeat(5000));
       await expect(disk.requireFull()).rejects.toThrow('the disk is not full: a write succeeded');
     } finally {
@@ -43,7 +42,7 @@ it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults()) !== null)(
 );
 
 it.skipIf((whyNoNamespaces() ?? whyNoDiskFaults() ?? whyNoIoLimits()) !== null)(
-  'a slow disk makes each sync wait, and none when it is as fast as before',
+  'a slow disk delays every sync until the limit is removed',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'disk-'));
     const namespace = new Namespace('10.0.0.1', true);

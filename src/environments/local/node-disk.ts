@@ -1,7 +1,7 @@
 /**
- * A disk of its own for the data of a node, which can lose power: a file system in a file, mounted where only the node sees
- * it. Whatever the node has not flushed is lost, as it would be on a machine. The journal is committed once a minute if
- * nobody asks for it. The kernel removes the mount when its namespace ends.
+ * A dedicated disk for a node's data: a loop-mounted file system that only the node can see. A simulated power failure
+ * discards all unflushed writes, as on real hardware. Unless a sync forces it, the journal is committed only once a
+ * minute. The kernel removes the mount when its namespace disappears.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -11,22 +11,22 @@ import { messageOf } from '../../core/errors.ts';
 import { runTool } from '../real/run-tool.ts';
 import { withTimeout } from '../real/timeouts.ts';
 import type { IoGroup } from './io-group.ts';
-import type { Namespace } from './namespace.ts';
+import type { Namespace } from './namespace-network.ts';
 
-/** The file takes no more room than its content. */
+/** The image is sparse, so it takes only as much space as its content. */
 const size = '4G';
-/** Without blocks that only root can use, which a full disk would still have. */
+/** `-m 0` reserves no blocks for root, who could otherwise still write to a full disk. */
 const make = 'truncate -s "$2" "$1" && mkfs.ext4 -q -F -m 0 -E lazy_itable_init=1 "$1"';
 const mount = 'mount -o loop,commit=60 "$1" "$2"';
 /** EXT4_IOC_SHUTDOWN with the flag that flushes nothing, not even the journal. */
 const cut = `perl -e 'my $how = pack("L", 2); open(F, "<", $ARGV[0]) and ioctl(F, 0x8004587d, $how) or die "$!\\n"' "$2"`;
 
-/** Written and never flushed: if it is there afterwards, no power was lost. */
-const witness = '.unflushed';
+/** This file is written but never flushed. If it survives a power failure, the fault did not work. */
+const markerFile = '.unflushed';
 
 /**
- * Takes all the room, in ever smaller pieces. The file in which the disk lies does not grow by them. Without its disk, the
- * folder is on that of the machine, which must never be filled.
+ * Fills the disk by allocating ever smaller chunks, which does not grow the image file. The mountpoint check is
+ * essential: without the mount, the folder is on the host's disk, which must never be filled.
  */
 const fill = `mountpoint -q "$1" || exit 1
 rm -f "$1/.probe"
@@ -36,49 +36,52 @@ done`;
 /** Writes a single block, and removes it again. */
 const write = 'dd if=/dev/zero of="$1/.probe" bs=4096 count=1 conv=fsync; code=$?; rm -f "$1/.probe"; (exit $code)';
 
-const patienceMs = 3_000;
+const syncTimeoutMs = 3_000;
 
-/** In a folder that is removed afterwards. */
+/** A shell command that creates a small disk and cuts its power, to check that this machine supports it. */
 const trial = `truncate -s 16M "$1" && mkfs.ext4 -q -F "$1" && ${mount} && ${cut} && umount "$2"`;
 
-let known: string | null | undefined;
+let cachedReason: string | null | undefined;
 
-/** Why no node can have a disk of its own here, and what to do, in whole sentences. Null if it can. */
-export const whyNoDiskFaults = (): string | null => (known === undefined ? (known = findObstacle()) : known);
+/** Explains in whole sentences why nodes cannot have dedicated disks, and what to do. Returns null if they can. */
+export const whyNoDiskFaults = (): string | null =>
+  cachedReason === undefined ? (cachedReason = checkPrerequisites()) : cachedReason;
 
-function findObstacle(): string | null {
-  const needs = 'To lose power, or to have a full or slow disk, a node needs a disk of its own.';
-  if (process.platform !== 'linux') return `${needs} Only Linux can make one.`;
-  if (process.getuid?.() !== 0) return `${needs} Run harness as root for this.`;
-  const why = complaintOfTrial();
-  return why === null ? null : `${needs} None could be made here (${why}): it takes loop devices, e2fsprogs and perl.`;
+function checkPrerequisites(): string | null {
+  const needs = 'Power failures, full disks and slow disks require a dedicated disk for each node.';
+  if (process.platform !== 'linux') return `${needs} This is supported only on Linux.`;
+  if (process.getuid?.() !== 0) return `${needs} Run harness as root.`;
+  const why = tryDisk();
+  return why === null
+    ? null
+    : `${needs} Creating one failed (${why}). Check that loop devices, e2fsprogs and perl are available.`;
 }
 
-function complaintOfTrial(): string | null {
+function tryDisk(): string | null {
   let folder: string | null = null;
   try {
     folder = mkdtempSync(join(tmpdir(), 'harness-disk-'));
     const disk = join(folder, 'disk');
     mkdirSync(disk);
-    const words = ['--mount', 'sh', '-c', trial, 'disk', join(folder, 'image'), disk];
-    const { status, stderr, error } = spawnSync('unshare', words, { encoding: 'utf8' });
+    const args = ['--mount', 'sh', '-c', trial, 'disk', join(folder, 'image'), disk];
+    const { status, stderr, error } = spawnSync('unshare', args, { encoding: 'utf8' });
     return status === 0 ? null : ((error?.message ?? stderr).trim().split('\n').at(-1) ?? 'no reason given');
   } catch (error) {
     return messageOf(error);
   } finally {
-    // The mount has vanished with its namespace.
+    // The mount disappeared with its namespace.
     if (folder !== null) rmSync(folder, { recursive: true, force: true });
   }
 }
 
 export class NodeDisk {
-  /** The processes of the node. Null where their disk cannot be slowed down. */
+  /** The cgroup of the node's processes. Null if disks cannot be slowed down on this machine. */
   readonly #group: IoGroup | null;
   readonly #namespace: Namespace;
   readonly #image: string;
   readonly #directory: string;
 
-  /** `image`: the file for the file system. `directory`: where the node finds its data. */
+  /** `image` is the file that holds the file system, and `directory` is its mount point. */
   constructor(namespace: Namespace, image: string, directory: string, group: IoGroup | null = null) {
     this.#group = group;
     this.#namespace = namespace;
@@ -86,7 +89,7 @@ export class NodeDisk {
     this.#directory = directory;
   }
 
-  /** The folder of the data for processes outside of the namespace. */
+  /** The path through which processes outside the namespace can access the disk. */
   get content(): string {
     return join('/proc', String(this.#namespace.pid), 'root', this.#directory);
   }
@@ -96,25 +99,25 @@ export class NodeDisk {
     await this.#run(`${make} && ${mount.replace('"$2"', '"$3"')}`, this.#image, size, this.#directory);
   }
 
-  /** The node must be down. */
+  /** Discards unflushed writes and unmounts the disk. The node must be down. */
   async losePower(): Promise<void> {
-    const steps = `echo lost > "$2/${witness}" && ${cut} && umount "$2"`;
+    const steps = `echo lost > "$2/${markerFile}" && ${cut} && umount "$2"`;
     await this.#run(steps, this.#image, this.#directory);
   }
 
-  /** Whether the disk has lost what was not flushed. */
+  /** Mounts the disk again, and reports whether unflushed writes were really lost. */
   async regainPower(): Promise<boolean> {
     await this.#run(mount, this.#image, this.#directory);
-    return !existsSync(join(this.content, witness));
+    return !existsSync(join(this.content, markerFile));
   }
 
-  /** So that no power failure undoes the set-up of the store. */
+  /** Flushes the disk, so that a power failure cannot undo the store's initial setup. */
   async flush(): Promise<void> {
     await this.#run('sync -f "$1"', this.#directory);
   }
 
-  /** The same for the folder of a node that starts right now. */
-  flushAtOnce(): void {
+  /** Like `flush`, but synchronous, for a node that is about to start. */
+  flushSync(): void {
     spawnSync('sync', ['-f', this.content]);
   }
 
@@ -123,7 +126,7 @@ export class NodeDisk {
     await this.#run(fill, this.#directory);
   }
 
-  /** Resolves to the error of a write for lack of room. Rejects if there is none. */
+  /** Checks that a write fails for lack of space, and returns that error message. Rejects otherwise. */
   async requireFull(): Promise<string> {
     const error = await this.#run(write, this.#directory).then(() => null, messageOf);
     const why = /No space left on device/.exec(error ?? '')?.[0];
@@ -131,34 +134,36 @@ export class NodeDisk {
     return why;
   }
 
-  /** Whether all that `fill` has taken is still taken. The node itself may have removed files meanwhile. */
+  /**
+   * Reports whether the filler file still exists. The disk may have some space anyway if the node has deleted files.
+   */
   isFilled(): boolean {
     return existsSync(join(this.content, '.filler'));
   }
 
-  async makeRoom(): Promise<void> {
+  async freeSpace(): Promise<void> {
     await this.#run(`rm -f "$1/.filler" && { ${write}; }`, this.#directory);
   }
 
-  /** `writes`: how many the node can make per second. Null: no limit. */
+  /** Limits the node's writes per second. Null removes the limit. */
   slowDown(writes: number | null): void {
-    if (this.#group === null) throw new Error('its writes cannot be limited');
+    if (this.#group === null) throw new Error('disk writes cannot be throttled on this machine');
     this.#requireAttached();
     const { dev } = statSync(this.content);
-    // As the kernel packs them: see makedev(3).
+    // Decode the major and minor device numbers; see makedev(3).
     this.#group.limit(`${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >> 12) & 0xfff00)}`, writes);
   }
 
   /**
-   * How many milliseconds it takes to write and sync this many blocks, as the node would. It is not waited for longer than
-   * `patienceMs`, because the writes of the node come first.
+   * Returns the milliseconds that it takes to write and sync `count` blocks under the node's limit. Stops waiting after
+   * `syncTimeoutMs`, because the node's own writes may be queued ahead.
    */
   async timeSyncs(count: number): Promise<number> {
     const command = ['dd', 'if=/dev/zero', `of=${this.#directory}/.probe`, 'bs=512', `count=${count}`, 'oflag=dsync'];
-    const [program = '', ...words] = this.#namespace.inside(this.#group?.inside(command) ?? command);
-    const begun = performance.now();
-    await withTimeout(patienceMs, runTool(program, words));
-    return performance.now() - begun;
+    const [program = '', ...args] = this.#namespace.inside(this.#group?.inside(command) ?? command);
+    const startedAt = performance.now();
+    await withTimeout(syncTimeoutMs, runTool(program, args));
+    return performance.now() - startedAt;
   }
 
   #requireAttached(): void {
@@ -166,8 +171,8 @@ export class NodeDisk {
     if (own === around) throw new Error('the disk is not attached: it has no power');
   }
 
-  async #run(script: string, ...words: readonly string[]): Promise<void> {
-    const [program = '', ...all] = this.#namespace.inside(['sh', '-c', script, 'disk', ...words]);
+  async #run(script: string, ...args: readonly string[]): Promise<void> {
+    const [program = '', ...all] = this.#namespace.inside(['sh', '-c', script, 'disk', ...args]);
     await runTool(program, all);
   }
 }

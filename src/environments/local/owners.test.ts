@@ -54,7 +54,7 @@ const written = (ownership: Partial<Ownership>): string => {
 };
 
 describe('owner files', () => {
-  test('name the owner of processes, and are removed by their owner', () => {
+  test('record the owner of processes, and are removed by that owner', () => {
     const file = new OwnerFile(join(temporary, 'harness-run-x'), owners);
     file.add(dead);
     const held = (): unknown => JSON.parse(readFileSync(file.path, 'utf8')) as unknown;
@@ -66,7 +66,7 @@ describe('owner files', () => {
     expect(readdirSync(owners)).toEqual([]);
   });
 
-  test('let the next start kill and remove what a dead owner left behind, even what is stopped', async () => {
+  test("let the next start kill a dead owner's processes, even stopped ones, and remove its folder", async () => {
     const [one, other] = [sleeper(), sleeper()];
     process.kill(other.identity.pid, 'SIGSTOP');
     const folder = written({ processes: [one.identity, other.identity] });
@@ -77,25 +77,25 @@ describe('owner files', () => {
   });
 
   test.each([
-    ['a living owner', { harness: me }],
+    ['a live owner', { harness: me }],
     ['another machine', { scope: { ...pidScope(), machine: 'another' } }],
     ['another boot', { scope: { ...pidScope(), boot: 'another' } }],
     ['another pid namespace', { scope: { ...pidScope(), namespace: 'another' } }],
-  ])('protect what belongs to %s', (_who, ownership) => {
+  ])('protect the processes and folder of %s', (_who, ownership) => {
     const { identity } = sleeper();
     const folder = written({ ...ownership, processes: [identity] });
     expect(reapDeadOwners(owners)).toEqual({ processes: 0, folders: [] });
     expect([isAlive(identity), existsSync(folder), readdirSync(owners).length]).toEqual([true, true, 1]);
   });
 
-  test('never kill a process that only has the same pid', () => {
+  test('never cause an unrelated process with the same PID to be killed', () => {
     const { identity } = sleeper();
     written({ processes: [{ ...identity, startedAt: '1' }] });
     expect(reapDeadOwners(owners).processes).toBe(0);
     expect(isAlive(identity)).toBe(true);
   });
 
-  test('never remove a folder that is not one of ours', () => {
+  test('never cause a folder to be removed that harness did not create', () => {
     const elsewhere = mkdtempSync(join(tmpdir(), 'harness-run-'));
     const foreign = join(temporary, 'precious');
     mkdirSync(foreign);
@@ -106,7 +106,7 @@ describe('owner files', () => {
     rmSync(elsewhere, { recursive: true });
   });
 
-  test('are not believed where the folder is a link, since somebody else may have made it', () => {
+  test('are ignored if their folder is a symbolic link, which another user may have created', () => {
     const { identity } = sleeper();
     const folder = written({ processes: [identity] });
     const link = join(temporary, 'harness-owners-1');
@@ -115,8 +115,8 @@ describe('owner files', () => {
     expect([isAlive(identity), existsSync(folder)]).toEqual([true, true]);
   });
 
-  // Only root can give a folder away.
-  test.runIf(userInfo().uid === 0)('are not believed where the folder belongs to somebody else', () => {
+  // Only root can change a folder's owner.
+  test.runIf(userInfo().uid === 0)('are ignored if their folder belongs to another user', () => {
     const { identity } = sleeper();
     const folder = written({ processes: [identity] });
     chownSync(owners, 65_534, 65_534);

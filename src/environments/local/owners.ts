@@ -1,8 +1,8 @@
 /**
- * Records which harness owns which processes. Every cluster writes a file that names its harness process and all
- * processes that it started. The next start of harness kills and removes what belongs to a dead harness, and nothing
- * else. Files of a running harness are left alone, and so are those from another machine, an earlier boot or another
- * pid namespace, where the pids have a different meaning.
+ * Records which harness process owns which other processes. Every cluster writes a file that lists its harness process
+ * and all processes that it started. The next start of harness kills and removes the leftovers of dead owners, and
+ * nothing else. It skips the files of a running harness, and files from another machine, boot or PID namespace, where
+ * the PIDs mean something else.
  */
 import { randomUUID } from 'node:crypto';
 import { lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,12 +17,12 @@ import { temporaryError } from '../real/temporary-folder.ts';
 export interface Ownership {
   readonly harness: ProcessIdentity;
   readonly scope: PidScope;
-  /** The temporary folder of its sockets. */
+  /** The cluster's temporary folder, which holds its sockets. */
   readonly folder: string;
   readonly processes: readonly ProcessIdentity[];
 }
 
-/** The prefix of our temporary folders. Folders with other names are never removed. */
+/** The prefix of harness's temporary folders. Other folders are never removed. */
 export const folderPrefix = 'harness-run-';
 
 const identity = v.strictObject({
@@ -36,10 +36,10 @@ const schema = v.strictObject({
   processes: v.array(identity),
 });
 
-/** Below the temporary folder of the system, one per user. */
+/** Returns the current user's folder for owner files, inside the system's temporary folder. */
 export const ownersFolder = (): string => join(resolve(tmpdir()), `harness-owners-${userInfo().uid}`);
 
-/** Whether the path is a folder of this user, and not a symbolic link. Throws if it does not exist. */
+/** Reports whether the path is a real folder (not a symbolic link) owned by this user. Throws if it does not exist. */
 function isOwn(owners: string): boolean {
   const stat = lstatSync(owners);
   return stat.isDirectory() && stat.uid === userInfo().uid;
@@ -51,7 +51,7 @@ export class OwnerFile {
   readonly #processes = new Map<number, ProcessIdentity>();
 
   /**
-   * Writes the file for this process and the folder. Throws if the owners' folder belongs to another user, and throws a
+   * Records this process as the owner of `folder`. Throws if the `owners` folder belongs to another user, and throws a
    * MachineError if it is not writable.
    */
   constructor(folder: string, owners: string = ownersFolder()) {
@@ -60,7 +60,7 @@ export class OwnerFile {
     try {
       mkdirSync(owners, { recursive: true, mode: 0o700 });
       if (!isOwn(owners))
-        throw new HarnessError(`${owners} belongs to somebody else. Remove it, or set TMPDIR to a folder of your own.`);
+        throw new HarnessError(`${owners} belongs to another user. Remove it, or set TMPDIR to a folder that you own.`);
       this.#write();
     } catch (error) {
       throw temporaryError(error, dirname(owners));
@@ -80,7 +80,7 @@ export class OwnerFile {
     rmSync(this.path, { force: true });
   }
 
-  /** Ignores errors, for example a full disk: the supervisor also knows the processes, so the run can continue. */
+  /** Rewrites the file. Errors such as a full disk are ignored, because the supervisor tracks the processes too. */
   #update(): void {
     try {
       this.#write();
@@ -98,17 +98,17 @@ export class OwnerFile {
   }
 }
 
-/** What was killed and removed, for the log. */
+/** The number of processes that were killed, and the folders that were removed. */
 export interface Reaped {
   readonly processes: number;
   readonly folders: readonly string[];
 }
 
-/** Kills and removes what dead owners left behind. Fast and silent if there is nothing. */
+/** Kills the processes and removes the folders of dead owners. It is cheap if there are none. */
 export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope = pidScope()): Reaped {
   let processes = 0;
   const folders: string[] = [];
-  for (const name of namesIn(owners)) {
+  for (const name of listOwnerFiles(owners)) {
     const path = join(owners, name);
     const ownership = read(path);
     if (ownership === null || compareScopes(ownership.scope, scope) !== 'same' || !isDead(ownership.harness)) continue;
@@ -122,8 +122,10 @@ export function reapDeadOwners(owners: string = ownersFolder(), scope: PidScope 
   return { processes, folders };
 }
 
-/** Empty if the folder belongs to another user, who could otherwise choose what is killed and removed. */
-function namesIn(owners: string): string[] {
+/**
+ * Lists the owner files. Ignores a folder owned by another user, who could otherwise choose what is killed and removed.
+ */
+function listOwnerFiles(owners: string): string[] {
   try {
     if (!isOwn(owners)) return [];
     return readdirSync(owners).filter((name) => name.endsWith('.json'));
@@ -132,7 +134,7 @@ function namesIn(owners: string): string[] {
   }
 }
 
-/** Null if the file is gone or has an unknown format. */
+/** Returns null if the file is gone or has an unknown format. */
 function read(path: string): Ownership | null {
   try {
     return v.parse(schema, JSON.parse(readFileSync(path, 'utf8')));

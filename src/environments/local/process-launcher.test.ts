@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ProcessLauncher } from './process-launcher.ts';
 
-it('kills a program that a script has started, too', async () => {
+it('also kills a program that a wrapper script has started', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'harness-launcher-'));
   const launcher = new ProcessLauncher({
     folder,
-    place: { path: folder, alternative: 'none' },
+    location: { path: folder, alternative: 'none' },
     launch: () => ({
       command: ['sh', '-c', 'sleep 100 & echo $!; wait'],
       directory: join(folder, 'data'),
@@ -16,12 +16,12 @@ it('kills a program that a script has started, too', async () => {
     onStarted: () => {},
     onGone: () => {},
   });
-  const life = launcher.launch(1);
+  const incarnation = launcher.launch(1);
   const log = (): string => readFileSync(join(folder, 'node.log'), 'utf8');
   await expect.poll(log).toMatch(/^\d+\n$/);
   const started = Number(log());
-  life.kill();
-  await life.exited;
+  incarnation.kill();
+  await incarnation.exited;
   const state = (): string => {
     try {
       return readFileSync(`/proc/${started}/stat`, 'utf8').split(' ')[2] ?? '';
@@ -29,7 +29,7 @@ it('kills a program that a script has started, too', async () => {
       return 'gone';
     }
   };
-  // A zombie that nobody has waited for is dead, too.
+  // An unreaped zombie also counts as dead.
   await expect.poll(state).toMatch(/gone|Z/);
   rmSync(folder, { recursive: true, force: true });
 });

@@ -1,4 +1,4 @@
-/** Starts nodes as processes of this machine, and kills, stops and continues them by signals. */
+/** Runs nodes as local processes, and kills, pauses and resumes them with signals. */
 import { createWriteStream, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
@@ -18,23 +18,23 @@ import {
 import type { Incarnation, NodeLauncher, NodeState } from '../real/real-node.ts';
 import { poll } from '../real/timeouts.ts';
 
-/** How one life of a node is started. */
+/** Describes how to start one incarnation of a node. */
 export interface ProcessLaunch {
   /** The program and its arguments. */
   readonly command: readonly string[];
   readonly environment?: { readonly [name: string]: string };
-  /** The folder of its data. It is empty in the first life and kept for later ones. */
+  /** The data folder. It is empty for the first incarnation and kept for later ones. */
   readonly directory: string;
-  /** A file without which it cannot start, and that only harness can have lost. */
+  /** A file that harness provides and the node needs to start. If it is missing, the system is not at fault. */
   readonly needs?: string;
 }
 
 export interface ProcessOptions {
-  launch(life: number): ProcessLaunch;
-  /** The folder of its log and its data. */
+  launch(incarnation: number): ProcessLaunch;
+  /** The folder for the node's log and data. */
   readonly folder: string;
-  /** The place that error messages name if the folder is not writable. */
-  readonly place: ErrorLocation;
+  /** The location that error messages refer to if the folder is not writable. */
+  readonly location: ErrorLocation;
   onStarted(started: ProcessIdentity): void;
   onGone(gone: ProcessIdentity): void;
 }
@@ -48,20 +48,20 @@ export class ProcessLauncher implements NodeLauncher {
     this.#options = options;
   }
 
-  /** The pid of the current life, or null. */
+  /** The PID of the current incarnation, or null if none is running. */
   get pid(): number | null {
     return this.#pid;
   }
 
-  launch(life: number): Incarnation {
-    const { place } = this.#options;
-    const launch = this.#options.launch(life);
-    const file = this.#openLog(life, launch);
-    if (file instanceof Error) return new ProcessLife(0, null, Promise.resolve(notStarted(file)));
+  launch(incarnation: number): Incarnation {
+    const { location } = this.#options;
+    const launch = this.#options.launch(incarnation);
+    const file = this.#openLog(incarnation, launch);
+    if (file instanceof Error) return new ProcessIncarnation(0, null, Promise.resolve(notStarted(file)));
     // The process writes to the file directly, so its last output is not lost if harness dies.
     const log = createWriteStream('', { fd: file });
-    const [program = '', ...words] = launch.command;
-    const child = execa(program, words, {
+    const [program = '', ...args] = launch.command;
+    const child = execa(program, args, {
       env: { ...launch.environment },
       stdin: 'pipe',
       stdout: log,
@@ -78,11 +78,11 @@ export class ProcessLauncher implements NodeLauncher {
     if (identity !== null) this.#options.onStarted(identity);
     const exited = child.then(({ exitCode, signal, shortMessage }): Exit => {
       if (this.#pid === pid) this.#pid = null;
-      // The program may have been a script that started the node and waited for it.
+      // Kill the rest of the process group, because the program may have been a wrapper script around the node.
       if (pid !== null) send(pid, 'SIGKILL');
       if (identity !== null) this.#options.onGone(identity);
       if (signal !== undefined) return exitBySignal(signal);
-      const problem = exitCode === exitCodes.diskFailed ? diskProblem(launch.directory, place) : null;
+      const problem = exitCode === exitCodes.diskFailed ? diskProblem(launch.directory, location) : null;
       if (problem !== null)
         return {
           code: exitCode ?? null,
@@ -91,24 +91,24 @@ export class ProcessLauncher implements NodeLauncher {
         };
       if (exitCode !== undefined) return { code: exitCode, how: `exited with code ${exitCode}` };
       // The process could not be created, for example for lack of memory.
-      return notStarted(shortMessage ?? 'nobody knows why');
+      return notStarted(shortMessage ?? 'unknown error');
     });
-    return new ProcessLife(pid ?? 0, identity, exited);
+    return new ProcessIncarnation(pid ?? 0, identity, exited);
   }
 
   /**
-   * Only the first life creates the data folder. If it was deleted later, a node that restarts without its data would
-   * break the promise of its system.
+   * Opens the node's log, or returns the error that prevents a start. Only the first incarnation creates the data
+   * folder. If the folder is deleted later, restarting without its data would make a correct system violate its claim.
    */
-  #openLog(life: number, { directory, needs }: ProcessLaunch): number | Error {
-    const { folder, place } = this.#options;
+  #openLog(incarnation: number, { directory, needs }: ProcessLaunch): number | Error {
+    const { folder, location } = this.#options;
     try {
       if (needs !== undefined && !existsSync(needs)) return deletedFolder(dirname(needs));
-      if (life === 1) mkdirSync(directory, { recursive: true });
+      if (incarnation === 1) mkdirSync(directory, { recursive: true });
       else if (!existsSync(directory)) return deletedFolder(directory);
       return openSync(join(folder, 'node.log'), 'a');
     } catch (error) {
-      return machineError(error, place) ?? (error as Error);
+      return machineError(error, location) ?? (error as Error);
     }
   }
 }
@@ -119,26 +119,26 @@ const notStarted = (why: unknown): Exit => ({
   isEnvironmentFailure: true,
 });
 
-/** Finds out why a node could not write, by writing a larger file. Null if that works. */
-function diskProblem(directory: string, place: ErrorLocation): Error | null {
+/** Diagnoses a node's failed write by writing a larger file. Returns null if that succeeds. */
+function diskProblem(directory: string, location: ErrorLocation): Error | null {
   if (!existsSync(directory)) return deletedFolder(directory);
   const probe = join(directory, 'probe');
   try {
     writeFileSync(probe, Buffer.alloc(2 ** 16));
     return null;
   } catch (error) {
-    return machineError(error, place);
+    return machineError(error, location);
   } finally {
     rmSync(probe, { force: true });
   }
 }
 
-class ProcessLife implements Incarnation {
+class ProcessIncarnation implements Incarnation {
   readonly killed: string = 'left the process table after SIGKILL';
   readonly exited: Promise<Exit>;
   readonly #pid: number;
   readonly #identity: ProcessIdentity | null;
-  /** What it had started when it was killed. */
+  /** The process's descendants at the time it was killed. */
   #orphans: readonly ProcessIdentity[] = [];
 
   constructor(pid: number, identity: ProcessIdentity | null, exited: Promise<Exit>) {
@@ -172,7 +172,9 @@ class ProcessLife implements Incarnation {
     return await poll(within, () => (stoppedThreads(this.#pid) === 0 ? true : null));
   }
 
-  /** Some programs, such as PostgreSQL, give each process a group of its own. */
+  /**
+   * Signals the process group and every descendant. Some programs, such as PostgreSQL, put each child in its own group.
+   */
   #signal(signal: NodeJS.Signals): void {
     send(this.#pid, signal);
     if (this.#identity !== null) for (const { pid } of findDescendants(this.#identity)) send(pid, signal);
@@ -184,12 +186,12 @@ class ProcessLife implements Incarnation {
   }
 }
 
-/** To the process and to all that it has started, which are a group of their own. */
+/** Sends a signal to the process group that `pid` leads. */
 function send(pid: number, signal: NodeJS.Signals): void {
   if (pid <= 1) return;
   try {
     process.kill(-pid, signal);
   } catch {
-    // They are gone. Its exit is reported elsewhere.
+    // The group is gone. The exit is reported elsewhere.
   }
 }

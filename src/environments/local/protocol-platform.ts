@@ -1,22 +1,22 @@
-/** Processes of our own systems, with a proxy on every link between them. */
-import { dirname, join } from 'node:path';
+/** Runs a built-in system as local processes, with a proxy on every link between them. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, basename } from 'node:path';
 import type { NodeId } from '../../core/ids.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import { linkName, openLinks } from '../link-evidence.ts';
 import { buildNodeConfig } from '../real/build-node-config.ts';
 import { temporaryError } from '../real/temporary-folder.ts';
-import type { KeptProgram } from './kept-program.ts';
 import { Links } from './links.ts';
 import { LocalPlatform } from './local-platform.ts';
 import type { ProcessLauncher } from './process-launcher.ts';
 
 export class ProtocolPlatform extends LocalPlatform {
   readonly links: Links;
-  readonly #program: KeptProgram;
+  readonly #program: ProgramSnapshot;
 
-  constructor(deployment: Deployment, program: KeptProgram) {
-    super(deployment, openFilesOf(deployment));
+  constructor(deployment: Deployment, program: ProgramSnapshot) {
+    super(deployment, requiredOpenFiles(deployment));
     this.#program = program;
     this.links = new Links();
   }
@@ -27,11 +27,11 @@ export class ProtocolPlatform extends LocalPlatform {
 
   createLauncher(name: NodeId, folder: string): ProcessLauncher {
     const program = this.#program.pathIn(this.folder);
-    return this.launcher(name, folder, (life) => {
+    return this.launcher(name, folder, (incarnation) => {
       const directory = join(folder, 'data');
       const config = buildNodeConfig(this.deployment, {
         self: name,
-        life,
+        life: incarnation,
         epoch: this.epoch,
         listen: { peers: `unix:${this.#socket(name, 'peers')}`, clients: `unix:${this.#socket(name, 'clients')}` },
         peer: (other) => `unix:${this.#linkSocket(name, other)}`,
@@ -71,10 +71,40 @@ export class ProtocolPlatform extends LocalPlatform {
 }
 
 /** Each link needs a listener and two connections in harness, and each client may connect to every node. */
-function openFilesOf({ nodes, clients = 0 }: Deployment): number {
+function requiredOpenFiles({ nodes, clients = 0 }: Deployment): number {
   const links = nodes.length * (nodes.length - 1);
   return 3 * links + (clients + 2) * nodes.length + spareFiles;
 }
 
-/** For the worker thread, pipes to processes, and files that are open briefly. */
+/** Extra file descriptors for the worker thread, pipes to processes, and briefly opened files. */
 const spareFiles = 30;
+
+/**
+ * A snapshot of the node program, taken when the environment is opened. In a checkout, another command may recompile
+ * the program during a run. Without the snapshot, a restarted node would run newer code than the other nodes and the
+ * clients.
+ */
+export class ProgramSnapshot {
+  readonly #path: string;
+  /**
+   * The contents of the program and its source map, by target file name. Empty for a multi-file program, which is not
+   * copied.
+   */
+  readonly #files: ReadonlyMap<string, Buffer>;
+
+  /** Only programs named `*-bundle.js` are copied, because only they consist of a single file. */
+  constructor(path: string) {
+    this.#path = path;
+    const files = path.endsWith('-bundle.js') ? [path, `${path}.map`].filter((file) => existsSync(file)) : [];
+    this.#files = new Map(files.map((file) => [basename(file).replace('.js', '.mjs'), readFileSync(file)]));
+  }
+
+  /** Returns the path that nodes should run. It is valid once `writeTo` has been called with the same folder. */
+  pathIn(folder: string): string {
+    return this.#files.size === 0 ? this.#path : join(folder, basename(this.#path).replace('.js', '.mjs'));
+  }
+
+  writeTo(folder: string): void {
+    for (const [name, content] of this.#files) writeFileSync(join(folder, name), content);
+  }
+}

@@ -1,8 +1,11 @@
 /**
- * Processes of an existing service. They listen on free ports of this machine, or if there are partitions, in a network
- * namespace each.
+ * Runs an existing service as local processes. They listen on free ports of this machine or, if the run's faults
+ * require it, each in its own network namespace.
  */
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { HarnessError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
@@ -10,13 +13,12 @@ import type { ServiceSystem } from '../../protocol/system.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import type { Deployment } from '../environment.ts';
 import type { FaultKind } from '../faults.ts';
-import { FirewalledLinks } from '../real/firewalled-links.ts';
 import { ClockFaults } from '../real/clock-faults.ts';
+import { FirewalledLinks } from '../real/firewalled-links.ts';
 import type { CommonParts, NodePlatform } from '../real/real-cluster.ts';
 import type { FaultHandler } from '../real/real-faults.ts';
 import { Roster } from '../real/service-membership.ts';
 import { DiskFaults } from './disk-faults.ts';
-import { freePorts } from './free-ports.ts';
 import { IoGroup, whyNoIoLimits } from './io-group.ts';
 import { LocalPlatform } from './local-platform.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
@@ -24,17 +26,17 @@ import { NodeClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { ProcessLauncher } from './process-launcher.ts';
 
-const thisMachine = '127.0.0.1';
+const loopback = '127.0.0.1';
 
 export class ServicePlatform extends LocalPlatform {
   readonly links: NodePlatform['links'];
   readonly #system: ServiceSystem;
-  /** Null if there are no partitions: then the nodes need no network of their own. */
+  /** Null if the run injects no partitions, disk faults or clock faults. */
   readonly #network: NamespaceNetwork | null;
-  /** Disks that can fail, by the nodes whose folders are known. */
+  /** The nodes' dedicated disks. A disk is added when its node's launcher is created. */
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #hasDisks: boolean;
-  /** Clocks that can be wrong. */
+  /** The nodes' clocks, if the run injects clock faults. */
   readonly #clocks = new Map<NodeId, NodeClock>();
   readonly power: NonNullable<NodePlatform['power']> = {
     lose: async (nodes) => void (await this.#onDisks(nodes, (disk) => disk.losePower())),
@@ -43,7 +45,7 @@ export class ServicePlatform extends LocalPlatform {
         this.#failures.push(`A disk could not be attached again after a power failure: ${messageOf(error)}`);
         throw error;
       });
-      return lost.every(Boolean) ? null : 'a disk kept what was not flushed';
+      return lost.every(Boolean) ? null : 'unflushed writes survived the power failure';
     },
   };
   readonly #roster: Roster;
@@ -77,28 +79,28 @@ export class ServicePlatform extends LocalPlatform {
 
   createLauncher(self: NodeId, folder: string): ProcessLauncher {
     const { options } = this.deployment;
-    // Absolute, because some programs resolve paths from a folder of their own.
+    // The path must be absolute, because some programs change their working directory.
     const root = resolve(folder, 'data');
     const namespace = this.#network?.nodes.get(self);
-    const group = this.#hasDisks ? this.#groupOf(self) : null;
+    const group = this.#hasDisks ? this.#createGroup(self) : null;
     if (this.#hasDisks && namespace !== undefined)
       this.#disks.set(self, new NodeDisk(namespace, join(this.folder, `${self}.disk`), root, group));
-    return this.launcher(self, folder, (life) => {
+    return this.launcher(self, folder, (incarnation) => {
       const clock = this.#clockOf(self, folder);
-      const place = this.#roster.placement(self, root);
+      const placement = this.#roster.placement(self, root);
       const { command, environment, files } = this.#system.launch({
-        ...place,
+        ...placement,
         options,
         addressOf: (node) => this.#hostOf(node),
         clientOf: (node) => this.#clientOf(node),
         peerOf: (node) => this.#peerOf(node),
-        life,
+        life: incarnation,
       });
       if (this.#roster.takeFresh(self)) {
-        const content = join(this.#disks.get(self)?.content ?? root, relative(root, place.directory));
+        const content = join(this.#disks.get(self)?.content ?? root, relative(root, placement.directory));
         mkdirSync(content, { recursive: true });
-        for (const [path, text] of Object.entries(files ?? {})) writeWhole(join(content, path), text);
-        if (place.joins) this.#disks.get(self)?.flushAtOnce();
+        for (const [path, text] of Object.entries(files ?? {})) writeDurably(join(content, path), text);
+        if (placement.joins) this.#disks.get(self)?.flushSync();
       }
       const timed = clock?.inside(command) ?? command;
       const grouped = group?.inside(timed) ?? timed;
@@ -110,7 +112,7 @@ export class ServicePlatform extends LocalPlatform {
     });
   }
 
-  /** Null if it is always right. */
+  /** Returns the node's clock, or null if the run injects no clock faults. */
   #clockOf(node: NodeId, folder: string): NodeClock | null {
     if (this.deployment.hasClockFaults !== true) return null;
     mkdirSync(folder, { recursive: true });
@@ -119,8 +121,8 @@ export class ServicePlatform extends LocalPlatform {
     return clock;
   }
 
-  /** Null where disks cannot be slowed down. */
-  #groupOf(node: NodeId): IoGroup | null {
+  /** Creates the node's cgroup. Returns null if disks cannot be slowed down on this machine. */
+  #createGroup(node: NodeId): IoGroup | null {
     if (whyNoIoLimits() !== null) return null;
     const group = new IoGroup(`${basename(this.folder)}-${node}`);
     this.supervisor.register(group.path, { kind: 'remove', path: group.path });
@@ -144,7 +146,7 @@ export class ServicePlatform extends LocalPlatform {
       await this.#onDisks(nodes, (disk) => disk.attach());
       return;
     }
-    const ports = await freePorts(thisMachine, 2 * nodes.length);
+    const ports = await freePorts(loopback, 2 * nodes.length);
     this.#ports = new Map(
       nodes.map((node, at) => [node, { client: ports[2 * at] as number, peer: ports[2 * at + 1] as number }]),
     );
@@ -178,22 +180,53 @@ export class ServicePlatform extends LocalPlatform {
   }
 
   #hostOf(node: NodeId): string {
-    return this.#network?.nodes.get(node)?.address ?? thisMachine;
+    return this.#network?.nodes.get(node)?.address ?? loopback;
   }
 }
 
 const unconnected: NodePlatform['links'] = {
   watch: async () => null,
   async cut(links) {
-    if (links.length > 0) throw new HarnessError('The nodes have no network of their own, so they cannot be cut off.');
+    if (links.length > 0)
+      throw new HarnessError('The nodes cannot be partitioned, because they do not run in network namespaces.');
   },
 };
 
-function writeWhole(path: string, text: string): void {
+function writeDurably(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  // The node would not start without it after a power failure.
+  // Flush the file, because the node needs it to start after a power failure.
   writeFileSync(path, text, { flush: true });
 }
 
-/** For pipes to processes, and files that are open briefly. */
+/** Extra file descriptors for pipes to processes and briefly opened files. */
 const spareFiles = 30;
+
+/** This range is below the ephemeral ports, so a restarted node finds its port still free. */
+const minPort = 15_000;
+const maxPort = 32_000;
+const attemptsPerPort = 100;
+
+/** Returns distinct TCP ports that are currently free, for programs that cannot choose their own. */
+async function freePorts(host: string, count: number): Promise<readonly number[]> {
+  const found = new Set<number>();
+  for (let tries = 0; found.size < count; tries++) {
+    if (tries >= count * attemptsPerPort)
+      throw new HarnessError(`Could not find ${count} free ports between ${minPort} and ${maxPort}.`);
+    const port = randomInt(minPort, maxPort);
+    if (!found.has(port) && (await isFree(host, port))) found.add(port);
+  }
+  return [...found];
+}
+
+async function isFree(host: string, port: number): Promise<boolean> {
+  const server = createServer();
+  try {
+    server.listen({ host, port, exclusive: true });
+    await once(server, 'listening');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    server.close();
+  }
+}

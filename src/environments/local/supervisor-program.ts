@@ -1,7 +1,7 @@
 /**
- * Cleans up after harness, which it outlives for a moment. It reads from a pipe what harness owns. When the pipe is
- * closed, even by a crash of harness, it kills all remaining processes, including stopped ones, removes the temporary
- * files and exits.
+ * Cleans up after harness exits. Harness reports its processes and files over a pipe. When the pipe closes, even
+ * through a crash, this program kills the remaining processes (including stopped ones), removes the temporary files and
+ * exits.
  */
 import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { createInterface } from 'node:readline';
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ignoreTerminationSignals } from '../real/termination-signals.ts';
 import type { ProcessIdentity } from '../real/process-table.ts';
 import { isDead, killProcess } from '../real/process-table.ts';
-import { controlGroups } from './io-group.ts';
+import { cgroupRoot } from './io-group.ts';
 
 type Message =
   | { readonly kind: 'started' | 'gone'; readonly process: ProcessIdentity }
@@ -37,11 +37,11 @@ for (let round = 0; round < 50; round++) {
 for (const path of paths) await remove(path);
 
 /**
- * A control group is a folder whose files cannot be removed, and vanish with it. It can be removed when the kernel has
- * forgotten the last process in it.
+ * Removes a file or folder. A cgroup is a special case: its files cannot be deleted, and rmdir succeeds only once the
+ * kernel has released its last process.
  */
 async function remove(path: string): Promise<void> {
-  if (!path.startsWith(controlGroups)) return rmSync(path, { recursive: true, force: true });
+  if (!path.startsWith(cgroupRoot)) return rmSync(path, { recursive: true, force: true });
   for (let round = 0; round < 200 && existsSync(path); round++) {
     try {
       return rmdirSync(path);

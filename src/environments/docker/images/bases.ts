@@ -1,81 +1,83 @@
 /**
- * The possible bases of the images, best first. Most machines have or can download the registry's image. This machine's
- * own programs need no network. A new Debian system is for machines that can reach a package mirror but lack the
- * programs. They are tried in this order, and the reasons for failures are kept for the error message if none works.
+ * The sources of the base image, in order of preference. Most machines have the registry's image or can pull it. This
+ * machine's own programs need no network. debootstrap serves machines that can reach a package mirror but lack those
+ * programs. If every source fails, the error message lists each reason.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Engine } from '../engine.ts';
-import { type Building, identityOf, pull } from './build.ts';
-import { debianImage, ensureDebian } from './debootstrap.ts';
 import { findFaketime } from '../../real/faketime.ts';
-import { hostNode, hostTools, script } from './host-recipes.ts';
-import { inImage } from './host-programs.ts';
+import type { Engine } from '../engine.ts';
+import { type BuildOptions, hashImage, pull } from './build.ts';
+import { debianImage, ensureDebian } from './debootstrap.ts';
+import { hostNode, hostTools, script, inImage } from './host-programs.ts';
 import { type ContextEntry, type ImageRole, type Recipe, baseLabel } from './recipe.ts';
 
 export const registryImage = 'node:22-bookworm-slim';
 
-/** The recipes of the images below our programs. */
+/** The recipes for the images on which the node and sidecar programs are layered. */
 export interface BaseRecipes {
   readonly base: Recipe;
-  /** The recipe on top of the base image with this name. */
+  /** Returns the recipe that adds the sidecar's tools to the named base image. */
   readonly tools: (base: string) => Recipe;
   readonly faketime: boolean;
   readonly origin: string;
 }
 
-export interface Way {
+export interface BaseSource {
   readonly name: string;
   /**
-   * Returns the recipes without using the network or building anything. Null if something has to be downloaded first.
-   * Throws if this base is impossible.
+   * Returns the recipes without using the network or building anything, or null if a download is needed first. Throws
+   * if this source cannot work here.
    */
-  readonly atHand: () => Promise<BaseRecipes | null>;
-  /** Downloads what it needs. Throws with the reason if it fails. */
-  readonly fetch: (building: Building) => Promise<BaseRecipes>;
+  readonly resolveOffline: () => Promise<BaseRecipes | null>;
+  /** Downloads any missing parts and returns the recipes. Throws with the reason on failure. */
+  readonly fetch: (building: BuildOptions) => Promise<BaseRecipes>;
 }
 
-/** `docker` is the package's folder with the Dockerfiles. `base` is the current or an earlier value of `--base`. */
-export function waysTo(engine: Engine, docker: string, base: string | null): readonly Way[] {
-  if (base !== null) return [imageWay(engine, docker, base, base)];
-  return [imageWay(engine, docker, registryImage, null), hostWay(engine, docker), debianWay(engine, docker)];
+/**
+ * Returns the sources to try. `docker` is the folder with the Dockerfiles. `base` is the current or remembered
+ * `--base`.
+ */
+export function baseSources(engine: Engine, docker: string, base: string | null): readonly BaseSource[] {
+  if (base !== null) return [imageSource(engine, docker, base, base)];
+  return [imageSource(engine, docker, registryImage, null), hostSource(engine, docker), debianSource(engine, docker)];
 }
 
-/** The value of `--base` when the images were last built, if they still exist. */
-export async function baseGiven({ docker }: Engine): Promise<string | null> {
+/** Returns the `--base` of the newest existing image that was built with that flag, or null. */
+export async function findPreviousBase({ docker }: Engine): Promise<string | null> {
   const made = await docker.listImages({ filters: { label: [baseLabel] } });
   return made.toSorted((a, b) => b.Created - a.Created)[0]?.Labels[baseLabel] ?? null;
 }
 
-function imageWay(engine: Engine, docker: string, reference: string, given: string | null): Way {
-  const style: Style = { origin: given === null ? reference : `${reference}, which --base named`, base: given };
-  const atHand = async (): Promise<BaseRecipes | null> => {
-    const identity = await identityOf(engine.docker, reference);
+function imageSource(engine: Engine, docker: string, reference: string, given: string | null): BaseSource {
+  const style: Provenance = { origin: given === null ? reference : `${reference} (set with --base)`, base: given };
+  const resolveOffline = async (): Promise<BaseRecipes | null> => {
+    const identity = await hashImage(engine.docker, reference);
     return identity === null ? null : debianRecipes(engine, docker, { name: reference, identity }, style, []);
   };
   return {
     name: reference,
-    atHand,
+    resolveOffline,
     fetch: async (building) => {
-      const present = await atHand();
+      const present = await resolveOffline();
       if (present !== null) return present;
       await pull(engine.docker, reference, building);
-      const pulled = await atHand();
-      if (pulled === null) throw new Error('it was pulled, and the engine does not have it all the same');
+      const pulled = await resolveOffline();
+      if (pulled === null) throw new Error('the engine still does not have the image after pulling it');
       return pulled;
     },
   };
 }
 
-function hostWay(engine: Engine, docker: string): Way {
-  const atHand = async (): Promise<BaseRecipes> => {
-    refuseOtherMachine(engine);
+function hostSource(engine: Engine, docker: string): BaseSource {
+  const resolveOffline = async (): Promise<BaseRecipes> => {
+    requireSamePlatform(engine);
     const faketime = findFaketime();
-    const lack = faketime === null ? ', without libfaketime, so clocks cannot be moved' : '';
+    const lack = faketime === null ? ', without libfaketime, so clock faults are unavailable' : '';
     const origin = `this machine's own node, iptables and tc${lack}`;
     const make = recipes(engine, { origin, base: null });
     const [node, tools] = await Promise.all([hostNode(faketime), hostTools(docker)]);
-    const text = await dockerfile(docker, 'holder/scratch');
+    const text = await dockerfile(docker, 'sidecar/scratch');
     return {
       base: make('base', await dockerfile(docker, 'node/scratch'), node, null),
       tools: (name) => make('tools', text, tools, { name, identity: name }),
@@ -83,11 +85,11 @@ function hostWay(engine: Engine, docker: string): Way {
       origin,
     };
   };
-  return { name: "this machine's own programs", atHand, fetch: atHand };
+  return { name: "this machine's own programs", resolveOffline, fetch: resolveOffline };
 }
 
-function debianWay(engine: Engine, docker: string): Way {
-  const origin = "a Debian base made by debootstrap, and this machine's node";
+function debianSource(engine: Engine, docker: string): BaseSource {
+  const origin = "a debootstrap Debian system and this machine's node";
   const from = async (identity: string): Promise<BaseRecipes> => {
     const node: ContextEntry = {
       kind: 'copy',
@@ -99,15 +101,15 @@ function debianWay(engine: Engine, docker: string): Way {
   };
   return {
     name: 'debootstrap',
-    atHand: async () => {
-      refuseOtherMachine(engine);
-      const identity = await identityOf(engine.docker, debianImage(engine));
+    resolveOffline: async () => {
+      requireSamePlatform(engine);
+      const identity = await hashImage(engine.docker, debianImage(engine));
       return identity === null ? null : from(identity);
     },
     fetch: async (building) => {
-      refuseOtherMachine(engine);
+      requireSamePlatform(engine);
       const name = await ensureDebian(engine, building);
-      return from((await identityOf(engine.docker, name)) ?? name);
+      return from((await hashImage(engine.docker, name)) ?? name);
     },
   };
 }
@@ -116,14 +118,14 @@ async function debianRecipes(
   engine: Engine,
   docker: string,
   parent: NonNullable<Recipe['parent']>,
-  style: Style,
+  style: Provenance,
   node: readonly ContextEntry[],
 ): Promise<BaseRecipes> {
   const make = recipes(engine, style);
   const install = await script(docker, 'install.sh');
   const settle = await script(docker, 'node/settle-node.sh');
-  const attempt = await script(docker, 'holder/try-tools.sh');
-  const text = await dockerfile(docker, 'holder/debian');
+  const attempt = await script(docker, 'sidecar/try-tools.sh');
+  const text = await dockerfile(docker, 'sidecar/debian');
   return {
     base: make('base', await dockerfile(docker, 'node/debian'), [install, settle, ...node], parent),
     tools: (name) => make('tools', text, [attempt], { name, identity: name }),
@@ -132,10 +134,10 @@ async function debianRecipes(
   };
 }
 
-type Style = Pick<Recipe, 'origin' | 'base'>;
+type Provenance = Pick<Recipe, 'origin' | 'base'>;
 
 const recipes =
-  (engine: Engine, style: Style) =>
+  (engine: Engine, style: Provenance) =>
   (role: ImageRole, text: string, entries: readonly ContextEntry[], parent: Recipe['parent']): Recipe => ({
     role,
     dockerfile: text,
@@ -148,9 +150,9 @@ const recipes =
 const dockerfile = (docker: string, name: string): Promise<string> =>
   readFile(join(docker, `${name}.Dockerfile`), 'utf8');
 
-/** Programs of this machine only run in a container if the engine has the same operating system and architecture. */
-function refuseOtherMachine({ facts }: Engine): void {
+/** Throws unless the engine has this machine's operating system and architecture, which copied programs require. */
+function requireSamePlatform({ facts }: Engine): void {
   const here = `${process.platform}/${process.arch}`;
   const there = `${facts.os}/${facts.architecture}`;
-  if (here !== there) throw new Error(`the engine runs ${there}, and this machine is ${here}`);
+  if (here !== there) throw new Error(`the engine runs ${there}, but this machine is ${here}`);
 }

@@ -6,36 +6,37 @@ import { UsageError } from '../../../core/errors.ts';
 import type { Engine } from '../engine.ts';
 import { engineMessage } from '../engine-failure.ts';
 import type { PullPolicy } from './pull-policy.ts';
-import { type Recipe, contextOf, labelsOfImage, nameOf } from './recipe.ts';
+import { type Recipe, buildContext, imageLabels, imageName } from './recipe.ts';
 
-export interface Building {
+export interface BuildOptions {
   readonly pull: PullPolicy;
   readonly progress: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** An event of the engine's stream while it builds or pulls. */
+/** A progress event of a build or pull. */
 interface EngineEvent {
   readonly stream?: string;
   readonly status?: string;
   readonly error?: string;
 }
 
-/** In milliseconds. Downloading packages from a slow mirror takes longest. */
-const buildLimit = 600_000;
-const pullLimit = 600_000;
-/** Timeout for the first answer of a registry, in milliseconds. */
+/** Generous, because downloading packages from a slow mirror takes minutes. */
+const buildTimeoutMs = 600_000;
+const pullTimeoutMs = 600_000;
+/** The timeout for the registry's first response. */
 const registryTimeoutMs = 6_000;
 
 /**
- * A hash of an image's content, or null if the engine does not have the image. The image's `Id` would change with
- * `docker save | docker load`: it is the digest of the configuration in Docker's classic image store, and that of the
- * manifest in the containerd store. The digests of the uncompressed layers are equal in both.
+ * Returns a hash of an image's content, or null if the engine does not have the image. The image's `Id` is unsuitable
+ * because it can change with `docker save | docker load`: it is the digest of the configuration in Docker's classic
+ * image store, but of the manifest in the containerd store. The digests of the uncompressed layers are the same in
+ * both.
  */
-export async function identityOf(docker: Docker, name: string): Promise<string | null> {
+export async function hashImage(docker: Docker, name: string): Promise<string | null> {
   try {
     const image = await docker.getImage(name).inspect();
-    // The settings that affect images built on this one. Engines report an empty one as null, as empty or not at all.
+    // These settings affect derived images. Engines report an empty setting as null, as empty or not at all.
     const { Env, User, WorkingDir, Volumes }: Partial<typeof image.Config> = image.Config ?? {};
     const content = [image.RootFS.Layers ?? [], Env ?? [], User ?? '', WorkingDir ?? '', Object.keys(Volumes ?? {})];
     return createHash('sha256').update(JSON.stringify(content)).digest('hex');
@@ -45,76 +46,78 @@ export async function identityOf(docker: Docker, name: string): Promise<string |
   }
 }
 
-/** Builds the image unless it exists. Rejects with the last output of the build. */
-export async function ensure(docker: Docker, recipe: Recipe, building: Building): Promise<string> {
-  const name = await nameOf(recipe);
-  if ((await identityOf(docker, name)) !== null) return name;
-  // The builder would pull a missing parent itself, and its API has no option that forbids it.
-  if (recipe.parent !== null && (await identityOf(docker, recipe.parent.name)) === null)
+/** Builds the image unless it exists, and returns its name. On failure, rejects with the tail of the build output. */
+export async function ensureImage(docker: Docker, recipe: Recipe, building: BuildOptions): Promise<string> {
+  const name = await imageName(recipe);
+  if ((await hashImage(docker, name)) !== null) return name;
+  // The builder would pull a missing parent by itself, and its API has no option to prevent that.
+  if (recipe.parent !== null && (await hashImage(docker, recipe.parent.name)) === null)
     throw new UsageError(`The image ${recipe.parent.name} was removed before ${name} could be built on it. Try again.`);
   await build(docker, recipe, name, building);
   return name;
 }
 
-async function build(docker: Docker, recipe: Recipe, name: string, { progress, signal }: Building): Promise<void> {
-  const begun = performance.now();
+async function build(docker: Docker, recipe: Recipe, name: string, { progress, signal }: BuildOptions): Promise<void> {
+  const startedAt = performance.now();
   progress(`building ${name} from ${recipe.origin}`);
-  const limited = AbortSignal.any([signal, AbortSignal.timeout(buildLimit)]);
-  const stream = await docker.buildImage(await contextOf(recipe), {
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(buildTimeoutMs)]);
+  const stream = await docker.buildImage(await buildContext(recipe), {
     t: name,
-    labels: labelsOfImage(recipe),
+    labels: imageLabels(recipe),
     ...(recipe.parent === null ? {} : { buildargs: { BASE: recipe.parent.name } }),
-    // The classic builder finds the images that we have just built, on every engine and without a plugin.
+    // The classic builder finds locally built images on every engine and needs no plugin.
     version: '1',
     rm: true,
     forcerm: true,
     abortSignal: limited,
   });
   const tail: string[] = [];
-  await followed(docker, stream, limited, ({ stream: text = '' }) => {
+  await followProgress(docker, stream, limited, ({ stream: text = '' }) => {
     const line = stripVTControlCharacters(text).trim();
     if (/^Step \S+ : (?:COPY|RUN)/.test(line)) progress(`${recipe.role}: ${line}`);
-    // Keep the output of the programs in the build. The builder's own messages explain nothing.
+    // Keep only the output of the build's commands. The builder's own messages do not explain failures.
     if (line === '' || /^(?:Step |--->|Removing intermediate)/.test(line)) return;
     tail.push(line);
     if (tail.length > 12) tail.shift();
   }).catch((error: unknown) => {
     throw new Error([engineMessage(error), ...tail].join('\n    '), { cause: error });
   });
-  progress(`built ${name} in ${((performance.now() - begun) / 1000).toFixed(1)} s`);
+  progress(`built ${name} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
-/** Rejects quickly if the registry cannot be reached, but allows slow downloads after its first answer. */
-export async function pull(docker: Docker, reference: string, building: Building): Promise<void> {
-  if (building.pull === 'never') throw new Error('the engine does not have it, and --pull or HARNESS_PULL is never');
+/** Pulls an image. Fails fast if the registry is unreachable, but allows a slow download once it has responded. */
+export async function pull(docker: Docker, reference: string, building: BuildOptions): Promise<void> {
+  if (building.pull === 'never')
+    throw new Error('the engine does not have this image, and --pull or HARNESS_PULL is set to never');
   const { progress, signal } = building;
   progress(`pulling ${reference}`);
   const registryTimeout = new AbortController();
   const timer = setTimeout(
-    () => registryTimeout.abort(new Error(`its registry did not answer within ${registryTimeoutMs / 1000} s`)),
+    () => registryTimeout.abort(new Error(`the registry did not respond within ${registryTimeoutMs / 1000} s`)),
     registryTimeoutMs,
   );
-  const limited = AbortSignal.any([signal, registryTimeout.signal, AbortSignal.timeout(pullLimit)]);
+  const limited = AbortSignal.any([signal, registryTimeout.signal, AbortSignal.timeout(pullTimeoutMs)]);
   try {
     const stream = await docker.pull(reference, { abortSignal: limited });
-    const said = new Set<string>();
-    await followed(docker, stream, limited, ({ status = '' }) => {
+    const reported = new Set<string>();
+    await followProgress(docker, stream, limited, ({ status = '' }) => {
       clearTimeout(timer);
-      if (status !== '' && !said.has(status)) progress(`  ${status}`);
-      said.add(status);
+      if (status !== '' && !reported.has(status)) progress(`  ${status}`);
+      reported.add(status);
     });
   } catch (error) {
     if (signal.aborted || registryTimeout.signal.aborted) throw limited.reason;
-    throw limited.aborted ? new Error(`its download did not finish within ${pullLimit / 60_000} minutes`) : error;
+    throw limited.aborted ? new Error(`the download did not finish within ${pullTimeoutMs / 60_000} minutes`) : error;
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** What to do about an image that was not pulled. Unlike `pull`, the command line waits and sends credentials. */
-export function pullAdvice({ facts, place }: Engine, reference: string, policy: PullPolicy): string {
+/** Returns advice for an image that could not be pulled. Unlike `pull`, the CLI waits longer and sends credentials. */
+export function pullAdvice({ facts, location }: Engine, reference: string, policy: PullPolicy): string {
   const program = facts.product === 'Podman' ? 'podman' : 'docker';
-  const command = program === 'docker' && place.isUnknownToDocker === true ? `docker -H ${place.endpoint}` : program;
+  const command =
+    program === 'docker' && location.isUnknownToDocker === true ? `docker -H ${location.endpoint}` : program;
   const pulling =
     policy === 'never'
       ? `Run "${command} pull ${reference}" first, or use --pull missing.`
@@ -123,11 +126,11 @@ export function pullAdvice({ facts, place }: Engine, reference: string, policy: 
 }
 
 /** Resolves when the engine's stream ends without an error. */
-function followed(
+function followProgress(
   docker: Docker,
   stream: NodeJS.ReadableStream,
   signal: AbortSignal,
-  hear: (event: EngineEvent) => void,
+  onEvent: (event: EngineEvent) => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const stop = (): void => {
@@ -146,7 +149,7 @@ function followed(
       },
       (event: EngineEvent) => {
         failure = event.error ?? failure;
-        hear(event);
+        onEvent(event);
       },
     );
   });

@@ -1,16 +1,16 @@
 /**
- * Collects programs of this machine with their libraries, for an image FROM scratch. The libraries are those that the
- * loader reports (ldd), so nothing here depends on an architecture or a distribution. Every file keeps its path,
+ * Collects this machine's programs and their libraries for an image FROM scratch, which needs no registry. The
+ * libraries come from ldd, so nothing here depends on an architecture or a distribution. Every file keeps its path,
  * because search paths are compiled into the loader and the libraries.
  */
-import { realpath, stat } from 'node:fs/promises';
-import { delimiter, dirname, join } from 'node:path';
+import { realpath, stat, readFile } from 'node:fs/promises';
+import { delimiter, dirname, join, basename } from 'node:path';
 import { execa } from 'execa';
-import { isThere } from './package-root.ts';
+import { pathExists } from './package-root.ts';
 import type { ContextEntry } from './recipe.ts';
 
 /** The folder in the build context that becomes the root of the image. */
-export const imageRoot = 'root';
+const imageRoot = 'root';
 
 export const inImage = (path: string): string => `${imageRoot}${path}`;
 
@@ -20,40 +20,40 @@ export interface Libraries {
   readonly missing: readonly string[];
 }
 
-/** Folders that are often missing in the PATH of normal users. */
+/** Folders that are often missing from the PATH of unprivileged users. */
 const moreFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'];
 
-/** The path of a program, or null. */
+/** Returns the path of a program, or null if it is not installed. */
 export async function findProgram(name: string, path: string = process.env['PATH'] ?? ''): Promise<string | null> {
   for (const folder of [...path.split(delimiter), ...moreFolders])
-    if (folder.startsWith('/') && (await isThere(join(folder, name)))) return join(folder, name);
+    if (folder.startsWith('/') && (await pathExists(join(folder, name)))) return join(folder, name);
   return null;
 }
 
-/** The files and the libraries that they load, all at their original paths. Throws if a library is missing. */
+/** Returns entries for the files and the libraries that they load. Throws if a library is missing. */
 export async function withLibraries(files: readonly string[]): Promise<readonly ContextEntry[]> {
-  const { found, missing } = await librariesOf(files);
-  if (missing.length > 0) throw new Error(`${files.join(', ')}: ${missing.join(', ')} cannot be found by ldd`);
-  return [...files, ...found].map(copied);
+  const { found, missing } = await findLibraries(files);
+  if (missing.length > 0) throw new Error(`ldd cannot find ${missing.join(', ')}, needed by ${files.join(', ')}`);
+  return [...files, ...found].map(copyEntry);
 }
 
-/** Copies the file at `path` to the same path in the image. Links are resolved. */
-export const copied = (path: string): ContextEntry => ({
+/** Returns an entry that copies a file to the same path in the image, following symbolic links. */
+const copyEntry = (path: string): ContextEntry => ({
   kind: 'copy',
   path: inImage(path),
   from: path,
   executable: true,
 });
 
-async function librariesOf(files: readonly string[]): Promise<Libraries> {
+async function findLibraries(files: readonly string[]): Promise<Libraries> {
   const program = await findProgram('ldd');
-  if (program === null) throw new Error('this machine has no ldd, which lists the libraries of a program');
+  if (program === null) throw new Error('ldd is not installed; it is needed to find the libraries of a program');
   const ldd = await execa(program, files, { reject: false, timeout: 10_000, env: { LC_ALL: 'C' } });
   if (ldd.exitCode === undefined) throw new Error(`ldd could not be run: ${ldd.shortMessage ?? 'no reason given'}`);
   return parseLdd(ldd.stdout);
 }
 
-/** Ignores the exit code of ldd, which is also an error for static programs. */
+/** Parses the output of ldd. Its exit code is of no use, because it also fails for static programs. */
 export function parseLdd(output: string): Libraries {
   const found = new Set<string>();
   const missing = new Set<string>();
@@ -62,13 +62,13 @@ export function parseLdd(output: string): Libraries {
     if (absent !== undefined) missing.add(absent);
     const path = /^\s+(?:\S+ => )?(\/\S+) \(0x[0-9a-f]+\)/.exec(line)?.[1];
     if (path !== undefined) found.add(path);
-    // musl lists its loader twice, as a library and as the loader. Both are the same file.
+    // The set deduplicates musl's loader, which is also listed as a library.
   }
   return { found: [...found], missing: [...missing] };
 }
 
-/** Finds the folder with the extensions of iptables, which is next to the real path of its library. */
-export async function xtablesFolder(entries: readonly ContextEntry[]): Promise<string | null> {
+/** Finds the folder of the iptables extensions, which is usually next to the real path of libxtables. */
+async function xtablesFolder(entries: readonly ContextEntry[]): Promise<string | null> {
   const library = entries.find(({ path }) => /\/libxtables\.so/.test(path));
   const beside = library?.kind === 'copy' ? [dirname(await realpath(library.from))] : [];
   for (const folder of [...beside, '/usr/lib64', '/usr/lib', '/lib'])
@@ -81,3 +81,101 @@ const isFolder = (path: string): Promise<boolean> =>
     (found) => found.isDirectory(),
     () => false,
   );
+
+/** The package's folder with the Dockerfiles and scripts. */
+type DockerFolder = string;
+
+/**
+ * Returns entries for this machine's Node, linked at the path that harness expects, and for its shell, which runs nodes
+ * that consist of several programs.
+ */
+export async function hostNode(faketime: string | null): Promise<readonly ContextEntry[]> {
+  const node = await realpath(process.execPath);
+  const shell = await realpath('/bin/sh');
+  const target = '/usr/local/bin/node';
+  return [
+    ...(await withLibraries([node, shell])),
+    ...(shell === '/bin/sh' ? [] : [link('/bin/sh', shell)]),
+    ...(node === target ? [] : [link(target, node)]),
+    ...(await externalBuiltins()),
+    ...(faketime === null ? [] : await faketimeEntries(faketime)),
+    { kind: 'folder', path: inImage('/data') },
+    { kind: 'folder', path: inImage('/tmp') },
+  ];
+}
+
+async function faketimeEntries(library: string): Promise<readonly ContextEntry[]> {
+  const own = { ...copyEntry(library), path: inImage('/harness/lib/libfaketimeMT.so.1') } as ContextEntry;
+  return [...(await withLibraries([library])).filter(({ path }) => path !== inImage(library)), own];
+}
+
+/**
+ * Returns entries for the parts of Node's standard library that some distributions ship as separate files. Node does
+ * not start without them.
+ */
+async function externalBuiltins(): Promise<readonly ContextEntry[]> {
+  const variables = process.config.variables as unknown as { readonly [name: string]: unknown };
+  const files = Object.entries(variables).flatMap(([name, value]) =>
+    /^node_builtin_.*path$/.test(name) && typeof value === 'string' && value.startsWith('/') ? [value] : [],
+  );
+  return files.map(copyEntry);
+}
+
+/** The shell runs try-tools.sh during the build, and is useful for inspecting a sidecar. */
+const tools = ['tc', 'sh'] as const;
+const tables = ['nft', 'legacy'].flatMap((kind) => ['', '-restore', '-save'].map((part) => `iptables-${kind}${part}`));
+/** The names in old versions of iptables, and in distributions that ship only one variant. */
+const plainTables = ['iptables', 'iptables-restore', 'iptables-save'];
+/** The extensions that harness's rules use, and a few that are useful for inspecting a sidecar. */
+const extensions = ['xt_standard', 'xt_tcp', 'xt_udp', 'xt_statistic', 'xt_comment', 'xt_multiport', 'ipt_REJECT'];
+
+/** Returns entries for this machine's tc, iptables and shell. */
+export async function hostTools(docker: DockerFolder): Promise<readonly ContextEntry[]> {
+  const found = await findAll([...tools, ...tables]);
+  const some = tables.some((name) => found.has(name)) ? new Map<string, string>() : await findAll(plainTables);
+  const missing = [
+    ...tools.filter((name) => !found.has(name)),
+    ...(some.size === 0 && !tables.some((name) => found.has(name)) ? ['iptables'] : []),
+  ];
+  if (missing.length > 0)
+    throw new Error(`this machine lacks ${missing.join(' and ')} (Debian: sudo apt-get install iptables iproute2)`);
+  const files = new Set<string>();
+  const links: ContextEntry[] = [];
+  for (const [name, path] of [...found, ...some]) {
+    const file = await realpath(path);
+    files.add(file);
+    // Several of these are links to one program that dispatches on its name.
+    const target = `/usr/sbin/${name}`;
+    if (file !== target) links.push(link(name === 'sh' ? '/bin/sh' : target, file));
+  }
+  const programs = await withLibraries([...files]);
+  return [...programs, ...(await xtables(programs)), ...links, await script(docker, 'sidecar/try-tools.sh')];
+}
+
+async function findAll(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const found = new Map<string, string>();
+  for (const name of names) {
+    const path = await findProgram(name);
+    if (path !== null) found.set(name, path);
+  }
+  return found;
+}
+
+async function xtables(programs: readonly ContextEntry[]): Promise<readonly ContextEntry[]> {
+  const folder = await xtablesFolder(programs);
+  if (folder === null) return [];
+  const files = extensions.map((name) => join(folder, `lib${name}.so`));
+  const there = await Promise.all(files.map(pathExists));
+  const present = files.filter((_, index) => there[index]);
+  return present.length === 0 ? [] : withLibraries(present);
+}
+
+/** Returns an entry that copies a script from the docker/ folder to /harness. */
+export const script = async (docker: DockerFolder, name: string): Promise<ContextEntry> => ({
+  kind: 'text',
+  path: inImage(`/harness/${basename(name)}`),
+  text: await readFile(join(docker, name), 'utf8'),
+  executable: true,
+});
+
+const link = (path: string, to: string): ContextEntry => ({ kind: 'link', path: inImage(path), to });

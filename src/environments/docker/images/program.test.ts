@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { importsOf, programEntries } from './program.ts';
+import { parseImports, programEntries } from './program.ts';
 
 let root: string;
 
@@ -19,8 +19,8 @@ beforeEach(async () => {
 
 afterEach(() => rm(root, { recursive: true, force: true }));
 
-describe('what a compiled module imports', () => {
-  it('is found in every form that the compiler writes', () => {
+describe('the imports of a compiled module', () => {
+  it('are found in every form that the compiler emits', () => {
     const code = [
       `import './a.js';`,
       `import b from './b.js';`,
@@ -33,22 +33,31 @@ describe('what a compiled module imports', () => {
       `export * from './i.js';`,
       `const j = await import('./j.js');`,
     ].join('\n');
-    expect(importsOf(code)).toEqual(['./a.js', './b.js', './c.js', './f.js', 'valibot', './h.js', './i.js', './j.js']);
+    expect(parseImports(code)).toEqual([
+      './a.js',
+      './b.js',
+      './c.js',
+      './f.js',
+      'valibot',
+      './h.js',
+      './i.js',
+      './j.js',
+    ]);
   });
 
-  it('is not what only looks like it', () => {
+  it('exclude text that only resembles an import', () => {
     const code = [
       `export const a = { kind: 'protocol' };`,
       `export function from(x) { return 'text'; }`,
       `// import './old.js';`,
       `  const words = "they came from 'far'";`,
     ].join('\n');
-    expect(importsOf(code)).toEqual([]);
+    expect(parseImports(code)).toEqual([]);
   });
 });
 
 describe('the layer of a program', () => {
-  it('holds what the program reaches, with the packages and theirs, and nothing else', async () => {
+  it('contains only the imported files and packages, with their dependencies', async () => {
     await write({
       'dist/src/cli/node.js': `import '../core/a.js';\nimport * as v from 'valibot';\nimport 'node:fs';`,
       'dist/src/cli/node.js.map': '{}',
@@ -77,7 +86,7 @@ describe('the layer of a program', () => {
     ]);
   });
 
-  it('has an empty folder where there are no packages, which the Dockerfile copies all the same', async () => {
+  it('has an empty packages folder if there are no packages, because the Dockerfile always copies it', async () => {
     await write({ 'dist/holder.js': '' });
     expect((await programEntries(root, 'dist/holder.js')).at(-1)).toEqual({ kind: 'folder', path: 'packages' });
   });

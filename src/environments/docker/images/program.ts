@@ -1,28 +1,28 @@
 /**
- * The top layer of an image: the compiled program with all files and packages that it imports, and its source map.
- * Nothing else is included, so most changes of harness do not change the image. This relies on imports with literal
- * paths, which tests/layers checks.
+ * The top layer of an image: the compiled program, its source map, and the files and packages that it imports. Nothing
+ * else is included, so most changes to harness leave the image unchanged. This relies on imports having literal paths,
+ * which tests/layers checks.
  */
 import { readFile, readdir, realpath } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { isBuiltin } from 'node:module';
 import { HarnessError } from '../../../core/errors.ts';
 import { compiledPath } from '../../real/compiled-path.ts';
-import { isThere } from './package-root.ts';
+import { pathExists } from './package-root.ts';
 import type { ContextEntry } from './recipe.ts';
 
-/** The node program with all systems in the catalogue, compiled into one file. Relative to the package's root. */
+/** The bundled node program with all built-in systems, relative to the package root. */
 export const nodeProgram = 'dist/src/cli/node-bundle.js';
 
-/** The program of a network holder, relative to the package's root. */
-export const holderProgram = (root: string): string =>
-  slashes(relative(root, compiledPath(new URL('../holder/holder-program.js', import.meta.url))));
+/** Returns the path of the sidecar program, relative to the package root. */
+export const sidecarProgramPath = (root: string): string =>
+  slashes(relative(root, compiledPath(new URL('../sidecar/sidecar-program.js', import.meta.url))));
 
-/** Throws if the program has not been compiled. */
+/** Returns the entries of the program's layer. Throws if the program has not been compiled. */
 export async function programEntries(root: string, program: string): Promise<readonly ContextEntry[]> {
-  const { files, packages } = await reached(root, program);
+  const { files, packages } = await traceImports(root, program);
   const map = `${join(root, program)}.map`;
-  const compiled: ContextEntry[] = [...files, ...((await isThere(map)) ? [map] : [])].map((from) => ({
+  const compiled: ContextEntry[] = [...files, ...((await pathExists(map)) ? [map] : [])].map((from) => ({
     kind: 'copy',
     path: `program/${slashes(relative(root, from))}`,
     from,
@@ -37,38 +37,38 @@ export async function programEntries(root: string, program: string): Promise<rea
   return [...compiled, manifest, ...(await packageEntries(root, packages))];
 }
 
-async function reached(
+async function traceImports(
   root: string,
   program: string,
 ): Promise<{ files: ReadonlySet<string>; packages: ReadonlySet<string> }> {
   const start = join(root, program);
-  if (!(await isThere(start))) throw new HarnessError(`${start} is not there. Compile first: npm run build.`);
+  if (!(await pathExists(start))) throw new HarnessError(`${start} does not exist. Compile first: npm run build.`);
   const files = new Set([start]);
   const packages = new Set<string>();
   for (const file of files)
-    for (const specifier of importsOf(await readFile(file, 'utf8')))
+    for (const specifier of parseImports(await readFile(file, 'utf8')))
       if (specifier.startsWith('.')) files.add(join(dirname(file), specifier));
-      else if (!isBuiltin(specifier)) packages.add(packageOf(specifier));
+      else if (!isBuiltin(specifier)) packages.add(packageName(specifier));
   return { files, packages };
 }
 
 /**
- * The imports of a compiled module. Relies on import statements at the start of a line, and on literals in dynamic
- * imports.
+ * Returns the import specifiers of a compiled module. Static imports must start a line, and dynamic imports must use a
+ * string literal.
  */
-export function importsOf(code: string): readonly string[] {
+export function parseImports(code: string): readonly string[] {
   const statements = code.matchAll(/^(?:import|export)\s+(?:[\w$*{},\s]+?\sfrom\s+)?['"]([^'"\n]+)['"]/gm);
   const dynamic = code.matchAll(/\bimport\(\s*['"]([^'"\n]+)['"]\s*\)/g);
   return [...statements, ...dynamic].flatMap((match) => match[1] ?? []);
 }
 
-const packageOf = (specifier: string): string =>
+const packageName = (specifier: string): string =>
   specifier
     .split('/')
     .slice(0, specifier.startsWith('@') ? 2 : 1)
     .join('/');
 
-/** The packages with all their dependencies, but without sources, types and source maps. */
+/** Returns entries for the packages and their transitive dependencies, without sources, types and source maps. */
 async function packageEntries(root: string, names: Iterable<string>): Promise<readonly ContextEntry[]> {
   const all = new Set(names);
   const entries: ContextEntry[] = [];

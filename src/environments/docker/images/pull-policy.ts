@@ -3,14 +3,14 @@ import { UsageError } from '../../../core/errors.ts';
 
 export const pullPolicies = ['missing', 'never'] as const;
 
-/** `missing`: pull an image that the engine does not have. `never`: contact no registry. */
+/** `missing` pulls images that the engine does not have. `never` contacts no registry. */
 export type PullPolicy = (typeof pullPolicies)[number];
 
 /**
- * The value of `--pull`, else that of `HARNESS_PULL`, else `missing`. An empty variable counts as unset.
+ * Returns the value of `--pull`, or else of `HARNESS_PULL`, or else `missing`. An empty variable counts as unset.
  * @throws UsageError for any other value, so that a typo never allows a pull.
  */
-export function pullPolicyOf(flag: string | undefined, variables: NodeJS.ProcessEnv = process.env): PullPolicy {
+export function resolvePullPolicy(flag: string | undefined, variables: NodeJS.ProcessEnv = process.env): PullPolicy {
   const given = flag ?? (variables['HARNESS_PULL'] || 'missing');
   const policy = pullPolicies.find((known) => known === given);
   if (policy !== undefined) return policy;

@@ -1,4 +1,4 @@
-/** What harness asks of an engine that lacks an image. The engine is a mock on a socket in a temporary folder. */
+/** Tests the requests to an engine that lacks an image. The engine is a mock on a socket in a temporary folder. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { type Server, type ServerResponse, createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -7,15 +7,15 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { messageOf } from '../../../core/errors.ts';
 import { clientFor } from '../engine-client.ts';
 import type { Engine, EngineFacts } from '../engine.ts';
-import { type Building, ensure, identityOf, pullAdvice } from './build.ts';
+import { type BuildOptions, ensureImage, hashImage, pullAdvice } from './build.ts';
 import { ensureImages } from './images.ts';
-import { type PullPolicy, pullPolicyOf } from './pull-policy.ts';
+import { type PullPolicy, resolvePullPolicy } from './pull-policy.ts';
 import { serviceImage } from './service-image.ts';
 
 let folder: string;
 let server: Server;
 let engine: Engine;
-/** The answers to `docker image inspect`, by name. */
+/** The responses to `docker image inspect`, by image name. */
 let images: Map<string, object>;
 /** The requests that can make an engine contact a registry. */
 let posts: string[];
@@ -33,10 +33,10 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'harness-pull-'));
   const socket = join(folder, 'engine.sock');
   await new Promise<void>((resolve) => server.listen(socket, resolve));
-  const place = { endpoint: `unix://${socket}`, tls: null, because: '', advice: '' };
-  // With another architecture, no image can be made from the programs of this machine.
+  const location = { endpoint: `unix://${socket}`, tls: null, because: '', advice: '' };
+  // A foreign architecture rules out building images from this machine's programs.
   const facts = { product: 'Docker', os: 'linux', architecture: 'other' } as EngineFacts;
-  engine = { docker: clientFor(place), facts, place };
+  engine = { docker: clientFor(location), facts, location };
 });
 
 afterEach(() => {
@@ -46,20 +46,24 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const building = (pull: PullPolicy): Building => ({ pull, progress: () => {}, signal: new AbortController().signal });
+const building = (pull: PullPolicy): BuildOptions => ({
+  pull,
+  progress: () => {},
+  signal: new AbortController().signal,
+});
 
 const refusalOfStore = (pull: PullPolicy): Promise<string | null> =>
   serviceImage(engine, { image: 'kv:1', packages: [] }, building(pull)).catch(messageOf);
 
-test('the flag wins over the variable, and an unknown value is refused', () => {
+test('--pull takes precedence over HARNESS_PULL, and an unknown value is rejected', () => {
   expect([
-    pullPolicyOf(undefined, {}),
-    pullPolicyOf(undefined, { HARNESS_PULL: '' }),
-    pullPolicyOf(undefined, { HARNESS_PULL: 'never' }),
-    pullPolicyOf('missing', { HARNESS_PULL: 'never' }),
+    resolvePullPolicy(undefined, {}),
+    resolvePullPolicy(undefined, { HARNESS_PULL: '' }),
+    resolvePullPolicy(undefined, { HARNESS_PULL: 'never' }),
+    resolvePullPolicy('missing', { HARNESS_PULL: 'never' }),
   ]).toEqual(['missing', 'missing', 'never', 'missing']);
-  expect(() => pullPolicyOf('always', {})).toThrow('--pull must be missing or never; got "always".');
-  expect(() => pullPolicyOf(undefined, { HARNESS_PULL: '0' })).toThrow(
+  expect(() => resolvePullPolicy('always', {})).toThrow('--pull must be missing or never; got "always".');
+  expect(() => resolvePullPolicy(undefined, { HARNESS_PULL: '0' })).toThrow(
     'HARNESS_PULL must be missing or never; got "0".',
   );
 });
@@ -78,10 +82,12 @@ describe('with --pull never', () => {
     expect(posts).toEqual([]);
   });
 
-  test('no build starts whose parent is missing, because the builder would pull it', async () => {
+  test('an image with a missing parent is not built, because the builder would pull the parent', async () => {
     const parent = { name: 'gone:1', identity: '1' };
     const recipe = { role: 'node', dockerfile: '', entries: [], architecture: '', origin: '', base: null } as const;
-    await expect(ensure(engine.docker, { ...recipe, parent }, building('never'))).rejects.toThrow('gone:1 was removed');
+    await expect(ensureImage(engine.docker, { ...recipe, parent }, building('never'))).rejects.toThrow(
+      'gone:1 was removed',
+    );
     expect(posts).toEqual([]);
   });
 });
@@ -112,7 +118,10 @@ describe('the advice is to pull the image first', () => {
 
   test('with a command that reaches the same engine', () => {
     const podman: Engine = { ...engine, facts: { ...engine.facts, product: 'Podman' } };
-    const rootless: Engine = { ...engine, place: { ...engine.place, endpoint: 'unix:///r', isUnknownToDocker: true } };
+    const rootless: Engine = {
+      ...engine,
+      location: { ...engine.location, endpoint: 'unix:///r', isUnknownToDocker: true },
+    };
     expect(pullAdvice(podman, 'kv:1', 'missing')).toContain('"podman pull kv:1"');
     expect(pullAdvice(rootless, 'kv:1', 'missing')).toContain('"docker -H unix:///r pull kv:1"');
   });
@@ -126,7 +135,7 @@ test('the identity of an image is the same in both image stores, and changes wit
   images.set('layers', { Id: 'sha256:1', RootFS: { Layers: ['sha256:a'] }, Config });
   images.set('settings', { Id: 'sha256:2', RootFS, Config: { ...Config, User: 'node' } });
   const [classic, containerd, ...others] = await Promise.all(
-    [...images.keys()].map((name) => identityOf(engine.docker, name)),
+    [...images.keys()].map((name) => hashImage(engine.docker, name)),
   );
   expect(containerd).toBe(classic);
   expect(new Set([classic, ...others]).size).toBe(3);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type ContextEntry, type Recipe, contextOf, labelsOfImage, nameOf } from './recipe.ts';
+import { type ContextEntry, type Recipe, buildContext, imageLabels, imageName } from './recipe.ts';
 
 let folder: string;
 let file: string;
@@ -39,13 +39,13 @@ const changed = (index: number, change: Partial<ContextEntry>): Recipe =>
 
 describe('the name of an image', () => {
   it('stays the same if nothing has changed, in any order of the entries', async () => {
-    const name = await nameOf(recipe());
+    const name = await imageName(recipe());
     expect(name).toMatch(/^harness-base:[0-9a-f]{16}$/);
-    expect(await nameOf(recipe({ entries: entries().toReversed() }))).toBe(name);
+    expect(await imageName(recipe({ entries: entries().toReversed() }))).toBe(name);
   });
 
-  it('is another one when anything that goes in is', async () => {
-    const before = await nameOf(recipe());
+  it('changes if any input changes', async () => {
+    const before = await imageName(recipe());
     const others = [
       recipe({ role: 'tools' }),
       recipe({ dockerfile: 'FROM scratch\nENV A=1\n' }),
@@ -57,21 +57,21 @@ describe('the name of an image', () => {
       changed(1, { to: '/bin/node' }),
       changed(2, { text: 'y' }),
     ];
-    const names = await Promise.all(others.map(nameOf));
+    const names = await Promise.all(others.map(imageName));
     await writeFile(file, 'another program');
-    expect(new Set([before, ...names, await nameOf(recipe())]).size).toBe(others.length + 2);
+    expect(new Set([before, ...names, await imageName(recipe())]).size).toBe(others.length + 2);
   });
 
   it('changes if the tag of its parent points to another image', async () => {
-    const of = (identity: string) => nameOf(recipe({ parent: { name: 'node:22', identity } }));
+    const of = (identity: string) => imageName(recipe({ parent: { name: 'node:22', identity } }));
     expect(await of('sha256:1')).not.toBe(await of('sha256:2'));
   });
 });
 
 describe('the context of a build', () => {
-  it('holds the Dockerfile and every entry, once, with its mode', async () => {
+  it('contains the Dockerfile and each entry once, with its mode', async () => {
     const twice = recipe({ entries: [...entries(), ...entries()] });
-    const { stdout } = await execa('tar', ['-tv', '--numeric-owner', '-f', '-'], { input: await contextOf(twice) });
+    const { stdout } = await execa('tar', ['-tv', '--numeric-owner', '-f', '-'], { input: await buildContext(twice) });
     const listed = stdout.split('\n').map((line) => line.replace(/^(\S+) .*\d\d:\d\d /, '$1 '));
     expect(listed).toEqual([
       '-rw-r--r-- Dockerfile',
@@ -82,15 +82,15 @@ describe('the context of a build', () => {
     ]);
   });
 
-  it('is refused with the reason when a file cannot be read', async () => {
+  it('rejects with the cause if a file cannot be read', async () => {
     await rm(file);
-    await expect(contextOf(recipe())).rejects.toThrow(/ENOENT/);
+    await expect(buildContext(recipe())).rejects.toThrow(/ENOENT/);
   });
 });
 
 describe('the labels of an image', () => {
-  it('say that it is ours, and which base somebody named', () => {
-    expect(labelsOfImage(recipe())).toEqual({ 'harness.image': 'base', 'harness.origin': 'this machine' });
-    expect(labelsOfImage(recipe({ base: 'my/node:22' }))).toMatchObject({ 'harness.base': 'my/node:22' });
+  it('identify it as a harness image and record --base', () => {
+    expect(imageLabels(recipe())).toEqual({ 'harness.image': 'base', 'harness.origin': 'this machine' });
+    expect(imageLabels(recipe({ base: 'my/node:22' }))).toMatchObject({ 'harness.base': 'my/node:22' });
   });
 });

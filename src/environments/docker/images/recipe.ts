@@ -1,6 +1,6 @@
 /**
- * Describes the complete content of an image. The name of the image contains the hash of this content, so an image that
- * exists under its name need not be built again.
+ * A recipe describes the complete content of an image. The image's name contains a hash of the recipe, so an image that
+ * already exists under that name need not be rebuilt.
  */
 import { type Hash, createHash } from 'node:crypto';
 import { open, readFile } from 'node:fs/promises';
@@ -8,7 +8,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import { type Pack, pack } from 'tar-stream';
 import { HarnessError } from '../../../core/errors.ts';
 
-/** A file or link of the build context. `path` is relative to the context, with slashes. */
+/** An entry of the build context. `path` is relative to the context and uses forward slashes. */
 export type ContextEntry =
   | { readonly kind: 'copy'; readonly path: string; readonly from: string; readonly executable: boolean }
   | { readonly kind: 'text'; readonly path: string; readonly text: string; readonly executable: boolean }
@@ -16,8 +16,13 @@ export type ContextEntry =
   | { readonly kind: 'folder'; readonly path: string };
 
 /**
- * `base` is shared by nodes and holders. `tools` adds what only holders need. The images of their programs are based on
- * these. `service`: an existing service from packages.
+ * The role of an image, which appears in its name and labels.
+ *
+ * - `base` is shared by nodes and sidecars.
+ * - `tools` adds iptables and tc to `base`.
+ * - `node` adds the node program to `base`.
+ * - `holder` adds the network sidecar program to `tools`.
+ * - `service` is an existing service, installed from packages.
  */
 export type ImageRole = 'base' | 'tools' | 'node' | 'holder' | 'service';
 
@@ -25,75 +30,75 @@ export interface Recipe {
   readonly role: ImageRole;
   readonly dockerfile: string;
   readonly entries: readonly ContextEntry[];
-  /** As `process.arch` spells it. */
+  /** In the notation of `process.arch`. */
   readonly architecture: string;
-  /** The base image of the Dockerfile: its name, and an id of its content. Null for scratch. */
+  /** The name and content hash of the image in FROM. Null for scratch. */
   readonly parent: { readonly name: string; readonly identity: string } | null;
   readonly origin: string;
   /** The value of `--base`, if given. */
   readonly base: string | null;
 }
 
-/** The label of all our images. Containers inherit it. */
+/** The label on all of harness's images. Containers inherit it. */
 export const imageLabel = 'harness.image';
 
-/** The label of images that were built with `--base`. The value is used until the images are removed. */
+/** The label that records `--base`. Its value remains the default until the images are removed. */
 export const baseLabel = 'harness.base';
 
-export const labelsOfImage = ({ role, origin, base }: Recipe): { [label: string]: string } => ({
+export const imageLabels = ({ role, origin, base }: Recipe): { [label: string]: string } => ({
   [imageLabel]: role,
   'harness.origin': origin,
   ...(base === null ? {} : { [baseLabel]: base }),
 });
 
-export const repositoryOf = (role: ImageRole): string => `harness-${role}`;
+export const repositoryName = (role: ImageRole): string => `harness-${role}`;
 
-/** The name of the image for this recipe. */
-export async function nameOf({ role, dockerfile, entries, architecture, parent }: Recipe): Promise<string> {
+/** Returns the name of the image for this recipe. */
+export async function imageName({ role, dockerfile, entries, architecture, parent }: Recipe): Promise<string> {
   const hash = createHash('sha256');
-  // Each part is preceded by its length, so that different recipes never produce the same bytes.
+  // Prefix each part with its length, so that different recipes never hash the same bytes.
   const add = (part: string | Buffer): void => void hash.update(`${part.length}:`).update(part);
   add(dockerfile);
   add(architecture);
   add(parent?.identity ?? 'scratch');
-  const room = Buffer.allocUnsafe(pieceLength);
-  for (const entry of inOrder(entries)) {
+  const buffer = Buffer.allocUnsafe(chunkBytes);
+  for (const entry of sortEntries(entries)) {
     add(`${entry.kind} ${entry.path}`);
     if (entry.kind === 'copy' || entry.kind === 'text') add(entry.executable ? 'x' : '-');
-    if (entry.kind === 'copy') await addFileTo(hash, entry.from, room);
-    else add(await contentOf(entry));
+    if (entry.kind === 'copy') await addFileTo(hash, entry.from, buffer);
+    else add(await readContent(entry));
   }
-  return `${repositoryOf(role)}:${hash.digest('hex').slice(0, 16)}`;
+  return `${repositoryName(role)}:${hash.digest('hex').slice(0, 16)}`;
 }
 
-/** In bytes. Reading a file of a hundred megabytes into memory at once takes much longer. */
-const pieceLength = 2 ** 20;
+/** Files are hashed in chunks, which is much faster than reading a 100 MB file into memory at once. */
+const chunkBytes = 2 ** 20;
 
-/** Adds the length and the content of a file, like any other part. */
-async function addFileTo(hash: Hash, path: string, room: Buffer): Promise<void> {
+/** Hashes a file's length and content, like any other part. */
+async function addFileTo(hash: Hash, path: string, buffer: Buffer): Promise<void> {
   await using file = await open(path);
   const { size } = await file.stat();
   hash.update(`${size}:`);
   let length = 0;
   for (;;) {
-    const { bytesRead } = await file.read(room, 0, room.length);
+    const { bytesRead } = await file.read(buffer, 0, buffer.length);
     if (bytesRead === 0) break;
-    hash.update(room.subarray(0, bytesRead));
+    hash.update(buffer.subarray(0, bytesRead));
     length += bytesRead;
   }
   if (length !== size) throw new HarnessError(`${path} changed while it was read for an image. Try again.`);
 }
 
 /**
- * The build context as a tar stream: the entries and the Dockerfile. Everything is read before the stream starts,
- * because an error in the middle of the stream would not be noticed.
+ * Returns the build context as a tar stream of the Dockerfile and the entries. All files are read up front, because an
+ * error in the middle of the stream would go unnoticed.
  */
-export async function contextOf({ entries, dockerfile }: Recipe): Promise<Readable> {
-  const sorted = inOrder(entries);
-  const contents = await Promise.all(sorted.map(contentOf));
+export async function buildContext({ entries, dockerfile }: Recipe): Promise<Readable> {
+  const sorted = sortEntries(entries);
+  const contents = await Promise.all(sorted.map(readContent));
   const tar = pack();
   void fill(tar, dockerfile, sorted, contents).catch((error: unknown) => tar.destroy(error as Error));
-  // Convert to a stream of Node: other libraries do not recognise the stream class of tar-stream.
+  // Convert to a Node stream, because other libraries do not recognize tar-stream's stream class.
   return tar.pipe(new PassThrough());
 }
 
@@ -111,7 +116,7 @@ async function fill(
   tar.finalize();
 }
 
-/** The same time for all entries, so that the cache of the classic builder only depends on the content. */
+/** A fixed timestamp, so that the classic builder's cache depends only on the content. */
 const mtime = new Date(0);
 
 const addFile = (tar: Pack, name: string, content: Buffer, executable: boolean): Promise<void> =>
@@ -126,13 +131,13 @@ const addFolder = (tar: Pack, name: string): Promise<void> =>
 const settled = (act: (done: (error?: Error | null) => void) => void): Promise<void> =>
   new Promise((resolve, reject) => act((error) => (error === undefined || error === null ? resolve() : reject(error))));
 
-async function contentOf(entry: ContextEntry): Promise<Buffer> {
+async function readContent(entry: ContextEntry): Promise<Buffer> {
   if (entry.kind === 'copy') return readFile(entry.from);
   return Buffer.from(entry.kind === 'text' ? entry.text : entry.kind === 'link' ? entry.to : '');
 }
 
-/** Sorted by path, without duplicates: two programs may need the same library. */
-function inOrder(entries: readonly ContextEntry[]): readonly ContextEntry[] {
+/** Sorts entries by path and removes duplicates, since two programs may need the same library. */
+function sortEntries(entries: readonly ContextEntry[]): readonly ContextEntry[] {
   const byPath = new Map(entries.map((entry) => [entry.path, entry]));
   return [...byPath.values()].toSorted((a, b) => (a.path < b.path ? -1 : 1));
 }

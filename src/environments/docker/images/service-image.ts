@@ -1,38 +1,37 @@
-/** The image of an existing service: its own, or one that is made from Debian's packages. */
+/** Provides the image of an existing service: its own image, or one built from Debian packages. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/errors.ts';
-import type { Engine } from '../engine.ts';
 import { engineMessage } from '../engine-failure.ts';
-import { type Building, ensure, identityOf, pull, pullAdvice } from './build.ts';
+import type { Engine } from '../engine.ts';
+import { type BuildOptions, ensureImage, hashImage, pull, pullAdvice } from './build.ts';
 import { debianImage, ensureDebian } from './debootstrap.ts';
-import { inImage } from './host-programs.ts';
-import { script } from './host-recipes.ts';
+import { inImage, script } from './host-programs.ts';
 import { packageRoot } from './package-root.ts';
 
 const registryImage = 'debian:bookworm-slim';
 
-/** What could not be done, and why. */
+/** One way to obtain the image: a description for error messages, and a function that returns the image's name. */
 type Attempt = readonly [what: string, make: () => Promise<string>];
 
 /**
- * The name of an image with the program of the service. Null if harness's own image has all that it needs. An image that is
- * there already is preferred, so that a run without a network contacts nobody.
+ * Returns the name of an image that contains the service's program, or null if the service specifies neither an image
+ * nor packages and so runs in the node image. An existing image is preferred, so that offline runs need no network.
  */
 export async function serviceImage(
   engine: Engine,
   { image, packages }: { readonly image: string | undefined; readonly packages: readonly string[] },
-  building: Building,
+  building: BuildOptions,
 ): Promise<string | null> {
   const made = debianImage(engine, packages);
   for (const name of [image, ...(packages.length === 0 ? [] : [made])])
-    if (name !== undefined && (await identityOf(engine.docker, name)) !== null) return name;
+    if (name !== undefined && (await hashImage(engine.docker, name)) !== null) return name;
   const attempts: readonly Attempt[] = [
-    ...(image === undefined ? [] : [[image, () => pulled(engine, image, building)] satisfies Attempt]),
+    ...(image === undefined ? [] : [[image, () => pullImage(engine, image, building)] satisfies Attempt]),
     ...(packages.length === 0
       ? []
       : ([
-          [`${registryImage} with ${packages.join(', ')}`, () => installed(engine, packages, building)],
+          [`${registryImage} with ${packages.join(', ')}`, () => installPackages(engine, packages, building)],
           [`debootstrap with ${packages.join(', ')}`, () => ensureDebian(engine, building, packages)],
         ] satisfies Attempt[])),
   ];
@@ -44,15 +43,15 @@ export async function serviceImage(
     } catch (error) {
       building.signal.throwIfAborted();
       const reason = `${what}: ${engineMessage(error)}`;
-      building.progress(`not ${reason.split('\n', 1)[0] ?? ''}`);
+      building.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
       reasons.push(`  ${reason}`);
     }
   const wanted = image ?? registryImage;
-  // If the engine has Debian's image, it was the installation of the packages that failed.
-  const isMissing = (await identityOf(engine.docker, wanted)) === null;
+  // If the engine has the Debian image, installing the packages failed and pulling again would not help.
+  const isMissing = (await hashImage(engine.docker, wanted)) === null;
   throw new UsageError(
     [
-      `The engine has no image ${image ?? made}, and it could not be pulled or made:`,
+      `The engine has no image ${image ?? made}, and it could not be pulled or built:`,
       ...reasons,
       ...(isMissing ? [pullAdvice(engine, wanted, building.pull)] : []),
       'To run the store without containers, use --env local.',
@@ -60,16 +59,16 @@ export async function serviceImage(
   );
 }
 
-async function pulled(engine: Engine, image: string, building: Building): Promise<string> {
+async function pullImage(engine: Engine, image: string, building: BuildOptions): Promise<string> {
   await pull(engine.docker, image, building);
   return image;
 }
 
-async function installed(engine: Engine, packages: readonly string[], building: Building): Promise<string> {
-  if ((await identityOf(engine.docker, registryImage)) === null) await pulled(engine, registryImage, building);
-  const identity = (await identityOf(engine.docker, registryImage)) ?? registryImage;
+async function installPackages(engine: Engine, packages: readonly string[], building: BuildOptions): Promise<string> {
+  if ((await hashImage(engine.docker, registryImage)) === null) await pullImage(engine, registryImage, building);
+  const identity = (await hashImage(engine.docker, registryImage)) ?? registryImage;
   const docker = join(await packageRoot(), 'docker');
-  return await ensure(
+  return await ensureImage(
     engine.docker,
     {
       role: 'service',

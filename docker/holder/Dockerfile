@@ -1,6 +1,0 @@
-# The image of network holders: the holder program on top of Node, iptables and tc.
-ARG BASE
-FROM ${BASE}
-COPY packages/ /harness/node_modules/
-COPY program/ /harness/
-ENTRYPOINT ["/usr/local/bin/node", "/harness/dist/src/environments/docker/holder/holder-program.js"]

@@ -1,0 +1,91 @@
+/**
+ * The protocol between harness and a network sidecar: one JSON message per line over the container's standard streams.
+ * A response carries the id of its request.
+ */
+import type { ClockSkew, FaultId } from '../../faults.ts';
+
+export type SidecarRequest =
+  /** Detects the supported faults. */
+  | { readonly kind: 'capabilities' }
+  /** Replaces the firewall rules: drops packets from these addresses to these ports, or to all ports if null. */
+  | { readonly kind: 'cut'; readonly sources: readonly string[]; readonly ports: readonly number[] | null }
+  /** Returns the number of packets dropped from each address since it was blocked. */
+  | { readonly kind: 'dropped' }
+  /** Opens a TCP connection and closes it again. */
+  | { readonly kind: 'dial'; readonly host: string; readonly port: number; readonly within: number }
+  /** Sends `bytes` bytes that end with a ping to a node, and waits for the pong. */
+  | {
+      readonly kind: 'push';
+      readonly host: string;
+      readonly port: number;
+      readonly bytes: number;
+      readonly within: number;
+    }
+  /** Returns the port on which the sidecar itself responds to pushes, starting that server if necessary. */
+  | { readonly kind: 'answering'; readonly host: string }
+  /** Replaces the traffic shaping rules. */
+  | { readonly kind: 'shape'; readonly rules: readonly ShapingRule[] }
+  /** Replaces the content of the file atomically. */
+  | { readonly kind: 'write'; readonly path: string; readonly text: string }
+  /** Creates a world-writable folder, because a service may run as a user other than root. */
+  | { readonly kind: 'share'; readonly path: string }
+  /** Returns the files in a folder of the volume, up to a total size. */
+  | { readonly kind: 'collect'; readonly path: string; readonly maxBytes: number }
+  /** Sets a fault's clock skew, or removes it if null. Responds once the clock file is written. */
+  | { readonly kind: 'skew'; readonly fault: FaultId; readonly skew: ClockSkew | null }
+  /** Returns the host's wall clock, in milliseconds since the Unix epoch. */
+  | { readonly kind: 'clock' }
+  /** Returns how many milliseconds a program that uses the clock file is ahead of the host. */
+  | { readonly kind: 'ahead' };
+
+export interface CollectedFile {
+  readonly name: string;
+  readonly bytes: number;
+  /** The content, or null if the file was too large. */
+  readonly base64: string | null;
+}
+
+export interface ShapingRule {
+  readonly host: string;
+  /** The destination port, or null for all traffic to the host. */
+  readonly port: number | null;
+  /** Bytes per second, or null for no limit. */
+  readonly rate: number | null;
+  /** The delay in milliseconds, or null for none. */
+  readonly delay: { readonly mean: number; readonly jitter: number } | null;
+}
+
+export interface PushResult {
+  /** The round-trip time in milliseconds, or null if the push timed out. */
+  readonly took: number | null;
+  /** All traffic to that node during the push. Null if the link is not shaped, or if its shaping changed meanwhile. */
+  readonly carried: Traffic | null;
+}
+
+export interface Traffic {
+  readonly bytes: number;
+  /** Milliseconds between the two readings of the counter. This is longer than the push itself. */
+  readonly within: number;
+}
+
+export interface SidecarCapabilities {
+  /** The iptables variant that works. Null if packets cannot be dropped, in which case `why` has the reason. */
+  readonly rules: string | null;
+  readonly rate: boolean;
+  readonly delay: boolean;
+  readonly why: string;
+}
+
+/** Tunnel messages get no response. Harness opens each channel and chooses its number. */
+export type TunnelMessage =
+  | { readonly kind: 'open'; readonly channel: number; readonly host: string; readonly port: number }
+  | { readonly kind: 'data'; readonly channel: number; readonly base64: string }
+  | { readonly kind: 'close'; readonly channel: number };
+
+export type SidecarMessage = (SidecarRequest & { readonly id: number }) | TunnelMessage;
+
+export type SidecarReport = SidecarResponse | Exclude<TunnelMessage, { kind: 'open' }>;
+
+export type SidecarResponse =
+  | { readonly id: number; readonly ok: true; readonly value: unknown }
+  | { readonly id: number; readonly ok: false; readonly error: string };

@@ -1,0 +1,125 @@
+/**
+ * The program of a network sidecar, which owns the network namespace of a node. The node joins the namespace but cannot
+ * change it. As a result, faults survive the death of the node, can be changed while it is paused, and need no tools in
+ * a service's image. Harness keeps the program's standard input open; the program exits when it closes.
+ */
+import { chmodSync, mkdirSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { messageOf } from '../../../core/errors.ts';
+import { measureClockOffset, ClockFile } from '../../real/faketime.ts';
+import { FirewallRules } from '../../real/firewall-rules.ts';
+import { type Push, answerPushes, dial, push } from '../../real/tcp-probes.ts';
+import type {
+  SidecarCapabilities,
+  SidecarMessage,
+  SidecarReport,
+  SidecarRequest,
+  PushResult,
+  TunnelMessage,
+} from './protocol.ts';
+import { readCounter, shape, shapingCapabilities } from './shaping.ts';
+import { Tunnels } from './tunnels.ts';
+import { collect, write } from './volume.ts';
+
+/** The arguments are the node's clock file and the path of libfaketime. */
+const [clockPath = '', library = ''] = process.argv.slice(2);
+const clock = new ClockFile(clockPath);
+let pushServerPort: Promise<number> | undefined;
+const opened: Promise<FirewallRules | Error> = FirewallRules.open().catch(
+  (error: unknown) => new Error(messageOf(error)),
+);
+
+async function perform(request: SidecarRequest): Promise<unknown> {
+  let value: unknown = null;
+  switch (request.kind) {
+    case 'capabilities':
+      value = await detectCapabilities();
+      break;
+    case 'cut':
+      await (await rules()).cut(request.sources, request.ports);
+      break;
+    case 'dropped':
+      value = await (await rules()).dropped();
+      break;
+    case 'dial':
+      value = await dial(request.host, request.port, request.within);
+      break;
+    case 'push':
+      value = await pushOver(request);
+      break;
+    case 'answering':
+      value = await (pushServerPort ??= answerPushes(request.host));
+      break;
+    case 'shape':
+      await shape(request.rules);
+      break;
+    case 'write':
+      write(request.path, request.text);
+      break;
+    case 'share':
+      mkdirSync(request.path, { recursive: true });
+      chmodSync(request.path, 0o777);
+      break;
+    case 'collect':
+      value = collect(request.path, request.maxBytes);
+      break;
+    case 'skew':
+      clock.set(request.fault, request.skew);
+      break;
+    case 'clock':
+      value = Date.now();
+      break;
+    case 'ahead':
+      value = await measureClockOffset(library, clockPath);
+      break;
+  }
+  return value;
+}
+
+async function pushOver(request: Push): Promise<PushResult> {
+  const before = await readCounter(request.host);
+  const took = await push(request);
+  const after = await readCounter(request.host);
+  if (before === null || after === null || before.rules !== after.rules) return { took, carried: null };
+  return { took, carried: { bytes: after.bytes - before.bytes, within: after.at - before.at } };
+}
+
+async function rules(): Promise<FirewallRules> {
+  const seen = await opened;
+  if (seen instanceof Error)
+    throw new Error(
+      `cannot drop packets in containers on this engine: ${seen.message}. Run harness doctor for details.`,
+    );
+  return seen;
+}
+
+async function detectCapabilities(): Promise<SidecarCapabilities> {
+  const seen = await opened;
+  const shaping = await shapingCapabilities();
+  if (seen instanceof Error) return { rules: null, why: seen.message, ...shaping };
+  return { rules: seen.flavour, why: '', ...shaping };
+}
+
+const send = (message: SidecarReport): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
+
+const tunnels = new Tunnels({
+  data: (channel, chunk) => send({ kind: 'data', channel, base64: chunk.toString('base64') }),
+  closed: (channel) => send({ kind: 'close', channel }),
+});
+
+function handleTunnelMessage(message: TunnelMessage): void {
+  if (message.kind === 'open') tunnels.open(message.channel, message.host, message.port);
+  else if (message.kind === 'data') tunnels.send(message.channel, Buffer.from(message.base64, 'base64'));
+  else tunnels.close(message.channel);
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const message = JSON.parse(line) as SidecarMessage;
+  if ('channel' in message) handleTunnelMessage(message);
+  else
+    perform(message).then(
+      (value) => send({ id: message.id, ok: true, value }),
+      (error: unknown) => send({ id: message.id, ok: false, error: messageOf(error) }),
+    );
+}
+process.exit(0);
