@@ -62,7 +62,7 @@ function* batchesOf(groups: GroupedOperations): Generator<Batch> {
 function placed(found: KeyVerdict, groups: GroupedOperations): KeyVerdict {
   if (found.verdict.valid !== false) return found;
   const { counterexample } = found.verdict;
-  const place = groups.placeOf(found.key);
+  const place = groups.indexOf(found.key);
   const all = new Map((place === undefined ? [] : groups.operationsOf(place)).map((one) => [one.id, one]));
   const operations = counterexample.operations.map((operation): Operation => {
     const { called, returned } = all.get(operation.id) ?? operation;

@@ -3,7 +3,7 @@
  * type is code and cannot be sent to a worker.
  */
 import type { HistoryEvent } from '../history/operation.ts';
-import { joined } from '../history/pair-operations.ts';
+import { pairWithTies } from '../history/pair-operations.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
 import { KeyTask, unknown } from './key-task.ts';
@@ -28,7 +28,7 @@ export function checkDataType(
   const { milliseconds, bytes } = { ...defaultBudget, ...options.budget };
   const limits = { deadline: begun + milliseconds, bytes, clock };
   const watch = watchOf(() => clock() >= limits.deadline);
-  const read = unlessTimeUp(() => joined(history, options.ties ?? 'concurrent', watch));
+  const read = unlessTimeUp(() => pairWithTies(history, options.ties ?? 'concurrent', watch));
   if (read === undefined) {
     const summary = 'undecided: stopped while the history was read';
     return { verdict: unknown('time', summary), keys: [], summary, tied: 0, milliseconds: clock() - begun };

@@ -8,7 +8,7 @@ import { defaultBudget, type Budget, type SyncCheckOptions } from '../check/opti
 import { unlessTimeUp, watchOf } from '../check/watch.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { hasOverlappingCalls } from '../history/overlapping-calls.ts';
-import { joined } from '../history/pair-operations.ts';
+import { pairWithTies } from '../history/pair-operations.ts';
 import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
@@ -107,7 +107,7 @@ export class Run {
 
   /** False if the time was up, because the unread part of the history may contain anything. */
   #reads(history: Iterable<HistoryEvent>): boolean {
-    const read = unlessTimeUp(() => joined(history, 'ordered', watchOf(this.#time.isLate)));
+    const read = unlessTimeUp(() => pairWithTies(history, 'ordered', watchOf(this.#time.isLate)));
     if (read === undefined) {
       for (const model of this.#wanted)
         this.#verdicts.set(model, this.#time.late('stopped while the history was read'));

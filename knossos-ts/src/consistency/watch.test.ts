@@ -1,7 +1,7 @@
 /** Long checks look at the clock regularly, so they hardly exceed their time limit. */
 import { describe, expect, test } from 'vitest';
 import { Script } from '../testing/script.ts';
-import { joined, pairOperations } from '../history/pair-operations.ts';
+import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
 import { Deciders } from './deciders.ts';
 import { buildIndex } from './index/build-index.ts';
 import { unlessTimeUp, watchOf } from '../check/watch.ts';
@@ -68,7 +68,7 @@ describe('with an eye on the clock, a thousand times less often,', () => {
 
   test('events are gathered and joined', () => {
     for (const history of [events, new Set(events)]) {
-      const act = (isLate: () => boolean) => joined(history, 'ordered', watchOf(isLate));
+      const act = (isLate: () => boolean) => pairWithTies(history, 'ordered', watchOf(isLate));
       expect(asked(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
       expect(asked(act, true)).toBe('late');
     }

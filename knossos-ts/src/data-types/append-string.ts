@@ -2,16 +2,16 @@
  * A growing string with `get`, `put` (replaces it) and `append`: the key-value store of Porcupine's tests. A missing
  * key holds the empty string.
  */
-import { saysNothing, saysUndone } from '../history/answers.ts';
+import { reportsNotFound, reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
-import { textOutlook, withoutUnseenTexts } from './text-outlook.ts';
+import { textLookahead, withoutUnseenTexts } from './text-outlook.ts';
 
 export const appendString = (initial: Value): DataType<string> => ({
   name: 'append-string',
-  init: textOf(initial),
+  init: parseInitial(initial),
   step,
   key: (state) => state,
   reader: () => read,
@@ -19,18 +19,18 @@ export const appendString = (initial: Value): DataType<string> => ({
   total: ({ f }) => f !== 'get',
   blind: ({ f }) => f === 'put',
   relevant: withoutUnseenTexts,
-  outlook: textOutlook,
+  outlook: textLookahead,
   describe: showValue,
   words: textWords,
 });
 
-function textOf(initial: Value): string {
+function parseInitial(initial: Value): string {
   if (initial === null) return '';
   if (typeof initial === 'string') return initial;
   throw new Error(`The initial value of a text must be a string; got ${showValue(initial)}`);
 }
 
-/** Null ("not found") is the empty string. */
+/** Returns the value as a string. Null ("not found") is the empty string. */
 function text(operation: Operation, value: Value, what: string): string {
   if (value === null) return '';
   if (typeof value === 'string') return value;
@@ -39,11 +39,11 @@ function text(operation: Operation, value: Value, what: string): string {
 
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
-  if (f === 'get' && saysNothing(output)) return { ...operation, output: null };
+  if (f === 'get' && reportsNotFound(output)) return { ...operation, output: null };
   if (f === 'get') text(operation, type === 'ok' ? output : null, 'the result of a get');
   else if (f !== 'put' && f !== 'append') throw unknownFunction(operation, 'A text', functions);
   else text(operation, input, `the input of ${f === 'put' ? 'a put' : 'an append'}`);
-  return f !== 'get' && type === 'ok' && saysUndone(output) ? failed(operation) : operation;
+  return f !== 'get' && type === 'ok' && reportsNoEffect(output) ? failed(operation) : operation;
 }
 
 const functions = 'get, put and append';
@@ -70,7 +70,7 @@ export const textWords: Words = {
 /** Keeps the end of a long string, because the latest appends are the most useful part. */
 function shorten(value: Value): string {
   const shown = showValue(value);
-  return shown.length <= longest ? shown : `"…${shown.slice(-longest)}`;
+  return shown.length <= maxShownLength ? shown : `"…${shown.slice(-maxShownLength)}`;
 }
 
-const longest = 60;
+const maxShownLength = 60;

@@ -28,7 +28,10 @@ export type DataTypeName =
   | 'append-string'
   | 'list-append';
 
-/** Each constructor takes the initial value, in the form that its file documents. Null means empty for all of them. */
+/**
+ * The constructor of each data type. Each takes the initial value in the form that its file documents; null always
+ * means empty.
+ */
 export const dataTypes: { readonly [name in DataTypeName]: (initial: Value) => DataType<unknown> } = {
   register,
   'cas-register': casRegister,
@@ -45,8 +48,8 @@ export const dataTypes: { readonly [name in DataTypeName]: (initial: Value) => D
 };
 
 /**
- * The data type with this name and initial value.
- * @throws Error when the name is unknown (the message lists the known ones) or the initial value does not fit.
+ * Creates the data type with this name and initial value.
+ * @throws Error when the name is unknown (the message lists the known ones) or the initial value is invalid.
  */
 export function dataTypeNamed(name: string, initial: Value): DataType<unknown> {
   if (!Object.hasOwn(dataTypes, name))

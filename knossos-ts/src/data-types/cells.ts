@@ -1,7 +1,7 @@
 /**
- * Several objects under keys, and transactions over them. An operation on one object names it by its key. An operation
- * on several has key null and a list of micro-operations as its value: `["r", key, value]`, `["w", key, value]` and
- * `["append", key, value]`, as Elle and Knossos write them (`read` and `write` are accepted, too). A transaction is
+ * Keyed objects and transactions over them. An operation on one object identifies it by its key. An operation on
+ * several has key null and a list of micro-operations as its value: `["r", key, value]`, `["w", key, value]` and
+ * `["append", key, value]`, as Elle and Knossos write them (`read` and `write` are also accepted). A transaction is
  * atomic, and its later micro-operations see the effects of earlier ones.
  */
 import { partsIn, tookEffect } from '../history/answers.ts';
@@ -10,7 +10,7 @@ import { abridged, isList, sameValue, showKey, showValue, valueKey, type ValueKe
 import { failed, malformed } from './malformed.ts';
 import { Rejection } from './data-type.ts';
 
-/** A missing key has its initial value. */
+/** The state of all keys. A key that is absent from the map has its initial value. */
 export type Cells = ReadonlyMap<ValueKey, Cell>;
 
 export interface Cell {
@@ -21,7 +21,7 @@ export interface Cell {
 export interface Micro {
   readonly f: 'r' | 'w' | 'append';
   readonly key: Value;
-  /** What a read returned; undefined if unknown. */
+  /** The value written, or the value that a read returned; undefined if that is unknown. */
   readonly value: Value | undefined;
 }
 
@@ -30,18 +30,18 @@ export function microsOf(operation: Operation): readonly Micro[] {
   const known = parsed.get(operation);
   if (known !== undefined) return known;
   const { type, input, output } = operation;
-  const said = type === 'ok' ? partsIn(output) : undefined;
-  const micros = microsIn(operation, said ?? input, said !== undefined);
-  // What is missing in a result happened all the same.
-  if (said !== undefined && isList(input) && !isSame(microsIn(operation, input, false), micros))
+  const reported = type === 'ok' ? partsIn(output) : undefined;
+  const micros = parseMicros(operation, reported ?? input, reported !== undefined);
+  // A part that is missing from the result still took effect, so the result must match the input.
+  if (reported !== undefined && isList(input) && !isSame(parseMicros(operation, input, false), micros))
     throw malformed(operation, 'the result of a txn', 'its parts in their order, with what they read', output);
-  if (type === 'ok' && said === undefined && micros.some(({ f }) => f === 'r'))
+  if (type === 'ok' && reported === undefined && micros.some(({ f }) => f === 'r'))
     throw malformed(operation, 'a txn', 'a list with what it read', output);
   parsed.set(operation, micros);
   return micros;
 }
 
-function microsIn(operation: Operation, parts: Value, isResult: boolean): readonly Micro[] {
+function parseMicros(operation: Operation, parts: Value, isResult: boolean): readonly Micro[] {
   if (!isList(parts)) throw malformed(operation, 'a txn', 'a list of [function, key, value]', parts);
   return parts.map((part): Micro => {
     if (!isList(part) || part.length !== 3)
@@ -53,11 +53,11 @@ function microsIn(operation: Operation, parts: Value, isResult: boolean): readon
   });
 }
 
-/** Whether both have the same parts, whatever the reads saw. */
-const isSame = (asked: readonly Micro[], said: readonly Micro[]): boolean =>
-  asked.length === said.length &&
-  asked.every(({ f, key, value = null }, place) => {
-    const other = said[place];
+/** Whether two transactions have the same parts, ignoring the results of reads. */
+const isSame = (requested: readonly Micro[], reported: readonly Micro[]): boolean =>
+  requested.length === reported.length &&
+  requested.every(({ f, key, value = null }, index) => {
+    const other = reported[index];
     return f === other?.f && sameValue(key, other.key) && (f === 'r' || sameValue(value, other.value ?? null));
   });
 
@@ -72,7 +72,7 @@ export function readTxn(operation: Operation): Operation {
 
 const parsed = new WeakMap<Operation, readonly Micro[]>();
 
-/** By name, and by the text form of the EDN keyword. */
+/** Micro-operation functions by name, with and without the colon of an EDN keyword. */
 const functions: ReadonlyMap<Value, Micro['f']> = new Map<Value, Micro['f']>(
   (
     [
@@ -92,7 +92,7 @@ export const partFunction = (name: Value): Micro['f'] | undefined => functions.g
 export function keysOf(operation: Operation): readonly Value[] {
   if (operation.f !== 'txn') return [operation.key];
   const { input } = operation;
-  // Malformed operations are reported when they are judged. Here they only need some key.
+  // Malformed operations are reported when they are checked. Here any key will do.
   const keys = isList(input) ? input.map((part) => (isList(part) ? (part[1] ?? null) : null)) : [null];
   return [...new Map(keys.map((key) => [valueKey(key), key])).values()];
 }
@@ -127,7 +127,7 @@ export function appended(operation: Operation, current: Value, value: Value): Va
   throw malformed(operation, 'what is appended to', 'a list', current);
 }
 
-/** Strings are quoted, because otherwise different cells could have the same key. */
+/** Returns the state key. Strings are quoted, because otherwise different states could have the same key. */
 export function cellsKey(cells: Cells): ValueKey {
   const parts = [...cells].map(
     ([key, { value }]) => `${typeof key === 'string' ? JSON.stringify(key) : key}=${valueKey([value])}`,
@@ -140,8 +140,8 @@ export const showCells = (cells: Cells): string =>
     ? 'unchanged'
     : abridged([...cells.values()], ({ key, value }) => `${showKey(key)}: ${showValue(value)}`);
 
-/** For example `read 3 from x and wrote 4 to y`. */
-export const deedsOf = (operation: Operation): string =>
+/** Describes a transaction, for example `read 3 from x, wrote 4 to y`. */
+export const describeTransaction = (operation: Operation): string =>
   abridged(microsOf(operation), ({ f, key, value }) => {
     const shown = showValue(value ?? null);
     if (f === 'w') return `wrote ${shown} to ${showKey(key)}`;

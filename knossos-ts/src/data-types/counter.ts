@@ -22,7 +22,7 @@ export const counter = (initial: Value): DataType<Count> => ({
   },
   readOnly: (operation) => operation.f === 'read' || amountOf(operation) === 0,
   total: (operation) => operation.f === 'add' && (operation.type !== 'ok' || operation.output === null),
-  relevant: withoutIdle,
+  relevant: withoutNoOps,
   describe: showValue,
   words: counterWords,
 });
@@ -51,7 +51,7 @@ export function wholeNumber(value: Value): Count | undefined {
   return typeof value === 'number' && Number.isInteger(value) ? value : undefined;
 }
 
-/** A number where that is exact, so that equal counts have one representation. */
+/** Converts to a number if that is exact, so that equal counts have one representation. */
 const small = (value: bigint): Count => (Number.isSafeInteger(Number(value)) ? Number(value) : value);
 
 export const sum = (one: Count, other: Count): Count => {
@@ -92,8 +92,8 @@ function read(operation: Operation): Operation {
 
 const functions = 'add and read';
 
-/** An add of 0 with an unknown outcome has no effect. */
-const withoutIdle = (operations: readonly Operation[]): readonly Operation[] =>
+/** Drops indeterminate adds of 0, which have no effect. */
+const withoutNoOps = (operations: readonly Operation[]): readonly Operation[] =>
   operations.filter((operation) => operation.type === 'ok' || operation.f !== 'add' || amountOf(operation) !== 0);
 
 export const counterWords: Words = {

@@ -1,7 +1,7 @@
 /**
- * The sequential behaviour of an object: a state, and the operations that are legal in it. An engine looks for an order
- * of a concurrent history that follows this behaviour. To check an object that is not in the catalogue, write a data
- * type: `init`, `step`, `key` and `describe` are enough, and everything else makes checks faster.
+ * The sequential specification of an object: a state, and the operations that are legal in it. An engine searches for
+ * an order of a concurrent history that satisfies this specification. To check an object that is not in the catalogue,
+ * write a data type. `init`, `step`, `key` and `describe` are enough; the other members mostly make checks faster.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import type { ValueKey } from '../history/value.ts';
@@ -16,13 +16,12 @@ export interface DataType<S> {
    * `step` once for all of them.
    */
   step(state: S, operation: Operation): S | Rejection;
-  /** Must differ for different states. */
+  /** Returns a key for the state. Different states must have different keys. */
   key(state: S): ValueKey;
   /**
-   * Normalizes results as clients record them. The returned function replaces the result of an operation by the one
-   * that `step` expects, or turns the operation into a `fail` if its result says that it did nothing. It throws when
-   * the function or the result is not understood; later operations are then not judged. Default: results are used as
-   * they are.
+   * Returns a function that normalizes results as clients record them. It replaces an operation's result with the form
+   * that `step` expects, or turns the operation into a `fail` if the result reports no effect. It throws if it does not
+   * recognize the function or the result; later operations are then not checked. Default: results are used unchanged.
    */
   reader?(operations: readonly Operation[]): (operation: Operation) => Operation;
   /**
@@ -36,75 +35,77 @@ export interface DataType<S> {
    */
   readOnly?(operation: Operation): boolean;
   /**
-   * Every operation that is not read-only leaves a state that depends on that operation alone. True for registers;
-   * false (the default) for counters, sets, queues and everything else that accumulates.
+   * Whether the state after any mutation depends only on that operation. True for registers; false (the default) for
+   * counters, sets, queues and anything else that accumulates.
    */
   readonly overwrites?: boolean;
   /**
-   * The state is one value with the functions of `register-values.ts`. This lets engines for registers, and
-   * explanations of violations, look at values. Default: false.
+   * Whether the state is a single value with the operations in `register-values.ts`. This lets register engines and
+   * explanations of violations inspect values. Default: false.
    */
   readonly isRegister?: boolean;
-  /** For data types with `overwrites`: the state after this mutator. Optional: the search works without it. */
+  /** Returns the state after this mutator, for data types with `overwrites`. The search also works without it. */
   leaves?(mutator: Operation): S;
   /**
-   * Equal for operations with the same effect in every state, regardless of their outcome: an `ok` write of 5 and an
-   * `info` write of 5. Default, also if undefined: operations with equal `f`, `key`, `input`, `type` and `output`.
+   * Returns a key that is equal for operations with the same effect in every state, regardless of outcome, such as an
+   * `ok` and an `info` write of 5. If omitted or undefined, operations are equivalent when `f`, `key`, `input`, `type`
+   * and `output` are equal.
    */
   effect?(operation: Operation): ValueKey | undefined;
-  /** The operation is legal in every state, as a plain write is. Default: false for all. */
+  /** Whether the operation is legal in every state, like a plain write. Default: false for all. */
   total?(operation: Operation): boolean;
-  /** The operation is total, and the state after it depends on nothing else. Default: false for all. */
+  /** Whether the operation is total and the resulting state depends on nothing else. Default: false for all. */
   blind?(operation: Operation): boolean;
-  /** The operations that can affect the verdict. `operations` contains no `fail`. Default: all. */
+  /** Returns the operations that can affect the verdict. `operations` contains no `fail`. Default: all. */
   relevant?(operations: readonly Operation[]): readonly Operation[];
   /**
-   * What all operations together, without any `fail`, reveal about the possible states. Default, also if undefined:
-   * nothing.
+   * Returns lookahead rules that prune the search, derived from the whole history. `operations` contains no `fail`. If
+   * omitted or undefined, nothing is pruned.
    */
-  outlook?(operations: readonly Operation[]): Outlook<S> | undefined;
+  outlook?(operations: readonly Operation[]): Lookahead<S> | undefined;
   /**
-   * An order of the operations that is likely to be legal; engines try it before they search. `operations` contains no
-   * `fail`. Default, also if undefined: no guess.
+   * Returns an order of the operations that is likely to be legal, which engines try before they search. `operations`
+   * contains no `fail`. If omitted or undefined, there is no guess.
    */
   guess?(operations: readonly Operation[]): readonly Operation[] | undefined;
   /**
-   * The independent parts of the object that the operation touches, such as the keys of a map. Default: the object is
-   * the one that the operation's `key` names, and has no parts.
+   * Returns the independent parts of the object that the operation touches, such as the keys of a map. Default: only
+   * the operation's `key`.
    */
   partsOf?(operation: Operation): readonly Value[];
   /**
-   * A simpler data type with the same verdict for these operations and better explanations, such as a register for a
-   * map with a single key. Default, also if undefined: this data type.
+   * Returns a simpler data type that gives the same verdict for these operations with better explanations, such as a
+   * register for a map with a single key. If omitted or undefined, this data type is used.
    */
   narrowed?(operations: readonly Operation[]): DataType<unknown> | undefined;
-  /** The state as text for people. */
+  /** Formats the state for display. */
   describe(state: S): string;
   /** How to describe operations in sentences. Default: their function names. */
   readonly words?: Words;
 }
 
 /**
- * What is known about the states in all legal orders of a history. Every omitted function means that nothing is known.
+ * Lookahead rules for pruning the search: facts about the states in all legal orders of a history. Every rule is
+ * optional.
  */
-export interface Outlook<S> {
-  /** False only for a state that occurs in no legal order. */
+export interface Lookahead<S> {
+  /** Returns false only for a state that occurs in no legal order. */
   isViable?(state: S): boolean;
   /**
-   * True only if no read-only operation is legal in the state, nor in any that follows it before a blind operation. All
-   * mutators must be total.
+   * Returns true only if no read-only operation is legal in this state or in any later state before a blind operation.
+   * Requires all mutators to be total.
    */
   isUnread?(state: S): boolean;
-  /** A simpler equivalent state: the remaining operations are legal in it exactly if they are legal in this one. */
+  /** Returns a simpler equivalent state, in which exactly the same remaining operations are legal. */
   simplest?(state: S): S;
   /**
-   * The state after an operation, for cases in which `step` would create many more states than `simplest` keeps.
-   * Undefined: use `step`.
+   * Returns the state after an operation, for cases in which `step` would create many more states than `simplest`
+   * keeps. Returns undefined to fall back to `step`.
    */
   after?(state: S, operation: Operation): S | undefined;
   /**
-   * Equal for interchangeable operations: swapping two of them in any order of these operations does not change whether
-   * the order is legal. Undefined: use `effect`.
+   * Returns a key that is equal for interchangeable operations: swapping two of them never changes whether an order is
+   * legal. Returns undefined to fall back to `effect`.
    */
   alike?(operation: Operation): ValueKey | undefined;
 }
@@ -113,11 +114,11 @@ export interface Outlook<S> {
 export interface Words {
   /** The name of the state: `value`, `queue`. */
   readonly state: string;
-  /** Follows "the" or "process 7's": `enqueue of 5`. */
+  /** A noun phrase that can follow "the" or "process 7's", such as `enqueue of 5`. */
   noun(operation: Operation): string;
-  /** Follows "process 7": `dequeued 5${on}`. */
+  /** A past-tense phrase that can follow "process 7", such as `dequeued 5${on}`. */
   deed(operation: Operation, on: string): string;
-  /** Follows "process 7 cannot have": `dequeued 5${on}`. Default: the same as `deed`. */
+  /** A participle phrase that can follow "process 7 cannot have". Default: the same as `deed`. */
   perfect?(operation: Operation, on: string): string;
 }
 

@@ -1,30 +1,28 @@
 /**
- * Guesses an order for concurrent drains. In a first-in-first-out queue the next step belongs to the drain whose next
- * value was enqueued first. This respects both the order of the queue and that of each drain whenever that is possible.
- * The order of all other operations comes from the guess for the queue.
+ * Guesses an order for concurrent drains. In a FIFO queue, the next step belongs to the drain whose next value was
+ * enqueued first. This respects both the queue's order and each drain's order whenever that is possible. The other
+ * operations are ordered by the queue's own guess.
  */
 import type { Operation } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 
 type Guess = (operations: readonly Operation[]) => readonly Operation[] | undefined;
 
-/**
- * `drains`: the dequeues of each drain, in order. `guess`: the order guessed for the queue without regard to drains.
- */
+/** `drains` holds the dequeues of each drain, in order. `guess` orders queue operations without regard to drains. */
 export function drainOrder(
   operations: readonly Operation[],
   drains: readonly (readonly Operation[])[],
   guess: Guess,
 ): readonly Operation[] | undefined {
   const all = drains.flat();
-  const begin = Math.max(...drains.map(([first]) => first?.called ?? -Infinity));
+  const start = Math.max(...drains.map(([first]) => first?.called ?? -Infinity));
   const end = Math.min(...drains.map(([first]) => first?.returned ?? Infinity));
-  if (begin >= end) return undefined;
-  const turn = (end - begin) / all.length;
+  if (start >= end) return undefined;
+  const turn = (end - start) / all.length;
   const originals = new Map<Operation, Operation>();
   const scheduled = new Map<Operation, Operation>();
-  for (const [place, operation] of inSequence(operations, drains).entries()) {
-    const called = begin + place * turn;
+  for (const [index, operation] of inSequence(operations, drains).entries()) {
+    const called = start + index * turn;
     const moved = { ...operation, called, returned: called + turn / 2 };
     originals.set(moved, operation);
     scheduled.set(operation, moved);

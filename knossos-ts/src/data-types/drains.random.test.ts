@@ -66,10 +66,10 @@ function isLegal(history: readonly Operation[], isOrdered: boolean): boolean {
       if (step.put !== undefined) return goOn(next, [...contents, step.put]);
       if (step.take === null) return contents.length === 0 && goOn(next, contents);
       return contents.some(
-        (value, place) =>
-          (!isOrdered || place === 0) &&
+        (value, position) =>
+          (!isOrdered || position === 0) &&
           (step.take === anything || step.take === value) &&
-          goOn(next, contents.toSpliced(place, 1)),
+          goOn(next, contents.toSpliced(position, 1)),
       );
     });
   };
@@ -80,7 +80,7 @@ function isLegal(history: readonly Operation[], isOrdered: boolean): boolean {
 }
 
 test.each(['fifo-queue', 'unordered-queue'] as const)(
-  `%s: drains take one value after the other, as brute force says of ${runs} small histories (seed ${seed})`,
+  `%s: drains agree with brute force on ${runs} small histories (seed ${seed})`,
   (name) => {
     const counts = { legal: 0, illegal: 0 };
     for (let run = 0; run < runs; run++) {

@@ -1,7 +1,7 @@
 /**
  * A drain empties a queue. Clients do this one value at a time, and several clients may drain the same queue
  * concurrently, so a drain is not atomic. It is replaced by one dequeue per value and a final dequeue that finds the
- * queue empty. They run one after the other, within the duration of the drain.
+ * queue empty. These run sequentially within the duration of the drain.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
@@ -9,7 +9,7 @@ import { drainOrder } from './drain-order.ts';
 import { malformed } from './malformed.ts';
 import { Rejection, type DataType } from './data-type.ts';
 
-/** The values that the drain returned. Throws if the operation is malformed. */
+/** Returns the values that a drain took, or undefined for other functions. Throws if the result is malformed. */
 export function drained({ type, output, ...rest }: Operation): readonly Value[] | undefined {
   if (rest.f !== 'drain') return undefined;
   if (type !== 'ok') return [];
@@ -18,8 +18,8 @@ export function drained({ type, output, ...rest }: Operation): readonly Value[] 
 }
 
 /**
- * In order of invocation. The dequeues of operation 7 are called 7.1, 7.2 and so on. `initially`: the number of initial
- * values.
+ * Replaces each drain with its dequeues, and returns the operations in invocation order. The dequeues of operation 7
+ * get the ids 7.1, 7.2 and so on. `initially` is the number of initial values.
  */
 export function withoutDrains(operations: readonly Operation[], initially: number): readonly Operation[] {
   if (!operations.some(({ f }) => f === 'drain')) return operations;
@@ -46,32 +46,32 @@ function dequeuesOf(drain: Operation, seen: readonly Value[], isAlone: boolean):
   const { id, type, called, returned } = drain;
   const scale = 10 ** String(seen.length).length;
   const turn = (returned - called) / seen.length;
-  return seen.map((output, place) => ({
+  return seen.map((output, index) => ({
     ...drain,
-    id: id + (place + 1) / scale,
+    id: id + (index + 1) / scale,
     f: 'dequeue',
     // If nothing else runs at the same time, their timestamps already define the order.
-    input: type === 'ok' && !isAlone ? { drain: id, place } : null,
+    input: type === 'ok' && !isAlone ? { drain: id, place: index } : null,
     output,
-    ...(isAlone && type === 'ok' ? { called: called + place * turn, returned: called + (place + 0.5) * turn } : {}),
+    ...(isAlone && type === 'ok' ? { called: called + index * turn, returned: called + (index + 0.5) * turn } : {}),
   }));
 }
 
-interface Place {
+interface DrainStep {
   readonly drain: number;
   readonly place: number;
 }
 
-const placeOf = ({ f, type, input }: Operation): Place | undefined =>
+const drainStep = ({ f, type, input }: Operation): DrainStep | undefined =>
   f === 'dequeue' && type === 'ok' && typeof input === 'object' && input !== null && 'drain' in input
-    ? (input as unknown as Place)
+    ? (input as unknown as DrainStep)
     : undefined;
 
 /** The dequeues of each drain that overlaps others, in order. */
 function drainsIn(operations: readonly Operation[]): readonly (readonly Operation[])[] {
   const drains = new Map<number, Operation[]>();
   for (const operation of operations) {
-    const turn = placeOf(operation);
+    const turn = drainStep(operation);
     if (turn === undefined) continue;
     const drain = drains.get(turn.drain);
     if (drain === undefined) drains.set(turn.drain, [operation]);
@@ -80,32 +80,38 @@ function drainsIn(operations: readonly Operation[]): readonly (readonly Operatio
   return [...drains.values()];
 }
 
-interface Taking<S> {
+interface DrainState<S> {
   readonly contents: S;
   /** The number of completed steps by drain. */
-  readonly places: ReadonlyMap<number, number>;
+  readonly progress: ReadonlyMap<number, number>;
 }
 
-/** The queue, extended so that the dequeues of each concurrent drain stay in order. Undefined if no drains overlap. */
-export function inTurns<S>(queue: DataType<S>, operations: readonly Operation[]): DataType<Taking<S>> | undefined {
-  if (!operations.some((operation) => placeOf(operation) !== undefined)) return undefined;
+/**
+ * Wraps a queue so that the dequeues of each concurrent drain stay in order. Returns undefined if no drain overlaps
+ * another operation.
+ */
+export function withDrainOrder<S>(
+  queue: DataType<S>,
+  operations: readonly Operation[],
+): DataType<DrainState<S>> | undefined {
+  if (!operations.some((operation) => drainStep(operation) !== undefined)) return undefined;
   const { name, words } = queue;
   return {
     name,
-    init: { contents: queue.init, places: new Map() },
-    step: ({ contents, places }, operation) => {
-      const turn = placeOf(operation);
+    init: { contents: queue.init, progress: new Map() },
+    step: ({ contents, progress: places }, operation) => {
+      const turn = drainStep(operation);
       const next = queue.step(contents, operation);
       if (next instanceof Rejection) return next;
-      if (turn === undefined) return { contents: next, places };
+      if (turn === undefined) return { contents: next, progress: places };
       if ((places.get(turn.drain) ?? -1) > turn.place) {
         return new Rejection(() => 'the same drain has taken a later value here');
       }
-      return { contents: next, places: new Map(places).set(turn.drain, turn.place) };
+      return { contents: next, progress: new Map(places).set(turn.drain, turn.place) };
     },
-    key: ({ contents, places }) =>
+    key: ({ contents, progress: places }) =>
       `${queue.key(contents)} ${[...places].toSorted(([one], [other]) => one - other).join(' ')}`,
-    readOnly: (operation) => placeOf(operation) === undefined && (queue.readOnly?.(operation) ?? false),
+    readOnly: (operation) => drainStep(operation) === undefined && (queue.readOnly?.(operation) ?? false),
     total: ({ f }) => f === 'enqueue',
     describe: ({ contents }) => queue.describe(contents),
     relevant: (some) => queue.relevant?.(some) ?? some,

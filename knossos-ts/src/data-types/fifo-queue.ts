@@ -2,18 +2,18 @@
  * A first-in-first-out queue with `enqueue` and `dequeue`. A dequeue that returns null found the queue empty, which is
  * an observation; null cannot be enqueued. A dequeue with an unknown outcome takes the first value.
  */
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
-import { drained, inTurns, withoutDrains } from './drains.ts';
+import { drained, withDrainOrder, withoutDrains } from './drains.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 import { queueOrder } from './queue-order.ts';
-import { queueOutlook } from './queue-outlook.ts';
+import { queueLookahead } from './queue-outlook.ts';
 
 export type Contents = readonly Value[];
 
-/** `initial`: null, or the list of initial values, oldest first. */
+/** `initial` is null or the list of initial values, oldest first. */
 export const fifoQueue = (initial: Value): DataType<Contents> => ({
   name: 'fifo-queue',
   init: contentsOf(initial),
@@ -21,12 +21,12 @@ export const fifoQueue = (initial: Value): DataType<Contents> => ({
   key: contentsKey,
   reader: queueReader,
   unfolded: (operations) => withoutDrains(operations, contentsOf(initial).length),
-  narrowed: (operations) => inTurns(fifoQueue(initial), operations) as DataType<unknown> | undefined,
+  narrowed: (operations) => withDrainOrder(fifoQueue(initial), operations) as DataType<unknown> | undefined,
   readOnly: foundEmpty,
   total: ({ f }) => f === 'enqueue',
   relevant: withoutUntaken,
   guess: (operations) => queueOrder(operations, contentsOf(initial), true),
-  outlook: (operations) => queueOutlook(operations, contentsOf(initial)),
+  outlook: (operations) => queueLookahead(operations, contentsOf(initial)),
   describe: showContents,
   words: queueWords,
 });
@@ -37,7 +37,7 @@ export function contentsOf(initial: Value): Contents {
   throw new Error(`The initial value of a queue must be a list of values other than null; got ${showValue(initial)}`);
 }
 
-/** Fast path for lists of small numbers and strings, which nearly all lists are. */
+/** Returns the state key for a list, with a fast path for numbers, which nearly all values are. */
 export const contentsKey = (contents: Contents): ValueKey => {
   let key = '';
   for (const value of contents) key += typeof value === 'number' ? `${value},` : `${nested(value)},`;
@@ -62,19 +62,19 @@ export const foundEmpty = ({ f, type, output }: Operation): boolean =>
   f === 'dequeue' && type === 'ok' && output === null;
 
 /**
- * Drops enqueues with an unknown outcome whose value no dequeue returned: they need not have happened, and neither need
- * a dequeue with an unknown outcome that would have taken the value.
+ * Drops indeterminate enqueues whose value no dequeue returned. Such an enqueue need not have happened, nor need any
+ * indeterminate dequeue that would have taken its value.
  */
 export function withoutUntaken(operations: readonly Operation[]): readonly Operation[] {
-  const unsure = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');
-  if (unsure.length === 0) return operations;
+  const indeterminate = operations.filter(({ f, type }) => f === 'enqueue' && type === 'info');
+  if (indeterminate.length === 0) return operations;
   const taken = new Set<ValueKey>();
   for (const { f, type, output } of operations) if (f === 'dequeue' && type === 'ok') taken.add(valueKey(output));
-  const dropped = new Set(unsure.filter(({ input }) => !taken.has(valueKey(input))));
+  const dropped = new Set(indeterminate.filter(({ input }) => !taken.has(valueKey(input))));
   return dropped.size === 0 ? operations : operations.filter((operation) => !dropped.has(operation));
 }
 
-/** The enqueued value; undefined for other functions. Throws if the queue has no such function. */
+/** Returns the enqueued value, or undefined for a dequeue. Throws for any other function. */
 export function enqueued(operation: Operation): Value | undefined {
   if (operation.f === 'dequeue') return undefined;
   if (operation.f !== 'enqueue') throw unknownFunction(operation, 'A queue', 'enqueue, dequeue and drain');
@@ -97,9 +97,9 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
     }
     if (drained(operation) !== undefined) return operation;
     if (enqueued(operation) !== undefined) {
-      return type === 'ok' && saysUndone(output) ? failed(operation) : operation;
+      return type === 'ok' && reportsNoEffect(output) ? failed(operation) : operation;
     }
-    if (type !== 'ok' || !saysEmpty(output)) return operation;
+    if (type !== 'ok' || !reportsEmpty(output)) return operation;
     values ??= new Set(history.filter((other) => other.f === 'enqueue').map(({ input }) => valueKey(input)));
     if (!values.has(valueKey(output))) return { ...operation, output: null };
     throw malformed(
@@ -111,9 +111,9 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
   };
 }
 
-const saysEmpty = (output: Value): boolean => emptinesses.has(output) || (isList(output) && output.length === 0);
+const reportsEmpty = (output: Value): boolean => emptyResults.has(output) || (isList(output) && output.length === 0);
 
-const emptinesses: ReadonlySet<Value> = new Set([
+const emptyResults: ReadonlySet<Value> = new Set([
   false,
   ...['empty', 'queue-empty', 'exhausted', 'none', 'nothing', 'nil'].map((name) => `:${name}`),
   'empty',

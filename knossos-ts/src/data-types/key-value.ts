@@ -1,14 +1,27 @@
 /**
- * A map: registers under keys, with the operations of a register on each, and transactions over several. Keys that no
- * transaction ties together are judged apart (`partsOf`). It is also the multi-register of Knossos.
+ * A map of registers, with the usual register operations on each key and transactions over several keys. Keys that no
+ * transaction connects are checked separately (`partsOf`). This is also the multi-register of Knossos.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, valueKey } from '../history/value.ts';
-import { cellsKey, deedsOf, keysOf, microsOf, readTxn, showCells, stepTxn, withCell, type Cells } from './cells.ts';
+import {
+  cellsKey,
+  describeTransaction,
+  keysOf,
+  microsOf,
+  readTxn,
+  showCells,
+  stepTxn,
+  withCell,
+  type Cells,
+} from './cells.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 import { isPlainWrite, isReadOnly, registerDataType } from './register-step.ts';
 
-/** `initial`: of every key; or, where it is an object, of the keys that it names, and null of the others. */
+/**
+ * `initial` is the initial value of every key. If it is an object, it gives the value per key, and other keys start as
+ * null.
+ */
 export const keyValue = (initial: Value): DataType<Cells> => {
   const of = initialOf(initial);
   const one = registerDataType('key-value', null, ['read', 'write', 'delete', 'cas', 'insert']);
@@ -40,14 +53,14 @@ export const keyValue = (initial: Value): DataType<Cells> => {
   };
 };
 
-/** The initial value of each key. */
+/** Returns a function that looks up the initial value of a key. */
 export function initialOf(initial: Value): (key: Value) => Value {
   if (typeof initial !== 'object' || initial === null || isList(initial)) return () => initial;
   const named = new Map(Object.entries(initial));
   return (key) => (typeof key === 'object' ? null : (named.get(String(key)) ?? null));
 }
 
-/** Where all operations are on one key, it is a register. */
+/** Narrows the map to a register if all operations use the same key. */
 function narrowed(operations: readonly Operation[], of: (key: Value) => Value): DataType<unknown> | undefined {
   const [first] = operations;
   if (first === undefined) return undefined;
@@ -67,5 +80,5 @@ const isTotal = (operation: Operation): boolean =>
 const words: Words = {
   state: 'map',
   noun: ({ f }) => (f === 'txn' ? 'transaction' : f),
-  deed: (operation, on) => (operation.f === 'txn' ? deedsOf(operation) + on : `called ${operation.f}${on}`),
+  deed: (operation, on) => (operation.f === 'txn' ? describeTransaction(operation) + on : `called ${operation.f}${on}`),
 };

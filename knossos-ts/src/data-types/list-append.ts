@@ -3,13 +3,13 @@
  * objects of Elle (Kingsbury & Alvaro 2020), because a read of such a list reveals the order of all earlier appends. A
  * read of null is a read of the empty list.
  */
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue, valueKey } from '../history/value.ts';
 import {
   appended,
   cellsKey,
-  deedsOf,
+  describeTransaction,
   keysOf,
   microsOf,
   readTxn,
@@ -19,11 +19,11 @@ import {
   type Cells,
   type Reading,
 } from './cells.ts';
-import { listOutlook, withoutUnseenAppends } from './list-outlook.ts';
+import { listLookahead, withoutUnseenAppends } from './list-outlook.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 
-/** `initial`: null, or the initial list of every key. */
+/** `initial` is null or the initial list of every key. */
 export const listAppend = (initial: Value): DataType<Cells> => {
   if (initial !== null && !isList(initial)) {
     throw new Error(`The initial value of a list must be a list; got ${showValue(initial)}`);
@@ -43,7 +43,7 @@ export const listAppend = (initial: Value): DataType<Cells> => {
         ? microsOf(operation).every(({ f, value }) => f !== 'r' || value === undefined)
         : operation.f === 'append',
     relevant: withoutUnseenAppends,
-    outlook: listOutlook,
+    outlook: listLookahead,
     partsOf: keysOf,
     describe: showCells,
     words,
@@ -68,7 +68,7 @@ function read(operation: Operation): Operation {
   if (f === 'txn') return withLists(readTxn(operation));
   if (f !== 'append' && f !== 'read') throw unknownFunction(operation, 'A list', functions);
   if (type !== 'ok') return operation;
-  if (f === 'append') return saysUndone(output) ? failed(operation) : operation;
+  if (f === 'append') return reportsNoEffect(output) ? failed(operation) : operation;
   if (output === null || isList(output)) return operation;
   throw malformed(operation, 'the result of a read', 'a list', output);
 }
@@ -90,7 +90,7 @@ const words: Words = {
     return f === 'append' ? `append of ${showValue(input)}` : type === 'ok' ? `read of ${showValue(output)}` : 'read';
   },
   deed: (operation, on) => {
-    if (operation.f === 'txn') return deedsOf(operation) + on;
+    if (operation.f === 'txn') return describeTransaction(operation) + on;
     return operation.f === 'append'
       ? `appended ${showValue(operation.input)}${on}`
       : `read ${showValue(operation.output)}${on}`;

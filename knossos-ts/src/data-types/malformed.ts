@@ -4,14 +4,14 @@
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
-import { renaming } from './usual-name.ts';
+import { renameHint } from './usual-name.ts';
 
-/** For example `Operation 17: expected the result of a dequeue to be a value, found ...`. */
+/** Returns an error such as `Operation 17: expected the result of a read to be a list, found 5`. */
 export const malformed = ({ id }: Operation, what: string, expected: string, found: Value): Error =>
   new Error(`Operation ${id}: expected ${what} to be ${expected}, found ${showValue(found)}`);
 
-/** The same operation as a `fail`, for results that say that nothing happened. */
+/** Returns the operation as a `fail`, for results that report no effect. */
 export const failed = (operation: Operation): Operation => ({ ...operation, type: 'fail', output: null });
 
 export const unknownFunction = ({ id, f }: Operation, object: string, functions: string): Error =>
-  new Error(`${object} has ${functions}; operation ${id} is ${f}${renaming(f, functions)}`);
+  new Error(`${object} has ${functions}; operation ${id} is ${f}${renameHint(f, functions)}`);

@@ -10,27 +10,27 @@ import { Rejection, type DataType, type Words } from './data-type.ts';
 
 export type Lock = 'free' | 'held';
 
-/** `initial`: `held` or true for a held lock; `free`, false or null for a free one. */
+/** `initial` is `held` or true for a held lock, and `free`, false or null for a free one. */
 export const mutex = (initial: Value): DataType<Lock> => ({
   name: 'mutex',
-  init: lockOf(initial),
+  init: parseInitial(initial),
   step,
   key: (state) => state,
   reader: () => read,
-  readOnly: wasTurnedAway,
+  readOnly: isRefusedAcquire,
   overwrites: true,
   leaves: ({ f }) => (f === 'acquire' ? 'held' : 'free'),
   describe: (state) => state,
   words: mutexWords,
 });
 
-function lockOf(initial: Value): Lock {
+function parseInitial(initial: Value): Lock {
   if (initial === 'held' || initial === true) return 'held';
   if (initial === 'free' || initial === false || initial === null) return 'free';
   throw new Error(`The initial value of a mutex must be "held" (true) or "free" (false); got ${showValue(initial)}`);
 }
 
-export function wasTurnedAway(operation: Operation): boolean {
+export function isRefusedAcquire(operation: Operation): boolean {
   if (operation.f !== 'acquire' || operation.type !== 'ok') return false;
   if (operation.output === null || typeof operation.output === 'boolean') return operation.output === false;
   throw malformed(operation, 'the result of an acquire', 'null, true or false', operation.output);
@@ -43,7 +43,7 @@ function step(state: Lock, operation: Operation): Lock | Rejection {
       : new Rejection(() => 'the lock is free here, and only a held one can be released');
   }
   if (operation.f !== 'acquire') throw unknownFunction(operation, 'A mutex', functions);
-  if (wasTurnedAway(operation)) {
+  if (isRefusedAcquire(operation)) {
     return state === 'held' ? state : new Rejection(() => 'the lock is free here, and the acquire was turned away');
   }
   return state === 'free' ? 'held' : new Rejection(() => 'the lock is held here, and an acquire needs it free');
@@ -53,15 +53,18 @@ function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
   if (f !== 'acquire' && f !== 'release') throw unknownFunction(operation, 'A mutex', functions);
   if (type !== 'ok' || output === null) return operation;
-  const said = tookEffect(output, f === 'acquire' ? 'acquired' : 'released');
-  const did = sameValue(output, input) ? true : (said ?? (holds(output, input) ? true : undefined));
-  // A refused release reveals nothing: either another process held the lock, or nobody did.
+  const reported = tookEffect(output, f === 'acquire' ? 'acquired' : 'released');
+  const did = sameValue(output, input) ? true : (reported ?? (holds(output, input) ? true : undefined));
+  // A refused release reveals nothing: the lock was either free or held by another process.
   if (f === 'release') return did === false ? failed(operation) : operation;
   if (did === undefined) throw malformed(operation, 'the result of an acquire', 'null, true or false', output);
   return did === output ? operation : { ...operation, output: did };
 }
 
-/** Jepsen's tests of Hazelcast record a lock as `{:client "c1", :fence 7, :uid INPUT}`. */
+/**
+ * Whether the result is a record that contains the input. Jepsen's Hazelcast tests record an acquired lock as `{:client
+ * "c1", :fence 7, :uid INPUT}`.
+ */
 export const holds = (output: Value, input: Value): boolean =>
   input !== null &&
   typeof output === 'object' &&
@@ -73,11 +76,11 @@ const functions = 'acquire and release';
 
 export const mutexWords: Words = {
   state: 'lock',
-  noun: (operation) => (wasTurnedAway(operation) ? 'refused acquire' : operation.f),
+  noun: (operation) => (isRefusedAcquire(operation) ? 'refused acquire' : operation.f),
   deed: (operation, on) => {
     if (operation.f === 'release') return `released the lock${on}`;
-    return wasTurnedAway(operation) ? `was turned away from the lock${on}` : `acquired the lock${on}`;
+    return isRefusedAcquire(operation) ? `was turned away from the lock${on}` : `acquired the lock${on}`;
   },
   perfect: (operation, on) =>
-    wasTurnedAway(operation) ? `been turned away from the lock${on}` : mutexWords.deed(operation, on),
+    isRefusedAcquire(operation) ? `been turned away from the lock${on}` : mutexWords.deed(operation, on),
 };

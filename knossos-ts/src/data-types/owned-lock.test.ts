@@ -5,7 +5,7 @@ import { Script } from '../testing/script.ts';
 
 type Call = readonly [f: 'acquire' | 'release', owner: Value, result: Value, type?: 'info'];
 
-/** Runs the calls one after the other. The sentence of the counterexample, or true. */
+/** Runs the calls sequentially. Returns true if the history is valid, and otherwise the explanation. */
 function judge(calls: readonly Call[], initial: Value = null): string | true {
   const script = new Script();
   for (const [process, [f, owner, result, type]] of calls.entries())
@@ -18,7 +18,7 @@ function judge(calls: readonly Call[], initial: Value = null): string | true {
 
 test.each<[string, readonly Call[]]>([
   [
-    'an owner after the other',
+    'one owner after another',
     [
       ['acquire', 'a', true],
       ['release', 'a', true],
@@ -26,7 +26,7 @@ test.each<[string, readonly Call[]]>([
     ],
   ],
   [
-    'tokens that grow',
+    'increasing tokens',
     [
       ['acquire', 'a', 3],
       ['release', 'a', null],
@@ -34,7 +34,7 @@ test.each<[string, readonly Call[]]>([
     ],
   ],
   [
-    'refusals, also of a free lock',
+    'refusals, even of a free lock',
     [
       ['acquire', 'a', false],
       ['acquire', 'b', true],
@@ -65,7 +65,7 @@ test.each<[string, readonly Call[]]>([
     ],
   ],
   [
-    'results in other words',
+    'other spellings of success',
     [
       ['acquire', 'a', 'a'],
       ['release', 'a', 'OK'],
@@ -86,7 +86,7 @@ test.each<[string, string, readonly Call[]]>([
     ],
   ],
   [
-    'a release by another',
+    'a release by another owner',
     'held by "a"',
     [
       ['acquire', 'a', true],
@@ -125,7 +125,7 @@ test.each<[string, string, readonly Call[]]>([
   expect(judge(calls)).toContain(reason);
 });
 
-test('begins with an owner, who can release it', () => {
+test('the lock can start with an owner, who can release it', () => {
   expect(judge([['acquire', 'b', true]], 'a')).toContain('held by "a"');
   expect(
     judge(
@@ -138,7 +138,7 @@ test('begins with an owner, who can release it', () => {
   ).toBe(true);
 });
 
-test('judges nothing without owners, or with a result that it does not understand', () => {
+test('a missing owner or an unrecognized result leaves the verdict undecided', () => {
   expect(judge([['acquire', null, true]])).toContain('the input of an acquire to be the owner');
   expect(judge([['acquire', 'a', { held: 'by b' }]])).toContain('the result of an acquire');
 });

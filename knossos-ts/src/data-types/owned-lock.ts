@@ -1,7 +1,8 @@
 /**
- * A lock with owners, who are the inputs: only one of them holds it at a time, and only that one can release it. An
- * acquire may return a fencing token, a number that must be greater than all earlier ones. One that returned false did
- * not get the lock. That is legal even while it is free, since a store may give up for other reasons.
+ * A lock with owners. The input of each operation is the owner. Only one owner holds the lock at a time, and only that
+ * owner can release it. An acquire may return a fencing token, which must be greater than all earlier tokens. An
+ * acquire that returned false did not get the lock. That is legal even while the lock is free, since a store may give
+ * up for other reasons.
  */
 import { tookEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -15,11 +16,11 @@ type Token = number | bigint;
 export interface OwnedLock {
   /** Null while the lock is free. */
   readonly owner: Value;
-  /** The last one that is known; null before the first. */
+  /** The last known fencing token, or null before the first. */
   readonly token: Token | null;
 }
 
-/** `initial`: the owner who holds the lock; null for a free one. */
+/** `initial` is the owner that holds the lock, or null if it is free. */
 export const ownedLock = (initial: Value): DataType<OwnedLock> => ({
   name: 'owned-lock',
   init: { owner: initial, token: null },
@@ -28,7 +29,7 @@ export const ownedLock = (initial: Value): DataType<OwnedLock> => ({
   reader: () => read,
   readOnly: wasRefused,
   total: wasRefused,
-  relevant: (operations) => withoutIdle(operations, initial),
+  relevant: (operations) => withoutUnmatched(operations, initial),
   describe: ({ owner, token }) =>
     `${owner === null ? 'free' : `held by ${showValue(owner)}`}${token === null ? '' : `, last token ${token}`}`,
   words: ownedLockWords,
@@ -47,10 +48,10 @@ function step(state: OwnedLock, operation: Operation): OwnedLock | Rejection {
   const { owner } = state;
   if (f === 'release') {
     if (owner !== null && sameValue(owner, input)) return { ...state, owner: null };
-    return new Rejection(() => `the lock is ${holderText(owner)} here, and ${showValue(input)} released it`);
+    return new Rejection(() => `the lock is ${describeOwner(owner)} here, and ${showValue(input)} released it`);
   }
   if (owner !== null)
-    return new Rejection(() => `the lock is ${holderText(owner)} here, and ${showValue(input)} acquired it`);
+    return new Rejection(() => `the lock is ${describeOwner(owner)} here, and ${showValue(input)} acquired it`);
   const token = tokenOf(operation);
   if (token === null) return { ...state, owner: input };
   const last = state.token;
@@ -58,7 +59,7 @@ function step(state: OwnedLock, operation: Operation): OwnedLock | Rejection {
   return new Rejection(() => `the last token is ${last} here, and the acquire returned ${token}, which is not greater`);
 }
 
-const holderText = (owner: Value): string => (owner === null ? 'free' : `held by ${showValue(owner)}`);
+const describeOwner = (owner: Value): string => (owner === null ? 'free' : `held by ${showValue(owner)}`);
 
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
@@ -75,10 +76,10 @@ function read(operation: Operation): Operation {
 }
 
 /**
- * Leaves out operations of unknown outcome without a counterpart that happened: an acquire could
- * only keep others out, and a release could only undo such an acquire.
+ * Drops indeterminate operations whose owner has no successful counterpart. Such an acquire could only block other
+ * owners, and such a release could only undo such an acquire.
  */
-function withoutIdle(operations: readonly Operation[], initial: Value): readonly Operation[] {
+function withoutUnmatched(operations: readonly Operation[], initial: Value): readonly Operation[] {
   const happened = operations.filter((operation) => operation.type === 'ok' && !wasRefused(operation));
   const ownersIn = (wanted: string) =>
     new Set(happened.filter(({ f }) => f === wanted).map((one) => valueKey(one.input)));

@@ -1,6 +1,6 @@
 /**
- * Splits a history into parts that can be judged separately. Linearizability is local (Herlihy & Wing 1990), so keys
- * that no operation connects are independent. Keys that are connected, directly or through others, form one part
+ * Splits a history into parts that can be checked separately. Linearizability is local (Herlihy & Wing 1990), so keys
+ * that no operation connects are independent. Keys that are connected, directly or transitively, form one part
  * (union-find, Tarjan 1975).
  */
 import type { Operation, Value } from '../history/operation.ts';
@@ -16,7 +16,7 @@ export interface Part {
 export const partsOf = (dataType: DataType<unknown>, operation: Operation): readonly Value[] =>
   dataType.partsOf?.(operation) ?? [operation.key];
 
-/** Ordered by first operation. */
+/** Returns the independent parts, ordered by their first operation. */
 export function partition(dataType: DataType<unknown>, operations: readonly Operation[]): Part[] {
   const ties = new Ties();
   for (const operation of operations) ties.tie(partsOf(dataType, operation));

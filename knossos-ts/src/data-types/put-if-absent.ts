@@ -1,4 +1,4 @@
-/** A register that an insert fills only where it is empty, as a service of locks or of unique names does. */
+/** A register whose insert succeeds only if it is empty, as in a lock service or a registry of unique names. */
 import type { Value } from '../history/operation.ts';
 import type { DataType } from './data-type.ts';
 import { registerDataType } from './register-step.ts';

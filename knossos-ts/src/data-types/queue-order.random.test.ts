@@ -13,16 +13,16 @@ import { seeded } from '../testing/seeded.ts';
 import { dataTypes } from './catalogue.ts';
 import { contentsOf, foundEmpty } from './fifo-queue.ts';
 import type { DataType } from './data-type.ts';
-import { unorderedOutlook } from './unordered-outlook.ts';
+import { unorderedLookahead } from './unordered-outlook.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 
 const runs = sampleSize(500, 3_000, 10_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test.each(['fifo-queue', 'unordered-queue'] as const)(
-  `%s: where values are enqueued once, an order is guessed or a flaw is found (seed ${seed})`,
+  `%s: with unique values, either an order is guessed or a violation is found (seed ${seed})`,
   (name) => {
-    const counts = { guessed: 0, flawed: 0, unsure: 0, empty: 0 };
+    const counts = { guessed: 0, violated: 0, indeterminate: 0, empty: 0 };
     for (let run = 0; run < runs; run++) {
       const { initial, operations } = randomHistory(name, seeded(seed + run));
       const dataType: DataType<unknown> = dataTypes[name](initial);
@@ -31,14 +31,14 @@ test.each(['fifo-queue', 'unordered-queue'] as const)(
       if (new Set(all).size < all.length) continue;
       const happened = operations.filter(({ type }) => type !== 'fail');
       const order = guessed(dataType, dataType.relevant?.(happened) ?? happened);
-      const flaw = findDirectViolation(dataType, operations);
-      counts[order === undefined ? 'flawed' : 'guessed']++;
-      counts.unsure += Number(operations.some(({ f, type }) => f === 'dequeue' && type === 'info'));
+      const violation = findDirectViolation(dataType, operations);
+      counts[order === undefined ? 'violated' : 'guessed']++;
+      counts.indeterminate += Number(operations.some(({ f, type }) => f === 'dequeue' && type === 'info'));
       counts.empty += Number(operations.some(foundEmpty));
-      if ((order === undefined) === (flaw === undefined)) throw new Error(`Seed ${seed + run}: both or neither`);
+      if ((order === undefined) === (violation === undefined)) throw new Error(`Seed ${seed + run}: both or neither`);
       if (hasLegalOrder(dataType, operations) !== (order !== undefined)) throw new Error(`Seed ${seed + run}: wrong`);
-      if (flaw !== undefined && hasLegalOrder(dataType, flaw.operations))
-        throw new Error(`Seed ${seed + run}: no proof`);
+      if (violation !== undefined && hasLegalOrder(dataType, violation.operations))
+        throw new Error(`Seed ${seed + run}: the counterexample has a legal order`);
     }
     expect(Math.min(...Object.values(counts))).toBeGreaterThan(runs / 200);
   },
@@ -50,7 +50,7 @@ test.each([
   ['fifo-queue', 100, 0.5, 0.6],
   ['unordered-queue', 100, 0.3, 0.45],
 ] as const)(
-  '%s: however many clients (%i) and unknown outcomes (%f), a long history is decided, and its violation',
+  '%s: long valid and invalid histories are decided with %i clients and indeterminate fraction %f',
   (name, clients, info, enqueues) => {
     const events = busyQueue(seeded(1), { operations: 3_000, clients, info, enqueues });
 
@@ -59,7 +59,7 @@ test.each([
   },
 );
 
-test('an unordered queue of 3,000 values is judged without trying which of them dequeues of unknown outcome took', () => {
+test('an unordered queue of 3,000 values is checked without enumerating what indeterminate dequeues took', () => {
   const script = new Script();
   for (let value = 0; value < 3_000; value++) script.does(0, 'enqueue', value, null);
   script.invoke(1, 'dequeue').invoke(2, 'dequeue');
@@ -71,7 +71,7 @@ test('an unordered queue of 3,000 values is judged without trying which of them 
   expect(verdict).toEqual({ valid: true });
 });
 
-test('dequeues of unknown outcome on many repeated values exceed the limit, and the verdict says so', () => {
+test('indeterminate dequeues on many repeated values exceed the limit, and the verdict reports it', () => {
   const script = new Script();
   for (let value = 0; value < 300; value++) script.does(0, 'enqueue', value >> 1, null);
   for (let process = 1; process < 4; process++) script.invoke(process, 'dequeue');
@@ -103,9 +103,9 @@ test('the explanation for a queue that was never empty lists each value once', (
 test('contents whose strings look the same when joined have different keys', () => {
   const script = new Script().does(0, 'enqueue', 'a', null);
   for (const value of ['a', 'b,"c', 'a,"b', 'c']) script.does(0, 'dequeue', null, value);
-  const outlook = unorderedOutlook(pairOperations(script.events), ['a', 'b,"c', 'a,"b', 'c']);
+  const lookahead = unorderedLookahead(pairOperations(script.events), ['a', 'b,"c', 'a,"b', 'c']);
 
-  const kept = outlook.simplest?.([
+  const kept = lookahead.simplest?.([
     ['a', 'b,"c'],
     ['a,"b', 'c'],
   ]);

@@ -1,19 +1,20 @@
 /**
- * Guesses an order for a queue whose values are enqueued once each. For each dequeue that found the queue empty, the
- * queue is assumed to be empty at the first possible moment. These moments divide the history into stretches, and each
- * value passes through the queue in the first stretch in which it can be dequeued. Within a stretch, value a precedes
- * value b if the enqueue or the dequeue of a returned before that of b was called; the next value is one that no other
- * must precede. If no two values contradict each other, this always completes (Henzinger, Sezgin & Vafeiadis,
- * "Aspect-oriented linearizability proofs", 2013). Engines verify the guessed order with the data type, so no verdict
- * depends on this code.
+ * Guesses an order for a queue in which each value is enqueued once. For each dequeue that found the queue empty, the
+ * queue is assumed to be empty at the first possible moment. These moments divide the history into segments, and each
+ * value passes through the queue in the first segment in which it can be dequeued.
+ *
+ * Within a segment, value a precedes value b if a's enqueue returned before b's was called, or likewise for their
+ * dequeues. The next value is any value that no other must precede. If no two values contradict each other, this always
+ * succeeds (Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs", 2013). Engines verify the guess
+ * against the data type, so no verdict depends on this code.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import { EmptyMoments, passagesOf, type Inflow, type Passage, type Passages } from './queue-passages.ts';
 
 /**
- * `isOrdered`: first in, first out. Returns undefined if values repeat or were never enqueued, if the queue cannot have
- * been empty when a dequeue found it so, or if no value can come next.
+ * Returns the guessed order; `isOrdered` is true for a FIFO queue. Returns undefined if values repeat or were never
+ * enqueued, if the queue cannot have been empty when a dequeue found it empty, or if no value can come next.
  */
 export function queueOrder(
   operations: readonly Operation[],
@@ -25,14 +26,14 @@ export function queueOrder(
   const takers = operations.filter(({ f, type }) => f === 'dequeue' && type !== 'ok');
   const passages = passagesOf(inflows, takers);
   const empties = operations.filter(({ f, type, output }) => f === 'dequeue' && type === 'ok' && output === null);
-  const placed = new Placed(isOrdered);
-  for (const { passing, from, found } of stretchesOf(passages, empties)) {
+  const schedule = new Schedule(isOrdered);
+  for (const { passing, from, found } of splitIntoSegments(passages, empties)) {
     if (from === Infinity) return undefined;
-    const sequence = isOrdered ? sequenceOf(passing) : passing;
+    const sequence = isOrdered ? orderPassages(passing) : passing;
     if (sequence === undefined) return undefined;
-    placed.add(found, sequence, from);
+    schedule.add(found, sequence, from);
   }
-  return placed.inOrder();
+  return schedule.inOrder();
 }
 
 function inflowsOf(operations: readonly Operation[], initial: readonly Value[]): readonly Inflow[] | undefined {
@@ -56,38 +57,38 @@ function inflowsOf(operations: readonly Operation[], initial: readonly Value[]):
   return isOnce ? inflows : undefined;
 }
 
-interface Stretch {
+interface Segment {
   /** The queue is empty at this position; `found` are the dequeues that observed it. */
   readonly from: number;
   readonly found: Operation[];
   readonly passing: Passage[];
 }
 
-function stretchesOf(passages: Passages, empties: readonly Operation[]): readonly Stretch[] {
-  const stretches: Stretch[] = [{ from: -Infinity, found: [], passing: [] }];
+function splitIntoSegments(passages: Passages, empties: readonly Operation[]): readonly Segment[] {
+  const segments: Segment[] = [{ from: -Infinity, found: [], passing: [] }];
   const moments = new EmptyMoments(passages);
   for (const empty of empties.toSorted((one, other) => one.called - other.called)) {
     const from = moments.from(empty.called);
-    const last = stretches.at(-1) as Stretch;
+    const last = segments.at(-1) as Segment;
     if (last.from === from) last.found.push(empty);
-    else stretches.push({ from, found: [empty], passing: [] });
+    else segments.push({ from, found: [empty], passing: [] });
   }
-  let stretch = 0;
+  let segment = 0;
   for (const passage of passages.all.toSorted((one, other) => one.outCalled - other.outCalled)) {
-    while ((stretches[stretch + 1]?.from ?? Infinity) < passage.outCalled) stretch++;
-    (stretches[stretch] as Stretch).passing.push(passage);
+    while ((segments[segment + 1]?.from ?? Infinity) < passage.outCalled) segment++;
+    (segments[segment] as Segment).passing.push(passage);
   }
-  return stretches;
+  return segments;
 }
 
 const inReturned = (passage: Passage): number => Math.min(passage.inReturned, passage.outReturned);
 
-function sequenceOf(passages: readonly Passage[]): readonly Passage[] | undefined {
+function orderPassages(passages: readonly Passage[]): readonly Passage[] | undefined {
   const byCall = passages.toSorted((one, other) => one.inCalled - other.inCalled);
   const ins = passages.toSorted((one, other) => inReturned(one) - inReturned(other));
   const outs = passages.toSorted((one, other) => one.outReturned - other.outReturned);
   const taken = new Set<Passage>();
-  /** Values that no other must precede at the enqueue; the one that may be dequeued first is last. */
+  /** Values whose enqueue can come next. The value with the earliest dequeue call is last. */
   const open: Passage[] = [];
   const sequence: Passage[] = [];
   let [called, firstIn, firstOut] = [0, 0, 0];
@@ -106,7 +107,7 @@ function sequenceOf(passages: readonly Passage[]): readonly Passage[] | undefine
   return sequence;
 }
 
-/** Sorted by descending call of the dequeue. */
+/** Inserts into `open`, which is sorted by descending call position of the dequeue. */
 function insert(open: Passage[], passage: Passage): void {
   let [low, high] = [0, open.length];
   while (low < high) {
@@ -118,16 +119,19 @@ function insert(open: Passage[], passage: Passage): void {
 }
 
 /** Places each operation as early as its call and its predecessors allow. */
-class Placed {
+class Schedule {
   readonly #isOrdered: boolean;
-  readonly #places: { readonly operation: Operation; readonly at: number; readonly rank: number }[] = [];
+  readonly #entries: { readonly operation: Operation; readonly at: number; readonly rank: number }[] = [];
   #rank = 0;
 
   constructor(isOrdered: boolean) {
     this.#isOrdered = isOrdered;
   }
 
-  /** `found`: dequeues that found the queue empty at position `from`. `sequence`: the values that passed after that. */
+  /**
+   * Adds a segment. `found` are the dequeues that found the queue empty at position `from`, and `sequence` holds the
+   * values that passed through afterward.
+   */
   add(found: readonly Operation[], sequence: readonly Passage[], from: number): void {
     for (const empty of found) this.#put(empty, from);
     let [lastIn, lastOut] = [from, from];
@@ -141,12 +145,12 @@ class Placed {
   }
 
   inOrder(): readonly Operation[] {
-    return this.#places
+    return this.#entries
       .toSorted((one, other) => one.at - other.at || one.rank - other.rank)
       .map(({ operation }) => operation);
   }
 
   #put(operation: Operation, at: number): void {
-    this.#places.push({ operation, at, rank: this.#rank++ });
+    this.#entries.push({ operation, at, rank: this.#rank++ });
   }
 }

@@ -1,22 +1,22 @@
 /**
- * What a whole history reveals about the contents of a first-in-first-out queue. Without this knowledge, a search tries
- * all orders of concurrent enqueues, and notices an impossible one only when the values are dequeued, or never.
+ * Lookahead pruning for FIFO queues. Without it, a search tries all orders of concurrent enqueues, and notices an
+ * impossible order only when the values are dequeued, if ever.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
-import type { Outlook } from './data-type.ts';
+import type { Lookahead } from './data-type.ts';
 
 type Contents = readonly Value[];
 
 /**
- * Values that no dequeue returned are interchangeable: only a dequeue with an unknown outcome can take them, and nobody
- * observes which one it took. At most one of these values leaves the queue per such dequeue. The next one stays in the
- * queue forever, and so does everything behind it, so nobody observes those values either.
+ * Values that no dequeue returned are interchangeable: only an indeterminate dequeue can take them, and its result is
+ * never observed. Each such dequeue removes at most one of these values. The next one stays in the queue forever, and
+ * so does everything behind it, so those values are never observed either.
  *
- * If values are enqueued once each, a later value in the queue cannot have been dequeued strictly before an earlier
- * one. Only the newest value needs checking, because the others were checked when they were added.
+ * If each value is enqueued once, a value cannot have been dequeued strictly before a value ahead of it in the queue.
+ * Only the newest value needs checking, because the others were checked when they were added.
  */
-export function queueOutlook(operations: readonly Operation[], initial: Contents): Outlook<Contents> {
+export function queueLookahead(operations: readonly Operation[], initial: Contents): Lookahead<Contents> {
   const dequeues = new Map<ValueKey, Operation>();
   const takers: Operation[] = [];
   for (const operation of operations) {
@@ -25,7 +25,7 @@ export function queueOutlook(operations: readonly Operation[], initial: Contents
     else takers.push(operation);
   }
   const isTaken = (value: Value): boolean => dequeues.has(valueKey(value));
-  const outlook: Outlook<Contents> = {
+  const lookahead: Lookahead<Contents> = {
     alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'enqueue of what nobody returned' : undefined),
     simplest: (contents) => {
       let untaken = 0;
@@ -33,7 +33,7 @@ export function queueOutlook(operations: readonly Operation[], initial: Contents
       return end === -1 ? contents : contents.slice(0, end + 1);
     },
   };
-  if (!isUnique(operations, initial)) return outlook;
+  if (!isUnique(operations, initial)) return lookahead;
   const isViable = (contents: Contents): boolean => {
     const out = dequeues.get(valueKey(contents.at(-1) ?? null));
     if (contents.length === 0 || out === undefined) return true;
@@ -45,7 +45,7 @@ export function queueOutlook(operations: readonly Operation[], initial: Contents
     }
     return untaken === 0 || takers.filter(({ called }) => called <= out.returned).length >= untaken;
   };
-  return { ...outlook, isViable };
+  return { ...lookahead, isViable };
 }
 
 function isUnique(operations: readonly Operation[], initial: Contents): boolean {

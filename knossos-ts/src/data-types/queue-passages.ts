@@ -1,9 +1,10 @@
 /**
- * When each value may have entered and left a queue. A dequeue with an unknown outcome may have taken any value that no
- * other dequeue returned. It never returns, so the earlier it was called, the more it can explain. And the earlier such
- * a value was certainly in the queue, the earlier it must leave, so that a later value can leave or the queue can be
- * empty. The first of these values is therefore assigned to the first of these dequeues, the second to the second and
- * so on: if any assignment explains the history, this one does.
+ * Computes when each value may have entered and left a queue.
+ *
+ * An indeterminate dequeue may have taken any value that no other dequeue returned. It never returns, so the earlier it
+ * was called, the more it can explain. And the earlier such a value was certainly in the queue, the earlier it must
+ * leave, so that a later value can leave or the queue can be empty. These values are therefore matched to these
+ * dequeues in order, first to first: if any assignment explains the history, this one does.
  */
 import type { Operation, Value } from '../history/operation.ts';
 
@@ -18,13 +19,11 @@ export interface Inflow {
 export interface Passage {
   readonly value: Value;
   readonly enqueue: Operation | undefined;
-  /**
-   * If no dequeue returned the value: the dequeue with an unknown outcome that is assigned to it, if there are enough.
-   */
+  /** The dequeue that returned the value, or else the indeterminate dequeue assigned to it, if one is left. */
   readonly dequeue: Operation | undefined;
   /** The index among the values that no dequeue returned; -1 for the others. */
   readonly rank: number;
-  /** Positions: the value enters the queue after `inCalled`, and is certainly in it (or was) at `inReturned`. */
+  /** The value enters the queue after position `inCalled` and no later than `inReturned`. */
   readonly inCalled: number;
   readonly inReturned: number;
   /** The same for leaving the queue; Infinity if the value never leaves. */
@@ -40,8 +39,8 @@ export interface Passages {
 }
 
 /**
- * `inflows`: without enqueues of unknown outcome whose value no dequeue returned, because those need not have happened;
- * initial values are in queue order. `takers`: the dequeues with an unknown outcome.
+ * `inflows` must list the initial values in queue order, and must omit indeterminate enqueues whose value no dequeue
+ * returned, since those need not have happened. `takers` are the indeterminate dequeues.
  */
 export function passagesOf(inflows: readonly Inflow[], takers: readonly Operation[]): Passages {
   const byCall = takers.toSorted((one, other) => one.called - other.called);
@@ -56,15 +55,15 @@ export function passagesOf(inflows: readonly Inflow[], takers: readonly Operatio
   const all = drafts
     .toSorted((one, other) => one.inReturned - other.inReturned)
     .map((draft): Passage => {
-      const place = draft.dequeue === undefined ? rank++ : -1;
-      const dequeue = draft.dequeue ?? byCall[place];
+      const index = draft.dequeue === undefined ? rank++ : -1;
+      const dequeue = draft.dequeue ?? byCall[index];
       const outCalled = dequeue === undefined ? Infinity : Math.max(dequeue.called, draft.inCalled);
-      return { ...draft, dequeue, rank: place, outCalled, outReturned: dequeue?.returned ?? Infinity };
+      return { ...draft, dequeue, rank: index, outCalled, outReturned: dequeue?.returned ?? Infinity };
     });
   return { all, untaken: all.filter((passage) => passage.rank >= 0) };
 }
 
-/** Finds when the queue may have been empty. Ask for one dequeue after the other, in the order of their calls. */
+/** Finds the moments at which the queue may have been empty. Query it with ascending positions. */
 export class EmptyMoments {
   readonly #all: readonly Passage[];
   #next = 0;
@@ -75,7 +74,9 @@ export class EmptyMoments {
     this.#all = all;
   }
 
-  /** The first position, from this one on, at which no value is certainly in the queue; Infinity if there is none. */
+  /**
+   * Returns the first position at or after `position` at which the queue may be empty, or Infinity if there is none.
+   */
   from(position: number): number {
     let moment = position;
     for (;;) {

@@ -1,14 +1,17 @@
 /** Interprets the results of register operations as clients record them. */
-import { casResultOf, insertResultOf, saysNothing, saysUndone } from '../history/answers.ts';
+import { parseCasResult, parseInsertResult, reportsNotFound, reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
 import { failed, malformed } from './malformed.ts';
 import { attemptedValue, casInput, refusal } from './register-values.ts';
 
-/** `history`: all operations on the register. @throws Error when the function or the result is not understood. */
+/**
+ * Returns a function that normalizes results, and throws if it does not recognize one. `history` holds all operations
+ * on the register.
+ */
 export function registerReader(history: readonly Operation[]): (operation: Operation) => Operation {
   /** A result such as "not found" or "not done" is ambiguous if it may have been written as a value. */
-  const mustBeNoValue = (operation: Operation): void => {
+  const assertNeverWritten = (operation: Operation): void => {
     const { f, output } = operation;
     if (!history.some((other) => sameValue(attemptedValue(other) ?? null, output))) return;
     throw malformed(operation, `the result of a ${f}`, 'different from every written value', output);
@@ -19,20 +22,20 @@ export function registerReader(history: readonly Operation[]): (operation: Opera
     if (f === 'insert' && input === null)
       throw malformed(operation, 'the input of an insert', 'a value other than null', input);
     if (type !== 'ok') return operation;
-    if (f === 'cas') return withResult(operation, casResultOf(output, input), '{"swapped": ...}');
-    if (f === 'insert') return withResult(operation, insertResultOf(output, input), '{"inserted": ...}');
+    if (f === 'cas') return withResult(operation, parseCasResult(output, input), '{"swapped": ...}');
+    if (f === 'insert') return withResult(operation, parseInsertResult(output, input), '{"inserted": ...}');
     if (f === 'read') {
-      if (!saysNothing(output)) return operation;
-      mustBeNoValue(operation);
+      if (!reportsNotFound(output)) return operation;
+      assertNeverWritten(operation);
       return { ...operation, output: null };
     }
-    if (refusal(operation) !== undefined || !saysUndone(output)) return withoutEffect(operation);
-    mustBeNoValue(operation);
+    if (refusal(operation) !== undefined || !reportsNoEffect(output)) return withoutEffect(operation);
+    assertNeverWritten(operation);
     return failed(operation);
   };
 }
 
-/** A refused operation that returns nothing else is the same as a failed one. */
+/** Turns a refused write or delete into a `fail`, unless it reports the current value. */
 function withoutEffect(operation: Operation): Operation {
   const refused = refusal(operation);
   return refused === undefined || refused.current !== undefined ? operation : failed(operation);

@@ -22,7 +22,7 @@ import { withoutUnobserved } from './unobserved.ts';
 
 export type RegisterFunction = 'read' | 'write' | 'delete' | 'cas' | 'insert';
 
-/** A register that supports these functions. */
+/** Creates a register that supports the given functions. */
 export function registerDataType(
   name: string,
   initial: Value,
@@ -58,7 +58,8 @@ export function registerDataType(
 }
 
 /**
- * A write and a cas to the same value have different preconditions. Whether the outcome is known makes no difference.
+ * Returns the effect key. A write and a cas to the same value differ in their preconditions, but an ok and an
+ * indeterminate operation with the same input are equivalent.
  */
 function effect(operation: Operation): ValueKey {
   const [seen, left] = [observedValue(operation), producedValue(operation)];

@@ -19,7 +19,7 @@ export function attemptedValue({ f, input }: Operation): Value | undefined {
   return f === 'cas' && isList(input) ? (input[1] ?? null) : undefined;
 }
 
-/** The value after an operation that is known to be a mutator. */
+/** Returns the value after an operation, which must be a mutator. */
 export function leftValue(mutator: Operation): Value {
   const value = producedValue(mutator);
   if (value === undefined) throw new Error(`Operation ${mutator.id} (${mutator.f}) leaves no value behind`);
@@ -43,8 +43,8 @@ export function observedValue(operation: Operation): Value | undefined {
 }
 
 /**
- * The operation only observed that the value was not a particular one: a refused cas that does not return the current
- * value.
+ * Whether the operation observed only that the register did not hold a particular value, as a refused cas does if it
+ * does not return the current value.
  */
 export const seesAbsence = (operation: Operation): boolean => {
   const refused = refusal(operation);
@@ -57,8 +57,8 @@ export interface Refusal {
 }
 
 /**
- * The result of a cas that did not swap, of an insert that found a value, or of a write or a delete that was not done,
- * for example because there was nothing to replace.
+ * Returns the refusal if the operation was refused: a cas that did not swap, an insert that found a value, or a write
+ * or delete that had no effect, for example because the key did not exist.
  */
 export function refusal(operation: Operation): Refusal | undefined {
   if (operation.type !== 'ok') return undefined;
@@ -73,7 +73,7 @@ export function refusal(operation: Operation): Refusal | undefined {
   return result.current === undefined ? { swapped: false } : { swapped: false, current: result.current };
 }
 
-/** `{written: false, current}` and `{deleted: false, current}`: the value was `current` and did not change. */
+/** Parses `{written: false, current}` or `{deleted: false, current}`: the value was `current` and did not change. */
 function undone({ f, output }: Operation): Refusal | undefined {
   if (typeof output !== 'object' || output === null || isList(output)) return undefined;
   if (output[f === 'write' ? 'written' : 'deleted'] !== false) return undefined;
@@ -81,14 +81,14 @@ function undone({ f, output }: Operation): Refusal | undefined {
   return current === undefined ? { swapped: false } : { swapped: false, current };
 }
 
-/** `[from, to]`. */
+/** Returns the `[from, to]` of a cas. Throws if the input is malformed. */
 export function casInput(operation: Operation): readonly [Value, Value] {
   const { input } = operation;
   if (isList(input) && input.length === 2) return input as readonly [Value, Value];
   throw new Error(`Operation ${operation.id}: expected the input of a cas to be [from, to], found ${showValue(input)}`);
 }
 
-/** Undefined for a cas that did not complete: if it ever takes effect, it swaps. */
+/** Returns the result of a cas, or undefined if it is not ok. An indeterminate cas that takes effect always swaps. */
 export function casResult(operation: Operation): CasResult | undefined {
   if (operation.type !== 'ok') return undefined;
   const { output } = operation;
@@ -98,7 +98,10 @@ export function casResult(operation: Operation): CasResult | undefined {
   throw malformed(operation, 'the result of a cas', '{"swapped": ...}', output);
 }
 
-/** Undefined for an insert that did not complete: if it ever takes effect, it inserts. */
+/**
+ * Returns the result of an insert, or undefined if it is not ok. An indeterminate insert that takes effect always
+ * inserts.
+ */
 export function insertResult(operation: Operation): InsertResult | undefined {
   if (operation.type !== 'ok') return undefined;
   const { output } = operation;

@@ -10,12 +10,12 @@ import { malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
 import { byValue } from './fifo-queue.ts';
 import { renamer, vocabularies } from './usual-name.ts';
-import { viableSet } from './viable.ts';
+import { setLookahead } from './viable.ts';
 
-/** Sorted, without duplicates. */
+/** The members of a set, sorted and without duplicates. */
 export type Members = readonly Value[];
 
-/** `initial`: null, or a list of members. */
+/** `initial` is null or a list of members. */
 export const set = (initial: Value): DataType<Members> => ({
   name: 'set',
   init: membersOf(initial),
@@ -25,7 +25,7 @@ export const set = (initial: Value): DataType<Members> => ({
   readOnly,
   total: ({ f, type, output }) => (f === 'add' || f === 'remove') && (type !== 'ok' || output === null),
   relevant: withoutUnseen,
-  outlook: (operations) => viableSet(operations, membersSeen),
+  outlook: (operations) => setLookahead(operations, membersSeen),
   describe: showMembers,
   words: setWords,
 });
@@ -102,7 +102,7 @@ function read(operation: Operation): Operation {
 
 const functions: ReadonlySet<string> = new Set(['add', 'remove', 'contains']);
 
-/** An add or a remove that returned that it changed nothing is an observation. */
+/** Reads are read-only, and so is an add or remove that reported no change. */
 function readOnly(operation: Operation): boolean {
   const { f, type, output } = operation;
   return f === 'read' || f === 'contains' || (type === 'ok' && output === false);
@@ -121,17 +121,17 @@ function step(members: Members, operation: Operation): Members | Rejection {
     return new Rejection(() => `the set is ${showMembers(members)} here, and the read saw ${showMembers(expected)}`);
   }
   if (!functions.has(f)) throw unknownFunction(operation, 'A set', 'add, remove, contains and read');
-  const place = members.findIndex((member) => member === input || valueKey(member) === valueKey(input));
+  const index = members.findIndex((member) => member === input || valueKey(member) === valueKey(input));
   const expected = presenceSeen(operation);
-  if (expected !== undefined && expected !== place >= 0) {
-    const is = place >= 0 ? 'is in the set' : 'is not in the set';
+  if (expected !== undefined && expected !== index >= 0) {
+    const is = index >= 0 ? 'is in the set' : 'is not in the set';
     return new Rejection(() => `${showValue(input)} ${is} here, and the ${setWords.noun(operation)} says otherwise`);
   }
-  if (f === 'add' && place < 0) return members.toSpliced(placeFor(members, input), 0, input);
-  return f === 'remove' && place >= 0 ? members.toSpliced(place, 1) : members;
+  if (f === 'add' && index < 0) return members.toSpliced(insertionIndex(members, input), 0, input);
+  return f === 'remove' && index >= 0 ? members.toSpliced(index, 1) : members;
 }
 
-function placeFor(members: Members, value: Value): number {
+function insertionIndex(members: Members, value: Value): number {
   let [low, high] = [0, members.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -142,23 +142,19 @@ function placeFor(members: Members, value: Value): number {
 }
 
 const isSame = (one: Members, other: Members): boolean =>
-  one.length === other.length && one.every((value, place) => valueKey(value) === valueKey(other[place] ?? null));
+  one.length === other.length && one.every((value, index) => valueKey(value) === valueKey(other[index] ?? null));
 
-/**
- * Drops adds with an unknown outcome whose value nobody observed, and removes with an unknown outcome whose value
- * nobody looked for: they need not have happened. A read of the whole set looks for every value, and observes its
- * members.
- */
+/** Drops indeterminate adds whose value was never observed in the set, since they need not have happened. */
 function withoutUnseen(operations: readonly Operation[]): readonly Operation[] {
-  const unsure = operations.filter(({ f, type }) => f === 'add' && type === 'info');
-  if (unsure.length === 0) return operations;
+  const indeterminate = operations.filter(({ f, type }) => f === 'add' && type === 'info');
+  if (indeterminate.length === 0) return operations;
   const found = new Set<ValueKey>();
   for (const operation of operations) {
     if (operation.f === 'read') {
       if (operation.type === 'ok') for (const member of membersSeen(operation)) found.add(valueKey(member));
     } else if (presenceSeen(operation) === true) found.add(valueKey(operation.input));
   }
-  const dropped = new Set(unsure.filter(({ input }) => !found.has(valueKey(input))));
+  const dropped = new Set(indeterminate.filter(({ input }) => !found.has(valueKey(input))));
   return dropped.size === 0 ? operations : operations.filter((operation) => !dropped.has(operation));
 }
 

@@ -11,7 +11,7 @@ import { appendString } from './append-string.ts';
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 const work = 1_000_000;
 
-test(`texts of 20 clients with puts are decided in few steps (seed ${seed})`, () => {
+test(`strings with 20 clients and puts are decided in few steps (seed ${seed})`, () => {
   for (let run = 0; run < sampleSize(10, 30, 200); run++) {
     const events = busyText(seeded(seed + run), { operations: 200, clients: 20, info: 0.05, puts: 0.02 });
     const history = pairOperations(events);

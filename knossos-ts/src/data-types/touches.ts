@@ -12,7 +12,7 @@ export interface Touch {
 export function seenBy(operation: Operation): readonly Touch[] {
   const { f, key, output, type } = operation;
   if (type !== 'ok') return [];
-  if (f === 'txn') return partsOf(operation, true);
+  if (f === 'txn') return transactionTouches(operation, true);
   const value = taking.has(f) ? output : observedValue(operation);
   return value === undefined ? [] : [{ key, value }];
 }
@@ -20,18 +20,21 @@ export function seenBy(operation: Operation): readonly Touch[] {
 const taking: ReadonlySet<string> = new Set(['dequeue', 'drain']);
 const adding: ReadonlySet<string> = new Set(['add', 'append', 'enqueue']);
 
-/** Includes failed operations. */
+/** Returns the values that an operation tried to write, even if it failed. */
 export function writtenBy(operation: Operation): readonly Touch[] {
   const { f, key, input } = operation;
-  if (f === 'txn') return partsOf(operation, false);
+  if (f === 'txn') return transactionTouches(operation, false);
   const value = adding.has(f) ? input : attemptedValue(operation);
   return value === undefined ? [] : [{ key, value }];
 }
 
-const partsOf = (operation: Operation, reads: boolean): readonly Touch[] =>
+const transactionTouches = (operation: Operation, reads: boolean): readonly Touch[] =>
   microsOf(operation).flatMap(({ f, key, value }) =>
     value !== undefined && (f === 'r') === reads ? [{ key, value }] : [],
   );
 
-/** The values that were written one by one: the elements of a list, or the value itself. Null was never written. */
+/**
+ * Splits an observed value into the values that were written: the elements of a list, the value itself, or none for
+ * null.
+ */
 export const elementsOf = (value: Value): readonly Value[] => (isList(value) ? value : value === null ? [] : [value]);

@@ -5,7 +5,7 @@
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, showValue } from '../history/value.ts';
-import { inTurns, withoutDrains } from './drains.ts';
+import { withDrainOrder, withoutDrains } from './drains.ts';
 import {
   byValue,
   contentsKey,
@@ -20,12 +20,12 @@ import {
 } from './fifo-queue.ts';
 import { Rejection, TooLarge, type DataType } from './data-type.ts';
 import { queueOrder } from './queue-order.ts';
-import { unorderedOutlook } from './unordered-outlook.ts';
+import { unorderedLookahead } from './unordered-outlook.ts';
 
 /** All possible contents, each sorted. */
 export type Possibilities = readonly Contents[];
 
-/** `initial`: null, or the list of initial values. */
+/** `initial` is null or the list of initial values. */
 export const unorderedQueue = (initial: Value): DataType<Possibilities> => ({
   name: 'unordered-queue',
   init: [contentsOf(initial).toSorted(byValue)],
@@ -33,12 +33,12 @@ export const unorderedQueue = (initial: Value): DataType<Possibilities> => ({
   key: (state) => state.map(contentsKey).join(';'),
   reader: queueReader,
   unfolded: (operations) => withoutDrains(operations, contentsOf(initial).length),
-  narrowed: (operations) => inTurns(unorderedQueue(initial), operations) as DataType<unknown> | undefined,
+  narrowed: (operations) => withDrainOrder(unorderedQueue(initial), operations) as DataType<unknown> | undefined,
   readOnly: foundEmpty,
   total: ({ f }) => f === 'enqueue',
   relevant,
   guess: (operations) => queueOrder(operations, contentsOf(initial), false),
-  outlook: (operations) => unorderedOutlook(operations, contentsOf(initial)),
+  outlook: (operations) => unorderedLookahead(operations, contentsOf(initial)),
   describe: (state) => state.map(showContents).join(', or '),
   words: queueWords,
 });
@@ -54,7 +54,7 @@ function step(state: Possibilities, operation: Operation): Possibilities | Rejec
   const value = enqueued(operation);
   if (value !== undefined) return distinct(state.map((contents) => withValue(contents, value)));
   if (operation.type !== 'ok') {
-    mustFit(state);
+    checkWorkLimit(state);
     return distinct(state.flatMap((contents) => (contents.length === 0 ? [contents] : withoutEach(contents))));
   }
   if (foundEmpty(operation)) {
@@ -62,8 +62,8 @@ function step(state: Possibilities, operation: Operation): Possibilities | Rejec
     return new Rejection(() => `the queue holds ${showContents(state[0] ?? [])} here, and the dequeue found it empty`);
   }
   const left = state.flatMap((contents) => {
-    const place = contents.findIndex((one) => sameValue(one, operation.output));
-    return place === -1 ? [] : [contents.toSpliced(place, 1)];
+    const index = contents.findIndex((one) => sameValue(one, operation.output));
+    return index === -1 ? [] : [contents.toSpliced(index, 1)];
   });
   if (left.length > 0) return distinct(left);
   const shown = showValue(operation.output);
@@ -85,23 +85,21 @@ function withValue(contents: Contents, value: Value): Contents {
   return contents.toSpliced(low, 0, value);
 }
 
-/**
- * Limit for the work of one dequeue with an unknown outcome (contents × values²): some tenths of a second, and 100 MB.
- */
-const most = 2 ** 22;
+/** Limit on the work for one indeterminate dequeue (contents × values²), which is a fraction of a second and 100 MB. */
+const maxWork = 2 ** 22;
 
-function mustFit(state: Possibilities): void {
+function checkWorkLimit(state: Possibilities): void {
   const [{ length } = []] = state;
-  if (state.length * length * length <= most) return;
+  if (state.length * length * length <= maxWork) return;
   throw new TooLarge(
     `dequeues of unknown outcome may have taken any of ${length} values, which leaves too many possible contents to check; enqueue each value only once to avoid this`,
   );
 }
 
-/** Equal values are adjacent. */
+/** Returns every way to remove one value. Equal values are adjacent, so duplicates are skipped. */
 const withoutEach = (contents: Contents): Contents[] =>
-  contents.flatMap((value, place) =>
-    place > 0 && sameValue(value, contents[place - 1] as Value) ? [] : [contents.toSpliced(place, 1)],
+  contents.flatMap((value, index) =>
+    index > 0 && sameValue(value, contents[index - 1] as Value) ? [] : [contents.toSpliced(index, 1)],
   );
 
 function distinct(all: readonly Contents[]): Possibilities {

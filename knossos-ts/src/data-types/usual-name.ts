@@ -1,6 +1,6 @@
-/** The functions of each data type, and the other names that clients give them. */
+/** The functions of each data type, and the aliases that clients use for them. */
 
-/** Other names by function, in lower case and without separators. */
+/** The aliases of each function, in lower case and without separators. */
 export type Vocabulary = { readonly [f: string]: readonly string[] };
 
 const register = { read: ['get', 'load'], write: ['put', 'set', 'store'], delete: ['remove', 'del'] };
@@ -47,53 +47,53 @@ export const vocabularies: { readonly [name in Name]: Vocabulary } = {
 
 const plainName = (f: string): string => f.toLowerCase().replaceAll(/[-_ ]/g, '');
 
-/** The function of the vocabulary that `f` names. Case, dashes and underscores do not matter. */
-export function usualName(f: string, vocabulary: Vocabulary): string | undefined {
+/** Returns the canonical name of `f` in the vocabulary, if any. Case, dashes, underscores and spaces are ignored. */
+export function canonicalName(f: string, vocabulary: Vocabulary): string | undefined {
   if (Object.hasOwn(vocabulary, f)) return f;
   const plain = plainName(f);
   return Object.entries(vocabulary).find(([name, others]) => name === plain || others.includes(plain))?.[0];
 }
 
-/** Returns a function that gives events or operations the usual name of their function, if there is one. */
+/** Returns a function that replaces the `f` of an event or operation with its canonical name, if it has one. */
 export function renamer(vocabulary: Vocabulary): <T extends { readonly f: string }>(named: T) => T {
-  const usual = Object.keys(vocabulary);
+  const canonical = Object.keys(vocabulary);
   const names = new Map<string, string>();
   return (named) => {
-    // Most names are already usual, and a few comparisons are faster than a lookup in a map.
-    for (let at = 0; at < usual.length; at++) if (usual[at] === named.f) return named;
+    // Most names are already canonical, and a few comparisons are faster than a map lookup.
+    for (let at = 0; at < canonical.length; at++) if (canonical[at] === named.f) return named;
     let f = names.get(named.f);
-    if (f === undefined) names.set(named.f, (f = usualName(named.f, vocabulary) ?? named.f));
+    if (f === undefined) names.set(named.f, (f = canonicalName(named.f, vocabulary) ?? named.f));
     return f === named.f ? named : { ...named, f };
   };
 }
 
 export type Functions = Pick<ReadonlySet<string>, 'has'>;
 
-/** These functions under all names that any data type accepts for them, apart from the names in `except`. */
-export function underAnyName(functions: readonly string[], except: readonly string[] = []): Functions {
+/** Returns the set of these functions and all their aliases in any data type, minus the names in `except`. */
+export function withAliases(functions: readonly string[], except: readonly string[] = []): Functions {
   const others = Object.values(vocabularies).flatMap((vocabulary) => functions.flatMap((f) => vocabulary[f] ?? []));
   const names = new Set([...functions, ...others].filter((name) => !except.includes(name)));
   const known = new Map<string, boolean>();
   return {
     has(f) {
       let has = known.get(f);
-      if (has === undefined && known.size < maxKnown) known.set(f, (has = names.has(plainName(f))));
+      if (has === undefined && known.size < maxCached) known.set(f, (has = names.has(plainName(f))));
       return has ?? names.has(plainName(f));
     },
   };
 }
 
-/** Maximum number of names whose answer is cached. */
-const maxKnown = 1_000;
+/** Maximum number of cached lookups. */
+const maxCached = 1_000;
 
 /**
- * For example `; name it read in the history`. Empty if none of `functions` (for example `read, write and cas`) is a
- * likely match.
+ * Returns a hint such as `; rename it to read in the history`, or an empty string if `f` is not an alias of any of
+ * `functions`. `functions` is a phrase such as `read, write and cas`.
  */
-export function renaming(f: string, functions: string): string {
+export function renameHint(f: string, functions: string): string {
   const known = new Set(functions.split(/\W+/));
   const name = Object.values(vocabularies)
-    .map((vocabulary) => usualName(f, vocabulary))
+    .map((vocabulary) => canonicalName(f, vocabulary))
     .find((one) => one !== undefined && known.has(one));
   return name === undefined ? '' : `; name it ${name} in the history`;
 }

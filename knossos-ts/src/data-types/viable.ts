@@ -1,19 +1,19 @@
 /**
- * Detects states that occur in no legal order of a history. Without this knowledge, a search tries all orders of
- * concurrent operations until a later observation rules them out.
+ * Lookahead pruning for sets. Without it, a search tries all orders of concurrent operations until a later read rules
+ * them out.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey } from '../history/value.ts';
-import type { Outlook } from './data-type.ts';
+import type { Lookahead } from './data-type.ts';
 
 /**
- * For a set without removals: each state contains the result of every smaller read, and is contained in that of every
- * larger one.
+ * In a set without removals, each state contains the result of every smaller read and is contained in the result of
+ * every larger read. Returns undefined if the history has removals or no reads.
  */
-export function viableSet(
+export function setLookahead(
   operations: readonly Operation[],
   seenBy: (read: Operation) => readonly Value[],
-): Outlook<readonly Value[]> | undefined {
+): Lookahead<readonly Value[]> | undefined {
   if (operations.some(({ f }) => f === 'remove')) return undefined;
   const bySize = new Map<number, readonly Value[]>();
   for (const read of operations)

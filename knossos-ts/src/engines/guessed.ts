@@ -1,6 +1,6 @@
 /** Tries an order that the data type guesses. A legal guess saves the search, and a wrong one costs little. */
 import type { Operation } from '../history/operation.ts';
-import { Rejection, type DataType, type Outlook } from '../data-types/data-type.ts';
+import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
 
 /** Above this number of operations, a guess would exceed one piece of work. */
 const most = 200_000;
@@ -15,7 +15,7 @@ const workOfStep = 10;
 export function* guessedOrder(
   dataType: DataType<unknown>,
   operations: readonly Operation[],
-  outlook?: Outlook<unknown>,
+  outlook?: Lookahead<unknown>,
 ): Generator<number, readonly Operation[] | undefined> {
   if (operations.length > most) return undefined;
   const order = dataType.guess?.(operations);

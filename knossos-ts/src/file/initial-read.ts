@@ -6,10 +6,10 @@
 import { initialOf } from '../data-types/key-value.ts';
 import { seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
-import { saysNothing } from '../history/answers.ts';
+import { reportsNotFound } from '../history/answers.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
-import { operationOf } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/operation-of.ts';
 
 /** Number of events to examine. A different initial value shows up early. */
 const maxEvents = 10_000;
@@ -63,7 +63,7 @@ export class InitialReadFinder {
     for (const seen of seenBy(operation)) {
       if (!this.#writes.isInitialRead(operation, seen)) continue;
       if (sameValue(seen.value, initialOf(this.#assumed)(seen.key))) this.#isRefuted = true;
-      else if (typeof seen.value !== 'object' && !saysNothing(seen.value)) this.#found ??= { operation, seen };
+      else if (typeof seen.value !== 'object' && !reportsNotFound(seen.value)) this.#found ??= { operation, seen };
     }
     for (const written of writtenBy(operation)) this.#writes.add(operation, written);
   }
@@ -81,4 +81,4 @@ export class InitialReadFinder {
 
 /** Builds an operation that uses the event indices as positions. */
 const operationFrom = (invocation: HistoryEvent, completion?: HistoryEvent): Operation =>
-  operationOf(invocation, completion, { called: invocation.index, returned: completion?.index ?? Infinity });
+  createOperation(invocation, completion, { called: invocation.index, returned: completion?.index ?? Infinity });

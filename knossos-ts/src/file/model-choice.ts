@@ -5,7 +5,7 @@
  */
 import { analysisOf } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
-import { renamer, usualName } from '../data-types/usual-name.ts';
+import { renamer, canonicalName } from '../data-types/usual-name.ts';
 import { partsIn } from '../history/answers.ts';
 import type { HistoryEvent, Value, Operation } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
@@ -223,12 +223,12 @@ export class ModelDetector {
 
   /** Returns the functions in the history that the model does not support. */
   unknownTo(model: FileModel): readonly string[] {
-    return this.#names().filter((f) => usualName(f, vocabularyOf(model)) === undefined);
+    return this.#names().filter((f) => canonicalName(f, vocabularyOf(model)) === undefined);
   }
 
   /** Whether the model supports at least one update function in the history. */
   sharesUpdatesWith(model: FileModel): boolean {
-    const names = this.#names().map((f) => usualName(f, vocabularyOf(model)));
+    const names = this.#names().map((f) => canonicalName(f, vocabularyOf(model)));
     return names.some((f) => f !== undefined && f !== 'read' && f !== 'get');
   }
 
@@ -258,7 +258,7 @@ export class ModelDetector {
   #view(model: FileModel): View {
     const vocabulary = vocabularyOf(model);
     return {
-      of: (f) => this.#functions.merged((name) => usualName(name, vocabulary) === f),
+      of: (f) => this.#functions.merged((name) => canonicalName(name, vocabulary) === f),
       part: (f) => this.#parts.merged((name) => partFunction(name) === f),
     };
   }

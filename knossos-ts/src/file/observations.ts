@@ -8,7 +8,7 @@ import { ByProcess } from '../formats/by-process.ts';
 import { partsIn, tookEffect } from '../history/answers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts';
-import { operationOf } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/operation-of.ts';
 import { isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import type { FileAnalysis } from './file-options.ts';
 
@@ -62,7 +62,7 @@ export class ObservationTracker {
 
   #invoke(process: number, event: HistoryEvent): void {
     this.#open.set(process, event);
-    for (const { key, value } of writtenBy(operationOf(event, undefined, noPositions))) {
+    for (const { key, value } of writtenBy(createOperation(event, undefined, noPositions))) {
       const name = writeKey(key, value);
       if (!this.#writers.has(name)) this.#writers.set(name, process);
       else if (this.#writers.get(name) !== process) this.#writers.set(name, severalWriters);
@@ -74,7 +74,7 @@ export class ObservationTracker {
     const invocation = this.#open.get(process);
     this.#open.delete(process);
     if (invocation === undefined || event.type !== 'ok') return;
-    for (const { key, value } of seenBy(operationOf(invocation, event, noPositions)))
+    for (const { key, value } of seenBy(createOperation(invocation, event, noPositions)))
       for (const element of elementsOf(value)) {
         const writer = this.#writers.get(writeKey(key, element));
         if (writer !== undefined && writer !== process) return this.#settle(true);

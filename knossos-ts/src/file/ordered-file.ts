@@ -96,7 +96,7 @@ function interpretEntries(
     independent,
     torn,
     *[Symbol.iterator]() {
-      const understand = formats[format].understand({ ...options, independent, versioned });
+      const understand = formats[format].interpret({ ...options, independent, versioned });
       const rules = new WellFormed(format);
       for (const entry of entries) {
         const fields = parseFields(entry);

@@ -1,21 +1,21 @@
-/** Processes below this number have a place in an array, which is several times as fast as a map. */
-const near = 2 ** 17;
+/** Processes below this number are stored in an array, which is several times faster than a map. */
+const maxDense = 2 ** 17;
 
-/** What is remembered of each process, usually its operation in progress. */
+/** Per-process state, usually the operation that the process has in progress. */
 export class ByProcess<State> {
-  readonly #near: (State | undefined)[] = [];
-  readonly #far = new Map<number, State>();
+  readonly #dense: (State | undefined)[] = [];
+  readonly #sparse = new Map<number, State>();
 
   get(process: number): State | undefined {
-    if (process >= near) return this.#far.get(process);
-    return process < this.#near.length ? this.#near[process] : undefined;
+    if (process >= maxDense) return this.#sparse.get(process);
+    return process < this.#dense.length ? this.#dense[process] : undefined;
   }
 
   set(process: number, state: State | undefined): void {
-    if (process < near) {
-      while (this.#near.length <= process) this.#near.push(undefined);
-      this.#near[process] = state;
-    } else if (state === undefined) this.#far.delete(process);
-    else this.#far.set(process, state);
+    if (process < maxDense) {
+      while (this.#dense.length <= process) this.#dense.push(undefined);
+      this.#dense[process] = state;
+    } else if (state === undefined) this.#sparse.delete(process);
+    else this.#sparse.set(process, state);
   }
 }

@@ -1,10 +1,10 @@
-/** Steps over what most lines of a history consist of, in the bytes of a text. */
+/** Base class of the line scanners: consumes words, numbers and lists directly from the bytes of a line. */
 import type { Value } from '../history/operation.ts';
 import type { Word } from './word.ts';
 
 const [zero, closeList] = [48, 93] as const;
-/** Longer numbers may not be exact. */
-const mostDigits = 15;
+/** Numbers with more digits may not be exact as doubles. */
+const maxDigits = 15;
 
 export abstract class ByteLine {
   bytes: Buffer = Buffer.alloc(0);
@@ -16,7 +16,7 @@ export abstract class ByteLine {
     this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
-  /** Steps over the word if it stands here. */
+  /** Consumes the word if it is next in the input. */
   take(word: Word): boolean {
     const view = this.view;
     const at = this.at;
@@ -30,7 +30,7 @@ export abstract class ByteLine {
     return true;
   }
 
-  /** Steps over the byte if it stands here. */
+  /** Consumes the byte if it is next in the input. */
   takeByte(byte: number): boolean {
     if (this.bytes[this.at] !== byte) return false;
     this.at++;
@@ -38,8 +38,8 @@ export abstract class ByteLine {
   }
 
   /**
-   * Steps over digits and returns their number, from 0. Returns -1 if there are none, too many, or a needless zero. More
-   * of the number may follow, for example a point.
+   * Consumes digits and returns the non-negative integer that they spell. Returns -1 if there are no digits, too many,
+   * or a leading zero. The caller must check what follows, such as a decimal point.
    */
   takeNumber(): number {
     const bytes = this.bytes;
@@ -52,17 +52,19 @@ export abstract class ByteLine {
       digit = (bytes[++at] as number) - zero;
     }
     this.at = at;
-    return at === from || at > from + mostDigits || (bytes[from] === zero && at > from + 1) ? -1 : number;
+    return at === from || at > from + maxDigits || (bytes[from] === zero && at > from + 1) ? -1 : number;
   }
 
-  /** Steps over a value, in which lists may be nested `left` deep. Returns undefined if it is not certain. */
+  /**
+   * Consumes a value whose lists nest at most `left` deep. Returns undefined if the scanner cannot parse it reliably.
+   */
   protected abstract takeValue(left: number): Value | undefined;
-  /** Steps over what separates two items of a list, and over the second one. */
+  /** Consumes a list separator and the item after it. */
   protected abstract takeNextItem(left: number): Value | undefined;
 
   /**
-   * Steps over the list that begins here. Most lists have up to three items, and are written out: an array that grows
-   * from nothing takes room for 17.
+   * Consumes the list that starts here. Most lists have at most three items, so those cases use array literals: an
+   * array that grows from empty reserves space for 17.
    */
   protected takeList(left: number): Value | undefined {
     this.at++;

@@ -1,6 +1,7 @@
 /**
- * The bytes of a history give the same events as its text, which is read without a scanner. Lines are changed at random,
- * because a scanner must leave every line that it does not know to the ordinary reader.
+ * Reading a history from bytes must give the same events as reading it from a string, which bypasses the scanners.
+ * Lines are mutated at random, because a scanner must fall back to the general reader for every line that it cannot
+ * handle.
  */
 import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../history/operation.ts';
@@ -15,7 +16,7 @@ import type { Piece } from './piece.ts';
 interface Notation {
   readonly fields: { readonly [name: string]: readonly string[] };
   readonly write: (fields: readonly (readonly [string, string])[], random: Random) => string;
-  /** Replaces or is added to some characters. */
+  /** Characters that are inserted into a line or replace one of its characters. */
   readonly noise: readonly string[];
 }
 
@@ -147,7 +148,7 @@ function lineOf({ fields, write, noise }: Notation, index: number, random: Rando
 /** Lines are only scanned if some text follows them. */
 const scanned = ' '.repeat(40);
 
-/** Everything that is known of the events until the first error, and that error. */
+/** Returns each event with its line and written time, up to and including the first error. */
 function read(format: FormatName, pieces: readonly Piece[], options: ReaderOptions): readonly unknown[] {
   const reader = formats[format].read(options);
   const found: unknown[] = [];
@@ -165,7 +166,7 @@ function read(format: FormatName, pieces: readonly Piece[], options: ReaderOptio
 
 for (const [name, notation] of Object.entries({ ...notations, json: notations.jsonl! })) {
   const format = name as FormatName;
-  test(`${format}: bytes are read as their text is`, () => {
+  test(`${format}: bytes and strings yield the same events`, () => {
     const random = seeded(Number(process.env['SEED'] ?? 1));
     for (let trial = 0; trial < sampleSize(500, 2_000, 30_000); trial++) {
       const ends = pick(random, ['\n', '\n', '\r\n', '\n\n', ' \n']);

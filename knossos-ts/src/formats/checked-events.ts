@@ -1,12 +1,12 @@
-/** The events of all pieces of a text. It is no generator, which would take a third as long as scanning them. */
+/** Iterates over the validated events of all pieces of a text. A generator would add a third to the scanning time. */
 import type { HistoryEvent } from '../history/operation.ts';
 import type { EventReader } from './format.ts';
 import type { Piece } from './piece.ts';
 
 export interface Pieces {
-  /** Undefined after the last one. */
+  /** Returns the next piece, or undefined after the last one. */
   next(): Piece | undefined;
-  /** Called at the end, after an error, and if the events are not read to their end. */
+  /** Called at the end, after an error, or when iteration stops early. */
   close(): void;
 }
 

@@ -1,24 +1,24 @@
 /**
- * Reads transactions that are recorded as completions only, which Elle accepts. A file with any invocation is not read
- * this way: there a missing invocation is an error.
+ * Reads transactions that are recorded as completions only, which Elle accepts. This applies only to files without any
+ * invocation; in other files a missing invocation is an error.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isNoTime } from './exact-times.ts';
 import type { EventFields, EventReader } from './format.ts';
-import { nameOf } from './names.ts';
+import { keywordName } from './names.ts';
 import type { Piece } from './piece.ts';
 import { hasParts } from './transaction-names.ts';
 import { UntimedTransactions } from './untimed-transactions.ts';
 import { uninvoked } from './well-formed.ts';
 import { cutOff } from './whole-file.ts';
 
-/** `open`: returns a reader with the option `asWritten`. */
-export function areCompletions(beginning: string, open: () => EventReader): boolean {
-  if (/[:"]invoke\b/.test(beginning)) return false;
+/** Whether the text holds only completions of transactions. `open` returns a reader with the option `asWritten`. */
+export function areCompletions(head: string, open: () => EventReader): boolean {
+  if (/[:"]invoke\b/.test(head)) return false;
   try {
     const reader = open();
-    for (const event of reader.push(`${beginning}\n`)) if (isDecisive(event)) return hasParts(valueIn(event));
+    for (const event of reader.push(`${head}\n`)) if (isDecisive(event)) return hasParts(valueIn(event));
   } catch {
     // The error is reported when the whole text is read.
   }
@@ -27,7 +27,7 @@ export function areCompletions(beginning: string, open: () => EventReader): bool
 
 const valueIn = ({ value }: HistoryEvent): Value => (value as EventFields)['value'] ?? null;
 
-/** A transaction that did not succeed may lack its value. */
+/** Whether the event shows what the file holds. A transaction that did not succeed may lack its value. */
 const isDecisive = (event: HistoryEvent): boolean =>
   event.process !== 'nemesis' && (event.type === 'ok' || valueIn(event) !== null);
 
@@ -35,11 +35,11 @@ export class CompletionsReader implements EventReader {
   readonly #written: EventReader;
   readonly #transactions: UntimedTransactions;
   /** The index or time of the last transaction of each process. */
-  readonly #places = new Map<number, number>();
+  readonly #lastPositions = new Map<number, number>();
   #first: { readonly process: number; readonly line: number } | undefined;
   readonly torn = undefined;
 
-  /** `written`: a reader with the option `asWritten`. */
+  /** `written` must be a reader with the option `asWritten`. */
   constructor(written: EventReader, understand: (fields: EventFields) => HistoryEvent) {
     this.#written = written;
     this.#transactions = new UntimedTransactions(understand);
@@ -66,7 +66,7 @@ export class CompletionsReader implements EventReader {
     this.#first ??= { process, line };
     if (type === 'invoke') throw uninvoked(this.#first.process, 'txn', this.#first.line);
     const value = valueIn(event);
-    const f = nameOf(fields['f']) ?? 'txn';
+    const f = keywordName(fields['f']) ?? 'txn';
     if (f !== 'txn' && !hasParts(value)) throw uninvoked(process, f, line);
     if (value === null && type !== 'fail') {
       const message = `Line ${line}: expected the reads and writes of the transaction, which has no invocation, found none`;
@@ -76,14 +76,14 @@ export class CompletionsReader implements EventReader {
     yield* this.#transactions.eventsOf(fields);
   }
 
-  /** The lines give the order within each process, so they must not contradict the indices or the times. */
+  /** Line order defines the order within each process, so it must not contradict the indices or the times. */
   #checkOrder(event: HistoryEvent, process: number, { line, index = -1, time }: EventFields): void {
     if (index === -1 && isNoTime(time)) return;
-    const [name, place] = index === -1 ? ['time', event.time] : ['index', event.index];
-    if (place < (this.#places.get(process) ?? -Infinity)) {
+    const [name, position] = index === -1 ? ['time', event.time] : ['index', event.index];
+    if (position < (this.#lastPositions.get(process) ?? -Infinity)) {
       const message = `Line ${line}: the ${name} of process ${process} goes back; sort the transactions by their ${name}`;
       throw new HistoryError(message, { line });
     }
-    this.#places.set(process, place);
+    this.#lastPositions.set(process, position);
   }
 }

@@ -1,12 +1,12 @@
 /** Splits the lines of a table into cells (RFC 4180), and converts cells to values and back. */
 import type { Value } from '../history/operation.ts';
-import { deepestValue } from './format.ts';
+import { maxValueDepth } from './format.ts';
 import { isTooDeep, readJson, writeJson } from './json-text.ts';
 
 export class CsvRows {
   readonly #separator: string;
   #cells: string[] = [];
-  /** The text of a quoted cell that continues in the next line. */
+  /** The text so far of a quoted cell that continues on the next line. */
   #open: string | undefined;
   /** The number of characters in the current row. */
   length = 0;
@@ -19,7 +19,7 @@ export class CsvRows {
     return this.#open !== undefined;
   }
 
-  /** Returns the cells of the row that ends in this line, without the spaces around them. */
+  /** Returns the trimmed cells of the row that ends on this line, or undefined if the row continues. */
   push(line: string): string[] | undefined {
     this.length = (this.isInRow ? this.length : 0) + line.length + 1;
     if (!this.isInRow && !line.includes('"')) return line.split(this.#separator).map((cell) => cell.trim());
@@ -43,38 +43,38 @@ export class CsvRows {
   }
 }
 
-/** Returns the length of the line if the cell does not end in it. */
+/** Returns the index of the closing quote, or the length of the line if the cell continues on the next one. */
 function closingQuote(line: string, from: number): number {
   let at = line.indexOf('"', from);
   while (at !== -1 && line[at + 1] === '"') at = line.indexOf('"', at + 2);
   return at === -1 ? line.length : at;
 }
 
-const words: ReadonlyMap<string, Value> = new Map([
+const literals: ReadonlyMap<string, Value> = new Map([
   ...['null', 'NULL', 'nil', '<nil>', 'None', 'NA'].map((word) => [word, null] as const),
   ...['true', 'True', 'TRUE'].map((word) => [word, true] as const),
   ...['false', 'False', 'FALSE'].map((word) => [word, false] as const),
 ]);
 
 /**
- * Returns undefined for an empty cell. A cell is a number only if no other text is the same number, so `007` and `1e3`
- * stay strings. `7.0` is 7, because pandas writes a column of integers that way if it has an empty cell.
+ * Parses a cell, or returns undefined if it is empty. Only the canonical spelling of a number counts as a number, so
+ * `007` and `1e3` stay strings. `7.0` is 7, because pandas writes integer columns that way if they have an empty cell.
  */
-export function valueOfCell(cell: string): Value | undefined {
+export function parseCell(cell: string): Value | undefined {
   if (cell === '') return undefined;
   const number = Number(cell);
   if (String(number) === cell && Math.abs(number) <= Number.MAX_SAFE_INTEGER) return number;
   const [, whole] = /^(-?(?:0|[1-9]\d*))(?:\.0+)?$/.exec(cell) ?? [];
   if (whole !== undefined) return Number.isSafeInteger(number) ? number : BigInt(whole);
-  const word = words.get(cell);
+  const word = literals.get(cell);
   if (word !== undefined) return word;
   const parsed = /^["[{]/.test(cell) ? readJson(cell) : undefined;
-  return parsed === undefined || isTooDeep(parsed.value, deepestValue) ? cell : (parsed.value as Value);
+  return parsed === undefined || isTooDeep(parsed.value, maxValueDepth) ? cell : (parsed.value as Value);
 }
 
-/** A string is written in JSON if it would be read as something else. */
-export function cellOf(value: Value): string {
-  const isPlain = typeof value === 'string' && valueOfCell(value) === value && !/^\s|\s$|\p{C}/u.test(value);
+/** Formats a value as a cell. A string is written as JSON if it would otherwise be read back as a different value. */
+export function formatCell(value: Value): string {
+  const isPlain = typeof value === 'string' && parseCell(value) === value && !/^\s|\s$|\p{C}/u.test(value);
   const text = isPlain ? value : writeJson(value);
   return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

@@ -1,12 +1,12 @@
 /** A table with a header and one row per operation, with its call and return times. */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { cellOf, CsvRows, valueOfCell } from './csv-cells.ts';
+import { formatCell, CsvRows, parseCell } from './csv-cells.ts';
 import { excerpt } from './excerpt.ts';
-import { cannotBeSorted, longestEvent, type EventReader, type Format, type FormatOptions } from './format.ts';
+import { cannotBeSorted, maxEventLength, type EventReader, type Format, type FormatOptions } from './format.ts';
 import { OperationEvents } from './operation-events.ts';
 import { roleOf } from './operation-fields.ts';
-import { rowsOf } from './operation-output.ts';
+import { toRows } from './operation-output.ts';
 import type { Piece } from './piece.ts';
 import { TextLines } from './text-lines.ts';
 import { cutOff } from './whole-file.ts';
@@ -14,21 +14,21 @@ import { cutOff } from './whole-file.ts';
 export const csv: Format = {
   title: 'a table with one row per operation, with its call and return times',
   read: (options) => new CsvReader(options),
-  understand: cannotBeSorted,
+  interpret: cannotBeSorted,
   write: function* (events) {
     yield 'client,op,key,value,result,status,error,node,call,return';
-    for (const row of rowsOf(events, 'csv')) {
+    for (const row of toRows(events, 'csv')) {
       const { client, op, key, value, result, status, error, node } = row;
       // An empty cell is not accepted as the input of a write.
-      const cells = [optional(client), cellOf(op), optional(key), cellOf(value), optional(result), status];
+      const cells = [optional(client), formatCell(op), optional(key), formatCell(value), optional(result), status];
       yield [...cells, optional(error), optional(node), row.call, row.return ?? ''].join(',');
     }
   },
 };
 
-const optional = (value: Value): string => (value === null ? '' : cellOf(value));
+const optional = (value: Value): string => (value === null ? '' : formatCell(value));
 
-/** The header must be among this many lines. The lines above it are a title. */
+/** The header must be within this many lines. Any lines above it are skipped as a title. */
 const maxTitleLines = 50;
 
 interface Header {
@@ -36,8 +36,8 @@ interface Header {
   readonly names: readonly string[];
 }
 
-/** A header names the function and both times. */
-function headerIn(line: string): Header | undefined {
+/** Parses the line as a header, which must have columns for the function, the call time and the return time. */
+function parseHeader(line: string): Header | undefined {
   if (line.length > 2 ** 14) return undefined;
   for (const separator of [',', ';', '\t', '|']) {
     const names = new CsvRows(separator).push(line) ?? [];
@@ -48,8 +48,8 @@ function headerIn(line: string): Header | undefined {
   return undefined;
 }
 
-export const isCsv = (beginning: string): boolean =>
-  beginning.split('\n', maxTitleLines).some((line) => headerIn(line) !== undefined);
+export const isCsv = (head: string): boolean =>
+  head.split('\n', maxTitleLines).some((line) => parseHeader(line) !== undefined);
 
 export const csvExample = 'client,op,key,value,start,end,status';
 
@@ -86,7 +86,7 @@ class CsvReader implements EventReader {
     return this.#operations.events();
   }
 
-  /** `isLast`: whether the text ends without a line end. */
+  /** `isLast` is true for a final line without a newline. */
   #read(text: string, isLast: boolean): void {
     if (this.#table === undefined) return this.#readHeader(text);
     const { names, rows } = this.#table;
@@ -95,7 +95,7 @@ class CsvReader implements EventReader {
       if (/^#\s/.test(text)) return;
     }
     const cells = rows.push(text);
-    if (rows.length > longestEvent) throw this.#unclosed();
+    if (rows.length > maxEventLength) throw this.#unclosed();
     if (cells === undefined || cells.every((cell) => /^[-:]*$/.test(cell))) return;
     // Files that were concatenated repeat the header.
     if (cells.every((cell, column) => cell === (names[column] ?? ''))) return;
@@ -107,12 +107,12 @@ class CsvReader implements EventReader {
       throw isShort && isLast ? cutOff(error) : error;
     }
     const record: { [name: string]: Value | undefined } = {};
-    for (const [column, name] of names.entries()) record[name] = valueOfCell(cells[column] ?? '');
+    for (const [column, name] of names.entries()) record[name] = parseCell(cells[column] ?? '');
     this.#operations.add(record, this.#rowLine);
   }
 
   #readHeader(text: string): void {
-    const header = headerIn(text);
+    const header = parseHeader(text);
     this.#rowLine = this.#lines.number;
     if (header === undefined) {
       if (this.#rowLine >= maxTitleLines) throw noHeader();
@@ -128,8 +128,8 @@ class CsvReader implements EventReader {
     return this.#error('found a quote that is never closed');
   }
 
-  #error(what: string): HistoryError {
-    return new HistoryError(`Line ${this.#rowLine}: ${what}`, { line: this.#rowLine });
+  #error(message: string): HistoryError {
+    return new HistoryError(`Line ${this.#rowLine}: ${message}`, { line: this.#rowLine });
   }
 }
 

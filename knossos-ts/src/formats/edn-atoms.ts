@@ -1,44 +1,44 @@
 /** Parses the atoms of EDN: numbers of every kind, keywords, symbols and characters. */
 import { Keyword, Literal, type Edn } from './edn-forms.ts';
 
-/** Returns undefined if the token is not an atom. Whole numbers of any size are exact. */
-export function atom(token: string): Edn | undefined {
+/** Parses a token, or returns undefined if it is not an atom. Integers of any size are exact. */
+export function parseAtom(token: string): Edn | undefined {
   if (token === 'nil') return null;
   if (token === 'true' || token === 'false') return token === 'true';
-  if (/^[+-]?\d/.test(token)) return number(token);
+  if (/^[+-]?\d/.test(token)) return parseNumber(token);
   if (token.startsWith(':')) return token.length > 1 ? new Keyword(token.slice(1)) : undefined;
   return new Literal('symbol', token);
 }
 
-function number(token: string): Edn | undefined {
+function parseNumber(token: string): Edn | undefined {
   if (token.length <= 15 && /^(0|[1-9]\d*)$/.test(token)) return Number(token);
-  if (/^[+-]?(0|[1-9]\d*)N?$/.test(token)) return whole(BigInt(token.replace(/^\+|N$/g, '')));
-  if (/^[+-]?\d+\/\d+$/.test(token)) return ratio(token);
-  if (!/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token) || /^[+-]?\d+M?$/.test(token)) return decimalOrHex(token);
-  if (token.endsWith('M')) return decimal(token.slice(0, -1));
-  return token.length > longestFloat ? new Literal('float', token) : Number(token);
+  if (/^[+-]?(0|[1-9]\d*)N?$/.test(token)) return narrowInteger(BigInt(token.replace(/^\+|N$/g, '')));
+  if (/^[+-]?\d+\/\d+$/.test(token)) return parseRatio(token);
+  if (!/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token) || /^[+-]?\d+M?$/.test(token)) return parseDecimalOrHex(token);
+  if (token.endsWith('M')) return parseDecimal(token.slice(0, -1));
+  return token.length > maxFloatLength ? new Literal('float', token) : Number(token);
 }
 
 /**
- * Maximum length of a floating-point number that a JavaScript number represents exactly. No program needs more
- * characters to write one, except for an exponent.
+ * Maximum length of a float token that is converted to a number at once. Longer tokens keep their text, because a
+ * double may not hold all their digits.
  */
-const longestFloat = 18;
+const maxFloatLength = 18;
 
-const whole = (value: bigint): number | bigint =>
+const narrowInteger = (value: bigint): number | bigint =>
   value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
 
 /**
- * Parses whole decimals, and hexadecimal addresses of Java objects. Numbers with a leading zero would be octal in
- * Clojure and are rejected.
+ * Parses integers with an `M` suffix, and the hexadecimal addresses of Java objects. Numbers with a leading zero would
+ * be octal in Clojure and are rejected.
  */
-function decimalOrHex(token: string): Edn | undefined {
-  if (/^0[xX][\da-fA-F]+$/.test(token)) return whole(BigInt(token));
-  return /^[+-]?(0|[1-9]\d*)M$/.test(token) ? decimal(token.slice(0, -1)) : undefined;
+function parseDecimalOrHex(token: string): Edn | undefined {
+  if (/^0[xX][\da-fA-F]+$/.test(token)) return narrowInteger(BigInt(token));
+  return /^[+-]?(0|[1-9]\d*)M$/.test(token) ? parseDecimal(token.slice(0, -1)) : undefined;
 }
 
-/** Returns a number if that is the same value, and otherwise the text. */
-function decimal(digits: string): Edn {
+/** Returns a number if the conversion is lossless, and otherwise a literal with the original digits. */
+function parseDecimal(digits: string): Edn {
   const value = Number(digits);
   const significant = digits
     .replace(/[eE].*$/, '')
@@ -47,14 +47,16 @@ function decimal(digits: string): Edn {
   return Number.isFinite(value) && significant <= 15 ? value : new Literal('decimal', digits);
 }
 
-function ratio(token: string): Edn | undefined {
-  const [above, below] = token.split('/').map((part) => BigInt(part.replace(/^\+/, ''))) as [bigint, bigint];
-  if (below === 0n) return undefined;
-  const divisor = greatestCommon(above < 0n ? -above : above, below);
-  return below === divisor ? whole(above / below) : new Literal('ratio', `${above / divisor}/${below / divisor}`);
+function parseRatio(token: string): Edn | undefined {
+  const [numerator, denominator] = token.split('/').map((part) => BigInt(part.replace(/^\+/, ''))) as [bigint, bigint];
+  if (denominator === 0n) return undefined;
+  const divisor = gcd(numerator < 0n ? -numerator : numerator, denominator);
+  return denominator === divisor
+    ? narrowInteger(numerator / denominator)
+    : new Literal('ratio', `${numerator / divisor}/${denominator / divisor}`);
 }
 
-function greatestCommon(one: bigint, other: bigint): bigint {
+function gcd(one: bigint, other: bigint): bigint {
   let [a, b] = [one, other];
   while (b !== 0n) [a, b] = [b, a % b];
   return a;
@@ -80,8 +82,8 @@ export const namedCharacters: { readonly [name: string]: string } = {
   formfeed: '\f',
 };
 
-/** Parses the part of a character literal after its backslash. Undefined if there is no such character. */
-export function character(name: string): Literal | undefined {
+/** Parses the part of a character literal after the backslash. Returns undefined if there is no such character. */
+export function parseCharacter(name: string): Literal | undefined {
   const named = namedCharacters[name];
   if (named !== undefined) return new Literal('char', named);
   if (/^u[0-9a-fA-F]{4}$/.test(name))

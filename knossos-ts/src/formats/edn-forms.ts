@@ -14,7 +14,7 @@ export class Keyword {
 
 export class EdnMap {
   readonly entries: readonly (readonly [Edn, Edn])[];
-  /** The line where the map begins. */
+  /** The line on which the map starts. */
   readonly line: number;
 
   constructor(entries: readonly (readonly [Edn, Edn])[], line: number) {
@@ -22,7 +22,7 @@ export class EdnMap {
     this.line = line;
   }
 
-  /** Returns the value of a keyword, or undefined if there is none. */
+  /** Returns the value stored under the keyword `:name`, or undefined if there is none. */
   get(name: string): Edn | undefined {
     return this.entries.find(([key]) => key instanceof Keyword && key.name === name)?.[1];
   }
@@ -65,8 +65,8 @@ export class Literal {
 }
 
 /**
- * Whole numbers beyond Number.MAX_SAFE_INTEGER are bigints. Numbers with a point or an exponent are floating-point
- * numbers.
+ * A parsed EDN form. Integers beyond Number.MAX_SAFE_INTEGER are bigints. Numbers with a point or an exponent are
+ * floats.
  */
 export type Edn =
   | null

@@ -1,14 +1,14 @@
 /**
- * Reads Jepsen's maps from the bytes of EDN lines, for maps that have a line each. It leaves everything else to the
- * ordinary reader, also whatever is wrong.
+ * Fast path for EDN with one Jepsen map per line, which works directly on the bytes. Any other line, including a
+ * malformed one, falls back to the general reader.
  */
 import type { Value } from '../history/operation.ts';
 import { ByteLine } from './byte-line.ts';
 import { readEdn } from './edn-text.ts';
-import { valueOf } from './edn-values.ts';
-import { endOfString } from './end-of-string.ts';
+import { ednToValue } from './edn-values.ts';
+import { findStringEnd } from './end-of-string.ts';
 import type { JepsenMap } from './jepsen-events.ts';
-import { KnownValues } from './known-values.ts';
+import { ValueCache } from './known-values.ts';
 import { Field, MapFields } from './map-fields.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { mayBeIncomplete } from './unprinted.ts';
@@ -28,41 +28,41 @@ const types = [
 ] as const;
 const operation = [word('#jepsen.hist'), word('ory.Op')] as const;
 const nemesis = word(':nemesis');
-/** The bytes of `nil`, and those to compare with it. */
-const [nil, three] = [0x6c696e, 0xffffff] as const;
+/** The bytes of `nil` as a little-endian integer, and a mask for three bytes. */
+const [nil, threeByteMask] = [0x6c696e, 0xffffff] as const;
 
-/** Deeper values are left to the ordinary reader. */
-const deepest = 16;
+/** Values nested deeper than this fall back to the general reader. */
+const maxDepth = 16;
 
-/** Returns undefined unless the text is exactly one form. */
-function formIn(text: string): Value | undefined {
+/** Parses the text, or returns undefined unless it is exactly one complete form. */
+function parseSingleForm(text: string): Value | undefined {
   if (mayBeIncomplete(text)) return undefined;
   try {
     const [form, ...more] = readEdn(text);
-    return form === undefined || more.length > 0 ? undefined : valueOf(form);
+    return form === undefined || more.length > 0 ? undefined : ednToValue(form);
   } catch {
     return undefined;
   }
 }
 
-/** `JSON.parse` returns the one string that all equal short names share, which is compared by its address. */
-const shared = (name: string): string => JSON.parse(`"${name}"`) as string;
+/** Interns a name. `JSON.parse` returns one shared instance for equal short strings, so they compare by address. */
+const intern = (name: string): string => JSON.parse(`"${name}"`) as string;
 
-/** Types and functions are returned without their colons, so that no string has to be cut for each event. */
+/** Returns types and functions without their colons, which avoids slicing a string for every event. */
 export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
-  // The name of a function is a keyword, whose colon makes this word long enough.
+  // A `Word` needs at least four bytes, so the one for `:f` includes the colon of the keyword that follows it.
   readonly #fields = new MapFields((name) => (name === 'f' ? ':f :' : `:${name} `));
-  readonly #known = new KnownValues(formIn);
-  readonly #functions = new KnownValues((text) => (/^[a-z][\w-]*$/i.test(text) ? shared(text) : undefined));
+  readonly #known = new ValueCache(parseSingleForm);
+  readonly #functions = new ValueCache((text) => (/^[a-z][\w-]*$/i.test(text) ? intern(text) : undefined));
 
   scan(from: number): JepsenMap | undefined {
     this.at = from;
     if (this.take(operation[0]) && !this.take(operation[1])) return undefined;
     if (!this.takeByte(openRecord)) return undefined;
-    let place = 0;
+    let position = 0;
     do {
-      const field = this.#fields.takeName(this, place++);
-      const value = field < 0 ? undefined : this.#valueOf(field);
+      const field = this.#fields.takeName(this, position++);
+      const value = field < 0 ? undefined : this.#takeField(field);
       if (value === undefined) return undefined;
       this.#fields.set(field, value);
       this.#skipSpace();
@@ -71,11 +71,11 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
     return this.takeByte(lineEnd) ? this.#fields.map() : undefined;
   }
 
-  #valueOf(field: number): Value | undefined {
+  #takeField(field: number): Value | undefined {
     if (field === Field.index || field === Field.time) return this.#number();
     if (field === Field.process) return this.take(nemesis) ? ':nemesis' : this.#number();
     if (field === Field.type) return this.#type();
-    return field === Field.f ? this.#other(this.#functions) : this.takeValue(deepest);
+    return field === Field.f ? this.#other(this.#functions) : this.takeValue(maxDepth);
   }
 
   #type(): Value | undefined {
@@ -99,7 +99,7 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
     const number = this.#number();
     if (number !== undefined) return number;
     this.at = from + 3;
-    if ((this.view.getInt32(from, true) & three) === nil && this.#isAtEnd()) return null;
+    if ((this.view.getInt32(from, true) & threeByteMask) === nil && this.#isAtEnd()) return null;
     this.at = from;
     return this.#other(this.#known);
   }
@@ -109,10 +109,10 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
     return this.takeValue(left);
   }
 
-  #other(known: KnownValues): Value | undefined {
+  #other(known: ValueCache): Value | undefined {
     const from = this.at;
-    this.at = endOf(this.bytes, from);
-    return this.at <= from ? undefined : known.of(this.view, from, this.at);
+    this.at = findFormEnd(this.bytes, from);
+    return this.at <= from ? undefined : known.get(this.view, from, this.at);
   }
 
   #skipSpace(): void {
@@ -126,18 +126,21 @@ export class EdnLineScanner extends ByteLine implements LineScanner<JepsenMap> {
   }
 }
 
-/** Where the form ends that begins at `from`; -1 if it has a tag, metadata or a comment, or does not end in this line. */
-function endOf(bytes: Buffer, from: number): number {
+/**
+ * Returns the end offset of the form that starts at `from`, or -1 if it has a tag, metadata or a comment, or continues
+ * on the next line.
+ */
+function findFormEnd(bytes: Buffer, from: number): number {
   let depth = 0;
   for (let at = from; ; at++) {
     const byte = bytes[at] as number;
     if (byte < space) return -1;
     if (byte === quote) {
-      at = depth === 0 && at > from ? -1 : endOfString(bytes, at);
+      at = depth === 0 && at > from ? -1 : findStringEnd(bytes, at);
       if (at < 0) return -1;
     } else if (byte === hash || byte === backslash || byte === caret || byte === semicolon) return -1;
     else if (byte === openList || byte === openRecord || byte === openSequence) {
-      if ((depth === 0 && at > from) || depth === deepest) return -1;
+      if ((depth === 0 && at > from) || depth === maxDepth) return -1;
       depth++;
     } else if (byte === closeList || byte === closeRecord || byte === closeSequence) {
       if (depth === 0) return at;

@@ -6,9 +6,9 @@ import { isTransaction } from './transaction-values.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 
 /**
- * Returns one map, without a line end. A completion repeats the input of its invocation, as Knossos expects; without
- * `invocation` the value is nil. The value is `[key value]`. An event without a key has `:key nil`, so that its value
- * is not mistaken for such a pair, and a transaction has a `:key` as well.
+ * Formats an event as one EDN map, without a newline. A completion repeats the input of its invocation, as Knossos
+ * expects; without `invocation` the value is nil. The value is `[key value]`. An event without a key gets `:key nil`,
+ * so that its value is not mistaken for such a pair. A transaction always gets a `:key` field.
  */
 export function formatEdn(event: HistoryEvent, invocation?: HistoryEvent): string {
   const { index, process, node } = event;

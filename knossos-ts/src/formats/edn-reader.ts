@@ -2,28 +2,28 @@
 import { EdnLineScanner } from './edn-line-scanner.ts';
 import { EdnMap, Keyword, Literal, Tagged, type Edn } from './edn-forms.ts';
 import { EndOfText, readEdn } from './edn-text.ts';
-import { valueOf, writeEdn } from './edn-values.ts';
+import { ednToValue, writeEdn } from './edn-values.ts';
 import { formatEdnLines } from './edn-output.ts';
-import { FormCutter, refuseMore, type Cut } from './form-cutter.ts';
-import { longestEvent, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
+import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
+import { maxEventLength, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { excerpt } from './excerpt.ts';
-import { JepsenEvents, jepsenFields, resultsOfJepsen, type JepsenMap } from './jepsen-events.ts';
+import { JepsenEvents, jepsenFields, resultsFileError, type JepsenMap } from './jepsen-events.ts';
 import type { LineOrder } from './line-order.ts';
-import { textOf, type Piece } from './piece.ts';
+import { decodePiece, type Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { tooLong } from './text-lines.ts';
-import { mayBeIncomplete, refuseUnprinted } from './unprinted.ts';
+import { mayBeIncomplete, rejectUnprinted } from './unprinted.ts';
 
 export const edn: Format = {
   title: 'EDN maps, as written by Jepsen and Knossos',
   read: (options) => new EdnReader(options),
-  understand: (options) => {
+  interpret: (options) => {
     const events = new JepsenEvents(options, keyword);
     return (fields) => {
       const event = events.event(fields);
-      refuseUnprinted(event, fields.line);
+      rejectUnprinted(event, fields.line);
       return event;
     };
   },
@@ -45,7 +45,7 @@ export function parseEdn(text: string, options: FormatOptions = {}): HistoryEven
 class EdnReader implements EventReader, LineReader<JepsenMap> {
   readonly #cutter = new FormCutter({ hasComments: true });
   readonly #events: JepsenEvents;
-  /** A form that cannot be read yet: after a discarded form, another one may still belong to it. */
+  /** Text that cannot be parsed yet, because it ends with a discarded form or another prefix of the next form. */
   #pending: Cut | undefined;
   #scanner: EdnLineScanner | undefined;
   line = 0;
@@ -59,8 +59,8 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
     return this.#events.order;
   }
 
-  get saysKeyless(): boolean {
-    return this.#events.saysKeyless;
+  get hasKeylessEvents(): boolean {
+    return this.#events.hasKeylessEvents;
   }
 
   get isInside(): boolean {
@@ -68,7 +68,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
   }
 
   push(piece: Piece): Iterable<HistoryEvent> {
-    if (typeof piece === 'string' || this.#events.isAsWritten) return this.read(textOf(piece));
+    if (typeof piece === 'string' || this.#events.isAsWritten) return this.read(decodePiece(piece));
     return new ScannedLines((this.#scanner ??= new EdnLineScanner()), this, piece);
   }
 
@@ -80,7 +80,7 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
   *read(text: string): Generator<HistoryEvent> {
     for (const cut of this.#cutter.push(text)) {
       const whole = this.#pending === undefined ? cut : { ...this.#pending, text: this.#pending.text + cut.text };
-      if (whole.text.length > longestEvent) throw tooLong(whole.line);
+      if (whole.text.length > maxEventLength) throw tooLong(whole.line);
       const forms = this.#forms(whole);
       this.#pending = forms === undefined ? whole : undefined;
       yield* this.#eventsOf(forms ?? [], cut);
@@ -88,8 +88,8 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
   }
 
   /**
-   * An incomplete form in the last line was torn off and is dropped. Otherwise a bracket is missing far above, and the
-   * events after it must not be dropped.
+   * Drops an incomplete form on the last line as torn. An incomplete form that spans several lines is an error instead:
+   * a bracket is missing further up, and the events after it must not be dropped silently.
    */
   *end(): Generator<HistoryEvent> {
     const cut = this.#cutter.end();
@@ -115,13 +115,13 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
 
   *#eventsOf(forms: readonly Edn[], cut: Cut): Generator<HistoryEvent> {
     for (const form of forms) {
-      refuseMore(cut);
+      rejectTrailing(cut);
       const inner = withoutTag(form);
       if (Array.isArray(inner)) yield* this.#eventsOf(inner as readonly Edn[], cut);
       else if (inner instanceof EdnMap) {
         this.line = inner.line;
-        const event = this.#events.event(fieldsOf(inner));
-        if (!this.#events.isAsWritten && mayBeIncomplete(cut.text)) refuseUnprinted(event, inner.line);
+        const event = this.#events.event(toJepsenMap(inner));
+        if (!this.#events.isAsWritten && mayBeIncomplete(cut.text)) rejectUnprinted(event, inner.line);
         yield event;
       } else throw notAMap(inner, cut);
     }
@@ -132,7 +132,7 @@ const keyword = (name: string): string => `:${name}`;
 
 function notAMap(form: Edn, { text, line }: Cut): HistoryError {
   const at = line + ((/^\s*/.exec(text) ?? [''])[0].split('\n').length - 1);
-  const shown = excerpt(writeEdn(valueOf(form)));
+  const shown = excerpt(writeEdn(ednToValue(form)));
   return new HistoryError(`Line ${at}: expected a map such as {:process 0, :type :invoke, ...}, found ${shown}`, {
     line: at,
   });
@@ -141,16 +141,16 @@ function notAMap(form: Edn, { text, line }: Cut): HistoryError {
 /** Jepsen tags its operations: `#jepsen.history.Op{...}`. */
 const withoutTag = (form: Edn): Edn => (form instanceof Tagged ? withoutTag(form.form) : form);
 
-function fieldsOf({ entries, line }: EdnMap): JepsenMap {
+function toJepsenMap({ entries, line }: EdnMap): JepsenMap {
   const fields: { [name: string]: Value } & JepsenMap = { line };
   for (const [key, form] of entries) {
     if (!(key instanceof Keyword) || !jepsenFields.has(key.name)) continue;
     // Keep all digits of a time.
     if (key.name === 'time' && form instanceof Literal) fields.time = form.text;
-    else fields[key.name] = valueOf(form instanceof Tagged && isTuple(form) ? form.form : form);
+    else fields[key.name] = ednToValue(form instanceof Tagged && isTuple(form) ? form.form : form);
   }
   if (fields.process === undefined && entries.some(([key]) => key instanceof Keyword && key.name === 'valid?'))
-    throw resultsOfJepsen(line);
+    throw resultsFileError(line);
   return fields;
 }
 

@@ -3,15 +3,15 @@
  * 64-bit integers, accept truncated texts, and do not report line numbers.
  */
 import { HistoryError } from '../history/history-error.ts';
-import { atom, character, escapes } from './edn-atoms.ts';
+import { parseAtom, parseCharacter, escapes } from './edn-atoms.ts';
 import { EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn } from './edn-forms.ts';
-import { angle } from './form-cutter.ts';
-import { deepestValue } from './format.ts';
+import { angleDepthChange } from './form-cutter.ts';
+import { maxValueDepth } from './format.ts';
 
 /** The text ended in the middle of a form. */
 export class EndOfText extends HistoryError {}
 
-/** Reads all forms of the text. `line`: the line number where the text begins. */
+/** Reads all forms in the text. `line` is the number of its first line. */
 export function readEdn(text: string, line: number = 1): Edn[] {
   const reader = new Reader(text, line);
   const forms: Edn[] = [];
@@ -19,7 +19,7 @@ export function readEdn(text: string, line: number = 1): Edn[] {
   return forms;
 }
 
-/** Reads the first form of a text that has one, and returns the text after it. */
+/** Reads the first form, which must exist, and returns it with the remaining text. */
 export function readFirst(text: string, line: number): { readonly form: Edn; readonly rest: string } {
   const reader = new Reader(text, line);
   const form = reader.form();
@@ -64,7 +64,7 @@ class Reader {
   }
 
   form(): Edn {
-    if (++this.#depth > deepestValue) throw this.#error(`expected forms nested at most ${deepestValue} deep`);
+    if (++this.#depth > maxValueDepth) throw this.#error(`expected forms nested at most ${maxValueDepth} deep`);
     if (this.atEnd()) throw this.#cutOff('a form');
     const form = this.#next(this.#line);
     this.#depth--;
@@ -80,25 +80,25 @@ class Reader {
     if (first === '^') return this.#afterMetadata();
     if (first === '\\') {
       this.#at++;
-      const begun = this.#at++;
+      const start = this.#at++;
       this.#take(token);
-      return this.#made(
-        character(this.#text.slice(begun, this.#at)),
+      return this.#require(
+        parseCharacter(this.#text.slice(start, this.#at)),
         'a character',
-        this.#text.slice(begun - 1, this.#at),
+        this.#text.slice(start - 1, this.#at),
       );
     }
     if (first === ']' || first === ')' || first === '}') throw this.#error(`expected a form, found ${first}`);
     const found = this.#take(token);
-    return this.#made(atom(found), 'a number, a keyword or a symbol', found);
+    return this.#require(parseAtom(found), 'a number, a keyword or a symbol', found);
   }
 
-  #made(form: Edn | undefined, expected: string, found: string): Edn {
+  #require(form: Edn | undefined, expected: string, found: string): Edn {
     if (form === undefined) throw this.#error(`expected ${expected}, found ${found.slice(0, 60)}`);
     return form;
   }
 
-  /** Uses `test` because `exec` creates an array, and most of the time is spent here. */
+  /** Consumes a match of the pattern. This is the hot path, so it uses `test`: `exec` would allocate an array. */
   #take(pattern: RegExp): string {
     const from = this.#at;
     pattern.lastIndex = from;
@@ -107,7 +107,7 @@ class Reader {
     return this.#text.slice(from, this.#at);
   }
 
-  /** Takes text that may contain line ends. */
+  /** Like `#take`, but also counts the newlines in the match. */
   #takeLines(pattern: RegExp): string {
     const found = this.#take(pattern);
     for (let end = found.indexOf('\n'); end !== -1; end = found.indexOf('\n', end + 1)) this.#line++;
@@ -126,9 +126,9 @@ class Reader {
   #sequence(open: string): Edn[] {
     const items: Edn[] = [];
     const close = closing[open] ?? '';
-    const begun = this.#line;
+    const startLine = this.#line;
     for (this.#at++; ;) {
-      if (this.atEnd()) throw this.#cutOff(`${close} for the ${open} of line ${begun}`);
+      if (this.atEnd()) throw this.#cutOff(`${close} for the ${open} of line ${startLine}`);
       if (this.#text.charAt(this.#at) === close) break;
       items.push(this.form());
     }
@@ -148,21 +148,21 @@ class Reader {
   }
 
   #string(): string {
-    const begun = this.#line;
+    const startLine = this.#line;
     let text = '';
     for (this.#at++; ;) {
       text += this.#takeLines(plain);
       const char = this.#text.charAt(this.#at++);
       if (char === '"') return text;
-      if (char === '') throw this.#cutOff(`" for the text of line ${begun}`);
+      if (char === '') throw this.#cutOff(`" for the text of line ${startLine}`);
       text += this.#escape();
     }
   }
 
   #escape(): string {
     const char = this.#text.charAt(this.#at++);
-    const plainly = escapes[char];
-    if (plainly !== undefined) return plainly;
+    const unescaped = escapes[char];
+    if (unescaped !== undefined) return unescaped;
     const hex = this.#text.slice(this.#at, this.#at + 4);
     if (char !== 'u' || !/^[0-9a-fA-F]{4}$/.test(hex)) throw this.#error(`expected an escape, found \\${char}`);
     this.#at += 4;
@@ -191,23 +191,23 @@ class Reader {
     return new Tagged(tag, form);
   }
 
-  /** Backslashes in a regex are not escapes. */
+  /** Reads a regex literal, whose backslashes are kept as written. */
   #regex(): string {
-    const begun = this.#line;
+    const startLine = this.#line;
     const found = this.#takeLines(regex);
-    if (found === '') throw this.#cutOff(`" for the pattern of line ${begun}`);
+    if (found === '') throw this.#cutOff(`" for the pattern of line ${startLine}`);
     return found.slice(1, -1);
   }
 
-  /** The form in which Clojure printed objects until 1.6: `#<Object java.lang.Object@1a2b>`, with any text in it. */
+  /** Reads an object as Clojure printed it up to 1.6: `#<Object java.lang.Object@1a2b>`. It may contain any text. */
   #unreadable(): string {
-    const [begun, from] = [this.#line, this.#at + 1];
+    const [startLine, from] = [this.#line, this.#at + 1];
     let depth = 0;
     do {
       const code = this.#text.charCodeAt(this.#at);
-      if (Number.isNaN(code)) throw this.#cutOff(`> for the #< of line ${begun}`);
+      if (Number.isNaN(code)) throw this.#cutOff(`> for the #< of line ${startLine}`);
       if (code === newline) this.#line++;
-      depth += angle(code, this.#text.charCodeAt(this.#at - 1));
+      depth += angleDepthChange(code, this.#text.charCodeAt(this.#at - 1));
       this.#at++;
     } while (depth > 0);
     return this.#text.slice(from, this.#at - 1);

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { valueKey } from '../history/value.ts';
 import type { Value } from '../history/operation.ts';
 import { readEdn } from './edn-text.ts';
-import { valueOf, writeEdn } from './edn-values.ts';
+import { ednToValue, writeEdn } from './edn-values.ts';
 
-const read = (text: string): Value[] => readEdn(text).map(valueOf);
+const read = (text: string): Value[] => readEdn(text).map(ednToValue);
 
 test.each<[string, Value]>([
   [':a/b', ':a/b'],

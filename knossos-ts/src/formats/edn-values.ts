@@ -1,12 +1,11 @@
 /**
- * Converts Clojure's data to values and back. Different data stay different: data without a JSON equivalent becomes a
- * text or record that nothing else is converted to, so that a checker never confuses two values. There are three
- * exceptions, which no store distinguishes: a list becomes a vector, a set becomes the list of its items in a canonical
- * order, and `1.0` becomes `1`.
+ * Converts Clojure data to values and back. Distinct data stay distinct, so that a checker never confuses two values:
+ * data without a JSON equivalent maps to a string or record that nothing else maps to. There are three exceptions,
+ * which no store distinguishes: a list becomes a vector, a set becomes a sorted list, and `1.0` becomes `1`.
  *
  * | EDN              | value                                                       |
  * | ---------------- | ----------------------------------------------------------- |
- * | `:a/b`           | `":a/b"`, and the text `":a/b"` is `{"#text": ":a/b"}`      |
+ * | `:a/b`           | `":a/b"`, and the string `":a/b"` is `{"#text": ":a/b"}`    |
  * | `foo`, `\a`      | `{"#symbol": "foo"}`, `{"#char": "a"}`                      |
  * | `1/2`, `##Inf`   | `{"#ratio": "1/2"}`, `{"##": "Inf"}`                        |
  * | `#inst "2026"`   | `{"#inst": "2026"}`                                         |
@@ -26,29 +25,29 @@ const oneKeyword = /^:[^\s,()[\]{}";]+$/;
 const plainName = /^[A-Za-z*!_?<>=.+-][\w*!?<>=.+/-]*$/;
 const tag = /^[A-Za-z][\w*!?<>=.+/-]*$/;
 
-/** Tag for values that EDN cannot express; its form is a string with JSON. */
+/** Tag for values that EDN cannot express. The tagged form is a string of JSON. */
 const jsonTag = 'knossos/json';
 
-export function valueOf(edn: Edn): Value {
+export function ednToValue(edn: Edn): Value {
   if (typeof edn === 'string') return oneKeyword.test(edn) ? { '#text': edn } : edn;
   if (typeof edn !== 'object' || edn === null) return edn;
   if (edn instanceof Keyword) return `:${edn.name}`;
   if (edn instanceof Literal) return edn.kind === 'float' ? Number(edn.text) : { [`#${edn.kind}`]: edn.text };
-  if (edn instanceof EdnSet) return edn.items.map(valueOf).toSorted(canonically);
+  if (edn instanceof EdnSet) return edn.items.map(ednToValue).toSorted(compareCanonically);
   if (edn instanceof Tagged) return untagged(edn);
   if (edn instanceof EdnMap)
-    return Object.fromEntries(edn.entries.map(([key, value]) => [nameOf(key), valueOf(value)]));
-  return edn.map(valueOf);
+    return Object.fromEntries(edn.entries.map(([key, value]) => [toFieldName(key), ednToValue(value)]));
+  return edn.map(ednToValue);
 }
 
 function untagged({ tag: name, form }: Tagged): Value {
-  const value = valueOf(form);
+  const value = ednToValue(form);
   if (name !== jsonTag || typeof value !== 'string') return { [`#${name}`]: value };
   return (readJson(value)?.value ?? null) as Value;
 }
 
 /** Compares numbers by size and everything else by text; numbers come first. */
-function canonically(one: Value, other: Value): number {
+function compareCanonically(one: Value, other: Value): number {
   const [a, b] = [valueKey(one), valueKey(other)];
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1;
@@ -56,17 +55,18 @@ function canonically(one: Value, other: Value): number {
 }
 
 /** Converts the key of a map to the name of a field. */
-function nameOf(key: Edn): string {
+function toFieldName(key: Edn): string {
   if (key instanceof Keyword) return key.name;
-  if (typeof key !== 'string') return writeEdn(valueOf(key));
+  if (typeof key !== 'string') return writeEdn(ednToValue(key));
   return isAmbiguous(key) ? JSON.stringify(key) : key;
 }
 
-/** Whether another kind of key would have the same name as this text. */
-const isAmbiguous = (key: string): boolean => plainName.test(key) || /^["\]})]/.test(key) || formOf(key) !== undefined;
+/** Whether this string key would collide with the field name of a key of another type. */
+const isAmbiguous = (key: string): boolean =>
+  plainName.test(key) || /^["\]})]/.test(key) || parseSingleForm(key) !== undefined;
 
 /** Parses the text if it is a single form other than a symbol. */
-function formOf(text: string): Edn | undefined {
+function parseSingleForm(text: string): Edn | undefined {
   if (!/^[\d+\-[({#\\:"^;,\s]|^(nil|true|false)$/.test(text)) return undefined;
   try {
     const forms = readEdn(text);
@@ -95,7 +95,7 @@ function writeRecord(record: Fields): string {
 function isSame(written: string, record: Fields): boolean {
   try {
     const forms = readEdn(written);
-    return forms.length === 1 && valueKey(valueOf(forms[0] ?? null)) === valueKey(record);
+    return forms.length === 1 && valueKey(ednToValue(forms[0] ?? null)) === valueKey(record);
   } catch {
     return false;
   }
@@ -106,7 +106,7 @@ const writeFields = (record: Fields, names: readonly string[]): string =>
 
 function writeName(name: string): string {
   if (plainName.test(name)) return `:${name}`;
-  return formOf(name) === undefined ? JSON.stringify(name) : name;
+  return parseSingleForm(name) === undefined ? JSON.stringify(name) : name;
 }
 
 /** Writes a record with a single field as the special EDN form that it represents, if any. */

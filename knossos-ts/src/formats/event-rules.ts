@@ -1,4 +1,4 @@
-/** What the fields of our own events must be. */
+/** Validates the fields of events in our own format. */
 import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
@@ -6,7 +6,7 @@ import { excerpt } from './excerpt.ts';
 import { missingValueHint } from './jepsen-events.ts';
 import { isTooDeep, writeJson } from './json-text.ts';
 import { missingField } from './missing-field.ts';
-import { unfitField } from './unfit-field.ts';
+import { invalidFieldHint } from './unfit-field.ts';
 
 export type Fields = { readonly [name: string]: unknown };
 
@@ -54,23 +54,23 @@ const rules: readonly Rule[] = [
 export const isEvent = (value: Fields): value is HistoryEvent & { [name: string]: Value } =>
   rules.every(({ field, holds }) => holds(value[field]));
 
-/** Returns the error for the first field that is not what it must be. */
-export function complaint(value: Fields, line: number): HistoryError {
+/** Returns the error for the first invalid field. */
+export function invalidEventError(value: Fields, line: number): HistoryError {
   const { field, expected } = rules.find((rule) => !rule.holds(value[rule.field])) ?? { field: '', expected: '' };
   const found = value[field];
   const shown =
     found === undefined
-      ? lacking(field, Object.keys(value))
-      : `, found ${typeof found === 'string' ? showValue(found) : excerpt(showJson(found))}${unfitField(field, found as Value)}`;
+      ? missingHint(field, Object.keys(value))
+      : `, found ${typeof found === 'string' ? showValue(found) : excerpt(showJson(found))}${invalidFieldHint(field, found as Value)}`;
   return new HistoryError(`Line ${line}: expected "${field}" to be ${expected}${shown}`, { line });
 }
 
-function lacking(field: string, names: readonly string[]): string {
+function missingHint(field: string, names: readonly string[]): string {
   if (field === 'value') return missingValueHint;
   if (field === 'key') return ', found nothing';
   if (field === 'index' || field === 'time') return ', found nothing; give each event one, or none to any of them';
   return missingField(field, names, (name) => `"${name}"`);
 }
 
-/** Handles values that are nested too deeply to be written recursively. */
+/** Formats a value, unless it is nested so deeply that `writeJson` could overflow the stack. */
 const showJson = (value: unknown): string => (isTooDeep(value) ? 'a deeply nested value' : writeJson(value as Value));

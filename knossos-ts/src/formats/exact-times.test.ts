@@ -60,7 +60,7 @@ test('times that fit into a number stay unchanged, even next to long ones', () =
   expect(timesOf(lines([...long, '7', '8']))).toEqual([0, 60, 7 - 2 ** 52, 8 - 2 ** 52]);
 });
 
-test('the remembered time of an event is invisible', () => {
+test('the private written time of an event is invisible', () => {
   const [event] = parseJsonLines(lines(['1766000000000000100'])).events;
   const plain = { index: 0, time: 0, process: 0, type: 'invoke', f: 'write', key: 'k', value: 4 };
   expect(event).toStrictEqual(plain);

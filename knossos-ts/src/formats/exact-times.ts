@@ -1,15 +1,15 @@
 /**
- * Keeps times exact. Nanoseconds since 1970 have more digits than a number holds; rounded to 256 ns, they would hide
- * which of two events came first. If the first time of a text is that long, all times are relative to it. Each event
- * also remembers its time as written, in a private field that only writers read.
+ * Keeps times exact. Nanoseconds since 1970 have more digits than a double holds, and rounding them to 256 ns would
+ * hide which of two events came first. If the first time in a file is that large, all times are made relative to it.
+ * Each event also keeps its time as written, in a private field that only writers read.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 
-/** A time as written in a text. A string holds a decimal number with more digits than a number can represent. */
+/** A time as written in the file. Decimals with more digits than a double holds are kept as strings. */
 export type WrittenTime = number | bigint | string;
 
-/** Offset in nanoseconds (52 days) that separates times that are counted from different origins. */
-const apart = 2 ** 52;
+/** Offset in nanoseconds (52 days) that keeps times with different origins apart. */
+const originOffset = 2 ** 52;
 
 /** The number `digits` / 10^`places`. */
 interface Decimal {
@@ -21,26 +21,24 @@ interface Decimal {
 export const isNoTime = (written: unknown): boolean => written === undefined || written === -1 || written === '-1';
 
 export class ExactTimes {
-  /** The time of the previous event, from the first event that has one. */
+  /** The time of the previous event; NaN until an event has one. */
   #last = Number.NaN;
   #origin: Decimal | undefined;
-  /** Whether some time was used unchanged, so that others close to it must be as well. */
+  /** Whether any time was returned unchanged. Times close to it must then be returned unchanged too. */
   #isPlain = false;
 
-  /**
-   * Whether a time that was read as a whole number may have lost decimal places. The first time of a text shows that.
-   */
+  /** Whether a time that parsed as an integer may have lost decimal places, judging by the first time in the file. */
   get hasFractions(): boolean {
     return this.#origin === undefined ? !this.#isPlain : this.#origin.places > 0;
   }
 
   /**
-   * Does the same as `of` for the next event, which may have no time. Such an event must not tie with its neighbors, so
-   * it gets a time just after the previous one, or its index if there is none.
+   * Like `convert`, but allows the time to be missing. An event without a time must not tie with its neighbors, so it
+   * gets a time just after the previous one, or its index if there is no previous time.
    */
   at(written: unknown, index: number): number | undefined {
     if (!isNoTime(written)) {
-      const time = this.of(written);
+      const time = this.convert(written);
       if (time !== undefined) this.#last = time;
       return time;
     }
@@ -48,13 +46,16 @@ export class ExactTimes {
     return (this.#last += Math.max(2 ** -10, Math.abs(this.#last) * Number.EPSILON));
   }
 
-  /** Returns nanoseconds, relative to the first time if that one is long. Undefined if `written` is not a time. */
-  of(written: unknown): number | undefined {
+  /**
+   * Returns nanoseconds, relative to the first time if that is too large for a double, or undefined if `written` is not
+   * a time.
+   */
+  convert(written: unknown): number | undefined {
     if (typeof written === 'number' && this.#origin === undefined && Math.abs(written) <= Number.MAX_SAFE_INTEGER) {
       this.#isPlain = true;
       return written;
     }
-    const exact = decimalOf(written);
+    const exact = parseDecimal(written);
     if (exact === undefined) return undefined;
     const rounded = Number(written);
     const isFar = Math.abs(rounded) > Number.MAX_SAFE_INTEGER;
@@ -64,15 +65,15 @@ export class ExactTimes {
       this.#origin = exact;
     }
     const since = difference(exact, this.#origin);
-    // Some clocks count from 1970 and others from when they were started; the latter are treated as earlier.
-    if (this.#isPlain) return isFar ? since + apart : rounded;
-    return isFar || Math.abs(since) <= Number.MAX_SAFE_INTEGER ? since : rounded - apart;
+    // Some clocks count from 1970 and others from their own start. Times of the second kind are treated as earlier.
+    if (this.#isPlain) return isFar ? since + originOffset : rounded;
+    return isFar || Math.abs(since) <= Number.MAX_SAFE_INTEGER ? since : rounded - originOffset;
   }
 }
 
 const decimal = /^([+-]?\d{1,40})(?:\.(\d{0,40}))?(?:[eE]([+-]?\d{1,2}))?$/;
 
-function decimalOf(written: unknown): Decimal | undefined {
+function parseDecimal(written: unknown): Decimal | undefined {
   if (typeof written === 'bigint') return { digits: written, places: 0 };
   if (typeof written !== 'string' && typeof written !== 'number') return undefined;
   const [, whole, fraction = '', exponent = '0'] = decimal.exec(String(written)) ?? [];
@@ -90,20 +91,20 @@ function difference(one: Decimal, other: Decimal): number {
 
 /** Whether the number represents the exact value. */
 const isSame = (exact: Decimal, rounded: number): boolean => {
-  const again = decimalOf(rounded);
+  const again = parseDecimal(rounded);
   return again !== undefined && difference(exact, again) === 0;
 };
 
-/** A constructor that returns its argument: private fields of a subclass are then added to the event itself. */
+/** A constructor that returns its argument, so that a subclass adds its private fields to the event itself. */
 const Itself = function (event: HistoryEvent): HistoryEvent {
   return event;
 } as unknown as new (event: HistoryEvent) => object;
 
 /**
- * Adds a private field to an event, which is not compared, copied or printed. A WeakMap would do the same, but takes 4
- * µs for each event instead of 0.1.
+ * Adds a private field to an event. The field is invisible to comparison, copying and printing. A WeakMap would also
+ * work, but takes 4 µs per event instead of 0.1.
  */
-class Remembered extends Itself {
+class WithWrittenTime extends Itself {
   readonly #time: WrittenTime;
 
   constructor(event: HistoryEvent, time: WrittenTime) {
@@ -116,11 +117,11 @@ class Remembered extends Itself {
   }
 }
 
-/** Returns the same event, which now remembers its time as written if that differs from `time`. */
+/** Attaches the time as written to the event if it differs from `event.time`, and returns the same event. */
 export const withWrittenTime = (event: HistoryEvent, written: unknown): HistoryEvent =>
   written === event.time || written === undefined
     ? event
-    : (new Remembered(event, written as WrittenTime) as unknown as HistoryEvent);
+    : (new WithWrittenTime(event, written as WrittenTime) as unknown as HistoryEvent);
 
 /** Returns the time of an event with all digits that were read. */
-export const writtenTime = (event: HistoryEvent): WrittenTime => Remembered.timeOf(event) ?? event.time;
+export const writtenTime = (event: HistoryEvent): WrittenTime => WithWrittenTime.timeOf(event) ?? event.time;

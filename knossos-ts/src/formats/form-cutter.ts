@@ -1,19 +1,19 @@
 /**
- * Splits a text of EDN or JSON that arrives in pieces into its outermost forms without parsing them: it only counts
- * brackets outside of strings, characters and comments. If the text is one list, the forms are its items. Text between
- * two forms belongs to the later one.
+ * Splits streamed EDN or JSON into its top-level forms without parsing them: it only counts brackets outside strings,
+ * character literals and comments. If the whole text is one list, the forms are its items. Text between two forms
+ * belongs to the second.
  */
 import { HistoryError } from '../history/history-error.ts';
-import { deepestValue, longestEvent } from './format.ts';
-import { textOf, type Piece } from './piece.ts';
-import { tooLong, withoutMark } from './text-lines.ts';
+import { maxValueDepth, maxEventLength } from './format.ts';
+import { decodePiece, type Piece } from './piece.ts';
+import { tooLong, stripBom } from './text-lines.ts';
 
 export interface Cut {
   readonly text: string;
-  /** The line where it begins, from 1. */
+  /** The 1-based line on which the text starts. */
   readonly line: number;
-  /** Whether it follows the end of the list that should contain everything. */
-  readonly isAfterAll: boolean;
+  /** Whether the text comes after the end of the outer list. */
+  readonly isAfterList: boolean;
 }
 
 const [newline, quote, hash, semicolon, less, greater, backslash] = [10, 34, 35, 59, 60, 62, 92];
@@ -29,10 +29,8 @@ for (const code of open ?? []) roles[code] = role.opens;
 for (const code of close ?? []) roles[code] = role.closes;
 for (const code of [newline, quote, hash, backslash, semicolon]) roles[code] = role.special;
 
-/**
- * The change of depth that a character causes inside `#<...>`. The > of an arrow (-> or =>) does not close anything.
- */
-export function angle(code: number, previous: number): -1 | 0 | 1 {
+/** Returns the change in depth that a character causes inside `#<...>`. The > of an arrow (-> or =>) closes nothing. */
+export function angleDepthChange(code: number, previous: number): -1 | 0 | 1 {
   if (code === less) return 1;
   return code === greater && previous !== 45 && previous !== 61 ? -1 : 0;
 }
@@ -40,7 +38,7 @@ export function angle(code: number, previous: number): -1 | 0 | 1 {
 export class FormCutter {
   readonly #hasComments: boolean;
   #rest = '';
-  /** The line where `#rest` begins. */
+  /** The line on which `#rest` starts. */
   #line = 1;
   #newlines = 0;
   #depth = 0;
@@ -48,19 +46,19 @@ export class FormCutter {
   /** Nesting depth inside `#<...>`, which is printed for objects and may contain any text. */
   #angles = 0;
   #previous = 0;
-  /** State of the list that contains everything, if there is one. */
+  /** State of the outer list that wraps all events, if there is one. */
   #list: 'unknown' | 'none' | 'open' | 'closed' = 'unknown';
   #isFirst = true;
 
-  /** `hasComments`: the text has comments with `;` and characters with a backslash, as in EDN. */
+  /** `hasComments` enables EDN syntax: `;` comments, backslash character literals and `#<...>`. */
   constructor({ hasComments }: { readonly hasComments: boolean }) {
     this.#hasComments = hasComments;
   }
 
   *push(piece: Piece): Generator<Cut> {
-    let text = this.#isFirst ? withoutMark(textOf(piece)) : textOf(piece);
+    let text = this.#isFirst ? stripBom(decodePiece(piece)) : decodePiece(piece);
     if (text !== '') this.#isFirst = false;
-    if (this.#list === 'unknown') text = this.#begin(text);
+    if (this.#list === 'unknown') text = this.#detectList(text);
     let start = 0;
     for (let at = 0; at < text.length; at++) {
       if (!this.#step(text.charCodeAt(at))) continue;
@@ -71,17 +69,17 @@ export class FormCutter {
       if (cut !== undefined) yield cut;
     }
     this.#rest += text.slice(start);
-    if (this.#rest.length > longestEvent) throw tooLong(this.#line);
+    if (this.#rest.length > maxEventLength) throw tooLong(this.#line);
   }
 
-  /** Whether the last form is complete and nothing but space follows it. */
+  /** Whether the last form is complete and only whitespace follows it. */
   get isBetweenForms(): boolean {
     if (this.#depth !== 0 || this.#state !== 'plain' || this.#list === 'unknown' || this.#list === 'closed')
       return false;
     return this.#rest === '' || /^[\s,]*$/.test(this.#rest);
   }
 
-  /** Steps over a line with one form that was read without the cutter, and returns its number. */
+  /** Accounts for a line with one form that was read without the cutter, and returns its line number. */
   skipLine(): number {
     const line = this.#line + this.#newlines;
     this.#line = line + 1;
@@ -90,14 +88,19 @@ export class FormCutter {
     return line;
   }
 
-  /** Returns the text after the last form, and whether something is still open. */
+  /** Returns the text after the last form, and whether a bracket is still open. */
   end(): Cut & { readonly isOpen: boolean } {
     const isAfterAll = this.#list === 'closed';
-    return { text: this.#rest, line: this.#line, isAfterAll, isOpen: this.#depth > 0 || this.#list === 'open' };
+    return {
+      text: this.#rest,
+      line: this.#line,
+      isAfterList: isAfterAll,
+      isOpen: this.#depth > 0 || this.#list === 'open',
+    };
   }
 
-  /** If the text begins with the opening bracket of a list, that list contains everything. */
-  #begin(piece: string): string {
+  /** Detects the outer list: if the text starts with `[` or `(`, that list wraps all events. */
+  #detectList(piece: string): string {
     const text = this.#rest + piece;
     const blank = this.#hasComments ? /^(?:[\s,]+|;[^\n]*\n)*/ : /^\s*/;
     const [before = ''] = blank.exec(text) ?? [];
@@ -119,7 +122,7 @@ export class FormCutter {
     if (code === newline) this.#newlines++;
     if (this.#state !== 'plain') {
       if (this.#state !== 'hash' || code === less) {
-        this.#leave(code);
+        this.#stepInLiteral(code);
         return false;
       }
       this.#state = 'plain';
@@ -134,23 +137,23 @@ export class FormCutter {
     return false;
   }
 
-  /** Rejects deep nesting at once, without waiting for the end of the form: no event is nested that deeply. */
+  /** Enters a bracket. Rejects excessive nesting at once instead of waiting for the end of the form. */
   #open(): void {
-    if (++this.#depth <= deepestValue) return;
+    if (++this.#depth <= maxValueDepth) return;
     const line = this.#line + this.#newlines;
     throw new HistoryError(
-      `Line ${line}: expected ${this.#hasComments ? 'forms' : 'values'} nested at most ${deepestValue} deep`,
+      `Line ${line}: expected ${this.#hasComments ? 'forms' : 'values'} nested at most ${maxValueDepth} deep`,
       { line },
     );
   }
 
-  #leave(code: number): void {
+  #stepInLiteral(code: number): void {
     if (this.#state === 'escape') this.#state = 'text';
     else if (this.#state === 'character') this.#state = 'plain';
     else if (this.#state === 'comment') {
       if (code === newline) this.#state = 'plain';
     } else if (this.#state === 'hash' || this.#state === 'object') {
-      this.#angles += angle(code, this.#previous);
+      this.#angles += angleDepthChange(code, this.#previous);
       this.#previous = code;
       this.#state = this.#angles === 0 ? 'plain' : 'object';
     } else if (code === quote) this.#state = 'plain';
@@ -164,15 +167,15 @@ export class FormCutter {
     const isAfterAll = this.#list === 'closed';
     const ends = this.#depth < 0;
     this.#depth = 0;
-    if (!ends || this.#list !== 'open' || text.endsWith('}')) return { text, line, isAfterAll };
+    if (!ends || this.#list !== 'open' || text.endsWith('}')) return { text, line, isAfterList: isAfterAll };
     // This is the closing bracket of the outer list. The text before it belongs to no form.
     this.#list = 'closed';
-    return /^[\s,]*\]$|^[\s,]*\)$/.test(text) ? undefined : { text: text.slice(0, -1), line, isAfterAll };
+    return /^[\s,]*\]$|^[\s,]*\)$/.test(text) ? undefined : { text: text.slice(0, -1), line, isAfterList: isAfterAll };
   }
 }
 
-/** Throws if a form follows the list that contains everything. */
-export function refuseMore({ line, isAfterAll }: Cut): void {
+/** Throws if a form follows the outer list. */
+export function rejectTrailing({ line, isAfterList: isAfterAll }: Cut): void {
   if (isAfterAll)
     throw new HistoryError(`Line ${line}: expected the end of the text after the list, found more`, { line });
 }

@@ -1,6 +1,6 @@
 /**
- * The interface of all formats. A history is read from a text that arrives in pieces, so that a file need not fit into
- * memory, and is written line by line.
+ * The interface that all formats implement. A history is read in pieces, so that a file need not fit in memory, and is
+ * written line by line.
  */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import type { LineOrder } from './line-order.ts';
@@ -16,13 +16,13 @@ export type FormatName =
   | 'csv'
   | 'plume';
 
-/** Properties that a text does not state. Only Jepsen's forms, EDN and JSON, need them. */
+/** Properties that a file does not declare. Only Jepsen's formats, EDN and JSON, need them. */
 export interface FormatOptions {
   /**
-   * Whether values are `[key value]`, as created by jepsen.independent. Default true. The text does not state which of
-   * the two forms it uses. With true, any other value is an error, and a history of a single object whose values all
-   * look like such pairs would be read as one of several keys; that cannot happen if the history has reads.
-   * Transactions have no key, and an explicit `key` field, even nil, always takes precedence.
+   * Whether values are `[key value]`, as created by jepsen.independent. Default true. If true, any other value is an
+   * error, and a single-object history whose values all look like such pairs is misread as having keys; that cannot
+   * happen if the history has reads. Transactions have no key, and an explicit `key` field, even nil, always takes
+   * precedence.
    */
   readonly independent?: boolean;
   /**
@@ -42,7 +42,7 @@ export interface ReaderOptions extends FormatOptions {
   readonly versioned?: boolean;
 }
 
-/** The fields of an event as written, with all digits of its time, and the line where it begins. */
+/** The fields of an event as written, with all digits of its time, and the line on which it starts. */
 export interface EventFields {
   readonly line: number;
   readonly [name: string]: Value;
@@ -55,39 +55,38 @@ export interface Format {
   readonly initial?: Value;
   readonly read: (options: ReaderOptions) => EventReader;
   /** Interprets the fields that a reader returned with `asWritten`. Must be called in the order of the events. */
-  readonly understand: (options: ReaderOptions) => (fields: EventFields) => HistoryEvent;
-  /** Yields lines without line ends. */
+  readonly interpret: (options: ReaderOptions) => (fields: EventFields) => HistoryEvent;
+  /** Yields lines without newlines. */
   readonly write: (events: Iterable<HistoryEvent>) => Iterable<string>;
 }
 
 /** Reads a text in pieces that may end anywhere, and yields each event as soon as it is complete. */
 export interface EventReader {
-  /** The line where the last event begins, from 1. */
+  /** The 1-based line on which the last event starts. */
   readonly line: number;
-  /** Set if the text ended in the middle of an event, which was dropped: a description of the error. */
+  /** The error for an incomplete last event, which was dropped. Undefined if the text is complete. */
   readonly torn: Error | undefined;
   /**
-   * Whether some event is explicitly marked as having no key, as our own writers do. Then all events without such a
-   * mark have one.
+   * Whether any event is explicitly marked as having no key, as our writers do. If so, all unmarked events have a key.
    */
-  readonly saysKeyless?: boolean;
-  /** The names of fields that were not understood and might matter. Known at the end. */
+  readonly hasKeylessEvents?: boolean;
+  /** The names of unrecognized fields that might affect the verdict. Available after `end`. */
   readonly ignoredFields?: readonly string[];
-  /** What determines the order of the events. Undefined if they cannot be sorted. */
+  /** The source of the event order. Undefined if the events cannot be sorted. */
   readonly order?: LineOrder | 'index';
-  /** @throws HistoryError with the line of what is malformed, and what was expected there. */
+  /** Reads the next piece. @throws HistoryError with the malformed line and what was expected there. */
   push(piece: Piece): Iterable<HistoryEvent>;
-  /** Call it after the last piece. */
+  /** Yields the remaining events. Call it after the last piece. */
   end(): Iterable<HistoryEvent>;
 }
 
-/** The `understand` of a format whose reader has no `order`. */
-export const cannotBeSorted: Format['understand'] = () => () => {
+/** Implements `interpret` for formats whose reader has no `order`. */
+export const cannotBeSorted: Format['interpret'] = () => () => {
   throw new Error('The events of this format cannot be sorted');
 };
 
 /** Maximum length of an event in characters. Anything longer is not a history. */
-export const longestEvent: number = 2 ** 26;
+export const maxEventLength: number = 2 ** 26;
 
 /** Maximum nesting depth of values. No data type needs more, and recursive functions would overflow the stack. */
-export const deepestValue: number = 200;
+export const maxValueDepth: number = 200;

@@ -35,7 +35,7 @@ function tidy(long: bigint): number | bigint {
   return Number.isSafeInteger(Number(long)) ? Number(long) : long;
 }
 
-/** What each format can represent. */
+/** The operations that each format can represent. */
 const vocabulary: { readonly [name in EventFormat]: fc.Arbitrary<Omit<Step, 'process' | 'type' | 'time'>> } = (() => {
   const key = value.filter((one) => one !== null);
   const seen = { swapped: false } as const;
@@ -107,7 +107,7 @@ type Way = Pick<Step, 'process' | 'type' | 'time'> & { readonly isLate: boolean;
 function perform(name: EventFormat, steps: readonly (readonly [Draft, Way])[]): HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const open = new Map<number, readonly [Draft, Way]>();
-  const lives = new Map<number, number>();
+  const incarnations = new Map<number, number>();
   // In formats without indices and times, both are the positions.
   const isBare = name.startsWith('porcupine');
   const emit = (
@@ -124,15 +124,15 @@ function perform(name: EventFormat, steps: readonly (readonly [Draft, Way])[]): 
   const complete = (client: number): void => {
     const [draft, { type, time }] = open.get(client)!;
     open.delete(client);
-    const life = lives.get(client) ?? 0;
-    emit(client + 4 * life, type, draft.f, type === 'ok' ? draft.output : null, draft.key, time);
-    if (type === 'info') lives.set(client, life + 1);
+    const incarnation = incarnations.get(client) ?? 0;
+    emit(client + 4 * incarnation, type, draft.f, type === 'ok' ? draft.output : null, draft.key, time);
+    if (type === 'info') incarnations.set(client, incarnation + 1);
   };
   for (const [draft, way] of steps) {
     if (way.isFault) emit('nemesis', 'info', 'cut', null, null, way.time);
     if (open.has(way.process)) complete(way.process);
     open.set(way.process, [draft, way]);
-    emit(way.process + 4 * (lives.get(way.process) ?? 0), 'invoke', draft.f, draft.input, draft.key, way.time);
+    emit(way.process + 4 * (incarnations.get(way.process) ?? 0), 'invoke', draft.f, draft.input, draft.key, way.time);
     if (!way.isLate) complete(way.process);
   }
   return events;
@@ -191,11 +191,11 @@ function withoutRepeats(events: Iterable<HistoryEvent>): HistoryEvent[] {
 describe.each<[string, (lines: readonly string[]) => string]>([
   ['one list', (lines) => `[${lines.join(',\n')}]`],
   ['objects on several lines', (lines) => lines.map((line) => line.replace('{', '{\n  ')).join('\n')],
-])('events of ours in %s', (_, save) => {
+])('our events saved as %s', (_, save) => {
   test.each([
     ['keys', history('jsonl')],
     ['keys, no keys and transactions', historyOf(mixedDraft, 'jsonl')],
-  ])('are distinguished from the maps of Jepsen, with %s', (_name, histories) => {
+  ])("are distinguished from Jepsen's maps, with %s", (_name, histories) => {
     const property = fc.property(histories, (events) => {
       expect(withoutRepeats(readHistory(save([...formats.jsonl.write(events)])))).toEqual(withoutRepeats(events));
     });
@@ -220,19 +220,19 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('the text may be divided anywhere, and have CR LF, a byte order mark and no final line end', () => {
+  test('the text may be split anywhere, and may have CR LF, a byte order mark and no final newline', () => {
     const property = fc.property(history(name), fc.array(fc.nat(1_000)), (events, cuts) => {
       const text = written(events).replaceAll('\n', '\r\n');
-      // Without its line end, a number may be incomplete.
+      // Without a final newline, a trailing number could be truncated.
       const whole = `\uFEFF${name === 'porcupine-jepsen' ? text : text.trimEnd()}`;
-      const places = [0, ...cuts.map((cut) => cut % (whole.length + 1)).toSorted((a, b) => a - b), whole.length];
-      const pieces = places.slice(1).map((place, at) => whole.slice(places[at], place));
+      const offsets = [0, ...cuts.map((cut) => cut % (whole.length + 1)).toSorted((a, b) => a - b), whole.length];
+      const pieces = offsets.slice(1).map((offset, at) => whole.slice(offsets[at], offset));
       expect([...readHistory(pieces, { format: name, independent })]).toEqual(events);
     });
     fc.assert(property, { numRuns: 300 });
   });
 
-  test('is detected from its beginning', () => {
+  test('is detected from the start of the text', () => {
     fc.assert(
       fc.property(history(name), (events) => {
         const client = events.filter(({ process }) => process !== 'nemesis');
@@ -255,7 +255,7 @@ describe.each(names)('%s', (name) => {
 
       const whole = left.split('\n').length - 1;
       const rest = left.split('\n').at(-1) ?? '';
-      // A JSON list is incomplete wherever it breaks off; its events do not wait for a line end.
+      // A JSON list is torn wherever it is cut, and yields each event without waiting for a newline.
       const isWhole = name === 'json' ? /}]?,?$/.test(rest) : rest === lines[whole];
       expect(read).toEqual(events.slice(0, read.length));
       expect([whole, whole + Number(isWhole)]).toContain(read.length);

@@ -3,26 +3,26 @@ import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
 import { HistoryError } from '../history/history-error.ts';
-import { longestEvent } from './format.ts';
+import { maxEventLength } from './format.ts';
 import type { Piece } from './piece.ts';
-import { encodingOf, type Encoding } from './text-encoding.ts';
+import { detectEncoding, type Encoding } from './text-encoding.ts';
 import { tooLong } from './text-lines.ts';
 
 const pieceBytes = 2 ** 20;
 const newline = 10;
 
 /**
- * Reads UTF-8, or UTF-16 with or without a byte order mark. The file stays open while the pieces are read. The bytes of a
- * piece are valid until the next one is read.
- * @throws HistoryError when the file is not text, or with the line that is not valid UTF-8. Replacing invalid bytes
- * could make two different texts equal.
+ * Reads UTF-8, or UTF-16 with or without a byte order mark. The file stays open until iteration ends. The bytes of a
+ * piece are valid only until the next piece is read.
+ * @throws HistoryError when the file is not text or a line is not valid UTF-8. Invalid bytes are not replaced, because
+ * that could make two different values equal.
  */
 export function* filePieces(path: string): Generator<Piece> {
   const file = openSync(path, 'r');
   try {
     const bytes = Buffer.allocUnsafeSlow(pieceBytes);
     const length = readSync(file, bytes);
-    const encoding = encodingOf(bytes.subarray(0, length));
+    const encoding = detectEncoding(bytes.subarray(0, length));
     if (encoding === 'utf-8') yield* utf8Pieces(file, bytes, length, path);
     else yield* decodedPieces(file, bytes, length, encoding);
   } finally {
@@ -30,7 +30,7 @@ export function* filePieces(path: string): Generator<Piece> {
   }
 }
 
-/** `length`: number of bytes that have been read already. */
+/** `length` is the number of bytes that have already been read into `bytes`. */
 function* utf8Pieces(file: number, bytes: Buffer, length: number, path: string): Generator<Piece> {
   let rest = 0;
   for (let read = length; read > 0; read = readSync(file, bytes, rest, bytes.length - rest, null)) {
@@ -41,11 +41,11 @@ function* utf8Pieces(file: number, bytes: Buffer, length: number, path: string):
     if (end > 0) yield whole;
     rest = filled.copy(bytes, 0, end);
   }
-  // An incomplete character at the end belongs to an event that was torn off.
+  // An incomplete character at the end belongs to a torn event.
   if (rest > 0) yield '\uFFFD';
 }
 
-/** Returns the length of the character at the end that is not complete. */
+/** Returns the number of trailing bytes that belong to an incomplete character. */
 function incompleteBytes(bytes: Buffer): number {
   for (let length = 1; length <= Math.min(3, bytes.length); length++) {
     const byte = bytes[bytes.length - length] as number;
@@ -55,7 +55,7 @@ function incompleteBytes(bytes: Buffer): number {
   return 0;
 }
 
-/** Whether some character begins with these bytes. */
+/** Whether these bytes are a prefix of a valid UTF-8 character. */
 function mayContinue(bytes: Buffer): boolean {
   try {
     if (bytes.length > 0) new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true });
@@ -78,7 +78,7 @@ function* decodedPieces(file: number, bytes: Buffer, length: number, encoding: E
 /** Reads the file again, line by line, to find the invalid line. */
 function notUtf8(path: string): HistoryError {
   let line = 0;
-  for (const bytes of linesOf(path)) {
+  for (const bytes of readRawLines(path)) {
     line++;
     if (isUtf8(bytes)) continue;
     const message = `Line ${line}: expected text in UTF-8, found other bytes; save the file as UTF-8, or convert it (iconv -f WINDOWS-1252 -t UTF-8)`;
@@ -87,7 +87,7 @@ function notUtf8(path: string): HistoryError {
   return new HistoryError('expected text in UTF-8, found other bytes; save the file as UTF-8');
 }
 
-function* linesOf(path: string): Generator<Buffer> {
+function* readRawLines(path: string): Generator<Buffer> {
   const file = openSync(path, 'r');
   try {
     let rest = Buffer.alloc(0);
@@ -102,7 +102,7 @@ function* linesOf(path: string): Generator<Buffer> {
         line++;
       }
       rest = Buffer.concat([rest, bytes.subarray(start, length)]);
-      if (rest.length > longestEvent) throw tooLong(line);
+      if (rest.length > maxEventLength) throw tooLong(line);
     }
     yield rest;
   } finally {

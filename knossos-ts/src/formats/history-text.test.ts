@@ -25,7 +25,7 @@ const txt = `0	:invoke	:write	[1 2]
 3	:ok	:txn	[[:r 1 2] [:append 2 "a b"]]
 `;
 
-const said = (text: string): Partial<HistoryEvent>[] =>
+const essentials = (text: string): Partial<HistoryEvent>[] =>
   [...readHistory(text)].map(({ process, type, f, key, value }) => ({ process, type, f, key, value }));
 
 const logOf = (prefix: string): string =>
@@ -40,11 +40,11 @@ test.each([
   ['with two tabs', txt.replaceAll(/(?<=.)\t/g, '\t\t')],
   ['with CR LF', txt.replaceAll('\n', '\r\n')],
   ['with blank lines', `\n${txt.replaceAll('\n', '\n\n')}`],
-  ['without its last line end', txt.trimEnd()],
+  ['without its final newline', txt.trimEnd()],
   ['a log', logOf('2022-11-11 15:14:13,020{GMT}	INFO	[jepsen worker 12] jepsen.util: ')],
   ['an older log', logOf('INFO [2019-04-01 11:25:23,791] jepsen worker 1 - jepsen.util ')],
 ])('%s', (_, text) => {
-  expect(said(text)).toEqual(said(edn));
+  expect(essentials(text)).toEqual(essentials(edn));
 });
 
 describe('an error has no quotes', () => {

@@ -1,10 +1,10 @@
 /**
- * Reads the files that Jepsen writes for people, `history.txt` and `jepsen.log`. Each line is an operation with its
- * process, type, function and value, followed by an error if there was one: `0	:fail	:cas	[1 [2 3]]	:no-leader`. There
- * are neither indices nor times.
+ * Reads Jepsen's human-readable files, `history.txt` and `jepsen.log`. Each line is an event with its process, type,
+ * function and value, followed by an error if there was one: `0	:fail	:cas	[1 [2 3]]	:no-leader`. There are no indices
+ * or times.
  */
 import { readFirst } from './edn-text.ts';
-import { valueOf } from './edn-values.ts';
+import { ednToValue } from './edn-values.ts';
 import { excerpt } from './excerpt.ts';
 import type { EventReader, FormatOptions } from './format.ts';
 import { HistoryError } from '../history/history-error.ts';
@@ -12,7 +12,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { JepsenEvents } from './jepsen-events.ts';
 import type { Piece } from './piece.ts';
 import { TextLines } from './text-lines.ts';
-import { mayBeIncomplete, refuseUnprinted } from './unprinted.ts';
+import { mayBeIncomplete, rejectUnprinted } from './unprinted.ts';
 
 const types = ':(?:invoke|ok|fail|info)';
 const processes = '\\d+|:[a-z][\\w./-]{0,80}';
@@ -27,18 +27,20 @@ const afterLogger = new RegExp(
 /** Without the name of the logger, only the tabs distinguish an operation from other messages. */
 const afterPrefix = new RegExp(`\\S +((?:${processes})\\t${types}\\t.*)$`, 'm');
 
-/** `history`: history.txt. `log`: lines with a prefix and the name of the logger. `unnamed-log`: without that name. */
+/**
+ * `history` is history.txt. In a `log` each line has a prefix with the logger name; an `unnamed-log` omits the name.
+ */
 type TextKind = 'history' | 'log' | 'unnamed-log';
 
-/** Returns undefined if the text is none of them. A log starts with lines that are not operations. */
-export function historyTextKind(beginning: string): TextKind | undefined {
-  if (startsOperation.test(beginning)) return 'history';
+/** Detects the kind of text, or returns undefined if none matches. A log starts with lines that are not operations. */
+export function historyTextKind(head: string): TextKind | undefined {
+  if (startsOperation.test(head)) return 'history';
   // The error of an event in EDN or JSON may quote a log.
-  if (/^[\s[(]*(?:[{;^]|#\S)/.test(beginning)) return undefined;
-  if (afterLogger.test(beginning)) return 'log';
-  if (afterPrefix.test(beginning)) return 'unnamed-log';
-  // The setup of a test may log more than is used for detection.
-  return /\bjepsen\.core\b\W+Running test/.test(beginning) ? 'log' : undefined;
+  if (/^[\s[(]*(?:[{;^]|#\S)/.test(head)) return undefined;
+  if (afterLogger.test(head)) return 'log';
+  if (afterPrefix.test(head)) return 'unnamed-log';
+  // The setup of a test may log so much that no operation occurs in the text used for detection.
+  return /\bjepsen\.core\b\W+Running test/.test(head) ? 'log' : undefined;
 }
 
 export class HistoryText implements EventReader {
@@ -46,7 +48,7 @@ export class HistoryText implements EventReader {
   readonly #events: JepsenEvents;
   /** Finds the operation in a line of a log. Undefined for history.txt. */
   readonly #logged: RegExp | undefined;
-  /** An error may span several lines. */
+  /** Whether the previous event had an error, which may continue over several lines. */
   #isAfterError = false;
   torn: HistoryError | undefined;
 
@@ -66,15 +68,15 @@ export class HistoryText implements EventReader {
   *end(): Generator<HistoryEvent> {
     const last = this.#lines.end();
     if (last === undefined || this.#logged?.test(last) === false) return;
-    // A number at the end may be incomplete: 12 may be the rest of 123.
+    // A trailing number may be truncated: 12 may be the start of 123.
     if (/(?:[\]"})]|\snil)\s*$/.test(last)) yield* this.#read(last);
     else if (last.trim() !== '')
       this.torn = this.#error('expected a line end, found the end of the text; add one if the line is whole');
   }
 
   *#read(text: string): Generator<HistoryEvent> {
-    const said = this.#logged === undefined ? text : this.#logged.exec(text)?.[1];
-    const [, process = '', type = '', f = '', data = ''] = operation.exec(said ?? '') ?? [];
+    const entry = this.#logged === undefined ? text : this.#logged.exec(text)?.[1];
+    const [, process = '', type = '', f = '', data = ''] = operation.exec(entry ?? '') ?? [];
     if (type === '') {
       if (this.#logged !== undefined || text.trim() === '' || (this.#isAfterError && !/^(\d+|:nemesis)\s+:/.test(text)))
         return;
@@ -93,25 +95,25 @@ export class HistoryText implements EventReader {
       process: process.startsWith(':') ? process : Number(process),
       type,
       f,
-      value: valueOf(form),
-      ...(this.#isAfterError ? { error: errorOf(rest.trim(), data) } : {}),
+      value: ednToValue(form),
+      ...(this.#isAfterError ? { error: parseError(rest.trim(), data) } : {}),
     });
-    if (mayBeIncomplete(data)) refuseUnprinted(event, line);
+    if (mayBeIncomplete(data)) rejectUnprinted(event, line);
     yield event;
   }
 
-  #error(what: string): HistoryError {
-    return new HistoryError(`Line ${this.line}: ${what}`, { line: this.line });
+  #error(message: string): HistoryError {
+    return new HistoryError(`Line ${this.line}: ${message}`, { line: this.line });
   }
 }
 
 /**
- * Parses an error. Strings in it have no quotes, so `[:precondition-failed expected 1, but had 4]` is a code and a
- * string. Digits are a number, unless the operation itself contains strings.
+ * Parses an error. Its strings are unquoted, so `[:precondition-failed expected 1, but had 4]` is a code and a string.
+ * Digits are read as a number, unless the operation's value contains strings.
  */
-function errorOf(said: string, data: string): Value {
-  const [, code, more = ''] = /^\[(:\S+?)\s*(?:\s(.*))?\]$/.exec(said) ?? [];
-  if (code === undefined) return said;
+function parseError(text: string, data: string): Value {
+  const [, code, more = ''] = /^\[(:\S+?)\s*(?:\s(.*))?\]$/.exec(text) ?? [];
+  if (code === undefined) return text;
   if (more === '') return [code];
   return [code, /^-?\d{1,15}$/.test(more) && !data.startsWith('"') && !/[[\s]"/.test(data) ? Number(more) : more];
 }

@@ -1,8 +1,8 @@
 /**
- * Translates histories from the form of Jepsen and its tools: one map per event with `index`, `time`, `process`,
- * `type`, `f` and `value`, and the process `nemesis` for faults. In Jepsen a refused cas is a failure and completions
- * repeat the input; here it is an observation and a completion carries a result. The translation is lossless in both
- * directions. EDN and JSON differ only in their notation.
+ * Converts Jepsen's maps to our events. Jepsen writes one map per event with `index`, `time`, `process`, `type`, `f`
+ * and `value`, and uses the process `nemesis` for faults. In Jepsen a refused cas is a failure and completions repeat
+ * the input; here it is an observation and a completion carries a result. The conversion is lossless in both
+ * directions. EDN and JSON differ only in notation.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
@@ -13,17 +13,17 @@ import type { EventFields, ReaderOptions } from './format.ts';
 import { LineOrder } from './line-order.ts';
 import { observed } from './observations.ts';
 import { missingField } from './missing-field.ts';
-import { isNonClient, mutators, nameOf, readers } from './names.ts';
+import { isNonClient, mutators, keywordName, readers } from './names.ts';
 import { OmittedInput } from './omitted-input.ts';
 import { StepwiseDrains } from './stepwise-drains.ts';
 import { hasParts, TransactionNames } from './transaction-names.ts';
 import { isTransaction, plainParts, withReadPlaceholders } from './transaction-values.ts';
 import { withoutVersion } from './versions.ts';
 import { withValue } from './with-value.ts';
-import { unfitField } from './unfit-field.ts';
+import { invalidFieldHint } from './unfit-field.ts';
 import { uninvoked } from './well-formed.ts';
 
-/** The known fields of a map, as written. Names may still begin with the colon of a keyword. */
+/** The known fields of a map, as written. Names in the values may still have the leading colon of a keyword. */
 export interface JepsenMap {
   line: number;
   index?: Value | undefined;
@@ -51,7 +51,7 @@ export const jepsenFields: ReadonlySet<string> = new Set([
   'result',
 ]);
 
-/** The fields that state when an event happened, and in which process. */
+/** The fields that are parsed even with `asWritten`: the position, time, process and type of an event. */
 type Frame = Pick<HistoryEvent, 'index' | 'time' | 'process' | 'type'>;
 
 const asWritten = (frame: Frame, map: JepsenMap): HistoryEvent => ({
@@ -72,7 +72,7 @@ export class JepsenEvents {
   readonly order: LineOrder;
   #position = 0;
   /** Whether some event had an explicit `key` nil. */
-  saysKeyless = false;
+  hasKeylessEvents = false;
 
   constructor(options: ReaderOptions, label: (field: string) => string) {
     this.#options = options;
@@ -106,13 +106,13 @@ export class JepsenEvents {
 
   #event(frame: Frame, map: JepsenMap): HistoryEvent {
     const { index, time, process, type } = frame;
-    const named = nameOf(map.f) ?? (isTransaction(map.value ?? null) ? 'txn' : undefined);
+    const named = keywordName(map.f) ?? (isTransaction(map.value ?? null) ? 'txn' : undefined);
     if (named === undefined || named === '') throw this.#malformed(map, 'f', 'the name of a function');
-    const { value: said = null } = map;
-    const isKeyed = map.key === undefined && isPair(said) && !hasParts(said);
-    const f = this.#names.functionOf(process, type, named, isKeyed ? said[1] : said);
-    // Events are written out, because spreading takes several times as long.
-    if (process === 'nemesis') return withRest({ index, time, process, type, f, key: null, value: said }, map);
+    const { value: raw = null } = map;
+    const isKeyed = map.key === undefined && isPair(raw) && !hasParts(raw);
+    const f = this.#names.functionOf(process, type, named, isKeyed ? raw[1] : raw);
+    // The fields are listed explicitly, because object spread is several times slower.
+    if (process === 'nemesis') return withRest({ index, time, process, type, f, key: null, value: raw }, map);
     if (type === 'ok' && this.#lacksResult(f, map))
       throw this.#malformed(map, 'value', 'what was read', missingValueHint);
     if (type === 'invoke') this.#checkInput(f, map);
@@ -120,20 +120,21 @@ export class JepsenEvents {
     const { key, value: given } = this.#split(map, f, type, process);
     if (isStep) {
       if (type === 'ok') this.#drains.took(process, given);
-      // The completion of the drain contains the value. The events of a nemesis are never judged.
+      // The drain's completion will carry this value. The step becomes a nemesis event, which checkers skip.
       return { index, time, process: 'nemesis', type, f, key: null, value: given };
     }
     const value = this.#options.versioned === true ? withoutVersion(f, given) : given;
-    const told = type === 'invoke' ? (f === 'txn' ? withReadPlaceholders(value) : value) : type === 'ok' ? value : null;
-    const event = withRest({ index, time, process, type, f, key, value: told }, map);
+    const recorded =
+      type === 'invoke' ? (f === 'txn' ? withReadPlaceholders(value) : value) : type === 'ok' ? value : null;
+    const event = withRest({ index, time, process, type, f, key, value: recorded }, map);
     if (type !== 'invoke') return this.#completed(event, process, map);
     this.#inputs.set(process, event);
     return event;
   }
 
   /**
-   * Detects a read without a result. Some writers omit zeros and empty strings; reading them as null would blame a
-   * correct store.
+   * Detects a read without a result. Some writers omit zeros and empty strings, and treating those as null would cause
+   * false positives.
    */
   #lacksResult(f: string, { value, result }: JepsenMap): boolean {
     return (
@@ -142,12 +143,12 @@ export class JepsenEvents {
   }
 
   #checkInput(f: string, map: JepsenMap): void {
-    const line = this.#omitted.lineOf(f, map.value !== undefined, map.line);
+    const line = this.#omitted.findMissing(f, map.value !== undefined, map.line);
     if (line !== undefined) throw this.#malformed({ line }, 'value', `the input of the ${f}`, missingValueHint);
   }
 
   #type(map: JepsenMap): EventType {
-    const type = nameOf(map.type);
+    const type = keywordName(map.type);
     if (isType(type)) return type;
     throw this.#malformed(map, 'type', `one of ${['invoke', 'ok', 'fail', 'info'].map(this.#label).join(', ')}`);
   }
@@ -160,7 +161,7 @@ export class JepsenEvents {
       ? missingField(field, Object.keys(fields), this.#label)
       : found === undefined
         ? ''
-        : `, found ${showValue(found).slice(0, 60)}${unfitField(field, nameOf(found) ?? found)}`;
+        : `, found ${showValue(found).slice(0, 60)}${invalidFieldHint(field, keywordName(found) ?? found)}`;
     return new HistoryError(`Line ${line}: expected ${this.#label(field)} to be ${expected}${shown}${hint}`, { line });
   }
 
@@ -171,63 +172,65 @@ export class JepsenEvents {
     throw this.#malformed(map, 'process', `a whole number from 0 or ${this.#label('nemesis')}`);
   }
 
-  /** Separates the key from the value. A completion without a key has that of its invocation. */
+  /** Separates the key from the value. A completion without a key inherits the key of its invocation. */
   #split(map: JepsenMap, f: string, type: EventType, process: number): { readonly key: Value; readonly value: Value } {
     const { key: named } = map;
     let { value = null } = map;
     if (named !== undefined) {
-      if (named === null) this.saysKeyless = true;
+      if (named === null) this.hasKeylessEvents = true;
       return { key: named, value: f === 'txn' && isTransaction(value) ? plainParts(value) : value };
     }
     if (f === 'txn' && isTransaction(value)) return { key: null, value: plainParts(value) };
     if (this.#options.independent === false) return { key: null, value };
     if (f === 'cas' && isList(value) && value.length === 3) value = [value[0] ?? null, value.slice(1)];
-    // A transaction with a key is about the map stored under that key.
+    // A transaction with a key operates on the map stored under that key.
     if (f === 'txn' && isPair(value) && isTransaction(value[1]))
       return { key: null, value: plainParts(value[1], value[0]) };
-    const begun = type === 'invoke' ? undefined : this.#inputs.get(process);
-    // A read with neither key nor value may lack its result as well.
-    const isKnown = isPair(value) ? sameValue(value[0], begun?.key ?? null) : begun?.value !== null || value !== null;
-    if (begun !== undefined && begun.key !== null && isKnown) {
-      return { key: begun.key, value: isPair(value) ? value[1] : value };
+    const invocation = type === 'invoke' ? undefined : this.#inputs.get(process);
+    // A bare nil that completes a read could also mean a missing result, so it does not inherit the key.
+    const isKnown = isPair(value)
+      ? sameValue(value[0], invocation?.key ?? null)
+      : invocation?.value !== null || value !== null;
+    if (invocation !== undefined && invocation.key !== null && isKnown) {
+      return { key: invocation.key, value: isPair(value) ? value[1] : value };
     }
     if (isPair(value)) {
       const [key, data] = value;
-      // The input of a cas on a single object also has two parts. The first looks like a key, but the second shows the
-      // difference.
+      // The input of a single-object cas, [from to], is also a pair. Only the second element tells it apart from [key
+      // [from to]].
       if (f !== 'cas' || isPair(data) || (data === null && type !== 'invoke')) return { key, value: data };
       throw this.#malformed(map, 'value', 'a pair [key [from to]]', singleObjectHint);
     }
     // A transaction that only writes needs no result.
     if (value === null && (type === 'fail' || type === 'info' || f === 'txn')) return { key: null, value: null };
-    if (type !== 'invoke' && begun === undefined) throw uninvoked(process, f, map.line);
+    if (type !== 'invoke' && invocation === undefined) throw uninvoked(process, f, map.line);
     throw this.#malformed(map, 'value', 'a pair [key value]', singleObjectHint);
   }
 
   #completed(event: HistoryEvent, process: number, { result, error = null }: JepsenMap): HistoryEvent {
-    const begun = this.#inputs.get(process);
+    const invocation = this.#inputs.get(process);
     this.#inputs.set(process, undefined);
     const isNothing = event.f === 'read' && event.type === 'ok' && event.value === null;
     if (isNothing && this.#options.nilReadsMatchAnything === true) {
       return { ...event, type: 'fail', error: { code: null, text: 'a read of nil matches anything' } };
     }
-    const said = withValue(event, result === undefined ? resultIn(event, begun) : result);
-    const whole = event.f === 'drain' ? this.#drains.completed(said, process) : said;
-    return begun === undefined ? whole : observed(whole, begun, error);
+    const completion = withValue(event, result === undefined ? extractResult(event, invocation) : result);
+    const whole = event.f === 'drain' ? this.#drains.completed(completion, process) : completion;
+    return invocation === undefined ? whole : observed(whole, invocation, error);
   }
 }
 
 /**
- * Returns the result in a completion. Operations without a result repeat their input, and an ok cas without one has
- * swapped.
+ * Extracts the result from a completion. Operations without a result repeat their input, and an ok cas without a result
+ * counts as swapped.
  */
-function resultIn({ f, type, value }: HistoryEvent, begun: HistoryEvent | undefined): Value {
+function extractResult({ f, type, value }: HistoryEvent, invocation: HistoryEvent | undefined): Value {
   if (f === 'cas' && type === 'ok' && value === null) return { swapped: true };
-  return mutators.has(f) && begun !== undefined && sameValue(value, begun.value) ? null : value;
+  return mutators.has(f) && invocation !== undefined && sameValue(value, invocation.value) ? null : value;
 }
 
 /** The error for a map with `:valid?`, which is the output of a checker. */
-export const resultsOfJepsen = (line: number): HistoryError =>
+export const resultsFileError = (line: number): HistoryError =>
   new HistoryError(
     `Line ${line}: expected a history, found the results of a Jepsen test; use the history.edn or history.txt next to it`,
     { line },
@@ -236,7 +239,7 @@ export const resultsOfJepsen = (line: number): HistoryError =>
 export const missingValueHint: string =
   ', found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
 
-/** Names the option of this library and its command line. */
+/** Names both the library option and the command-line flag. */
 const singleObjectHint = '; for a history of a single object, use "independent: false" (--no-independent)';
 
 /** jepsen.history gives the index -1 to events without one. */
@@ -249,17 +252,17 @@ const isType = (name: string | undefined): name is EventType =>
 
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
 
-function withRest(event: HistoryEvent, { error: said = null, node }: JepsenMap): HistoryEvent {
-  const error = errorOf(said);
+function withRest(event: HistoryEvent, { error: rawError = null, node }: JepsenMap): HistoryEvent {
+  const error = normalizeError(rawError);
   if (error === undefined) return typeof node === 'string' ? { ...event, node } : event;
   return typeof node === 'string' ? { ...event, error, node } : { ...event, error };
 }
 
-function errorOf(error: Value): { code: number | null; text: string } | undefined {
+function normalizeError(error: Value): { code: number | null; text: string } | undefined {
   if (error === null) return undefined;
   if (isList(error) && error.length === 2) {
     const [code = null, text] = error;
     if ((code === null || typeof code === 'number') && typeof text === 'string') return { code, text };
   }
-  return { code: null, text: nameOf(error) ?? showValue(error) };
+  return { code: null, text: keywordName(error) ?? showValue(error) };
 }

@@ -2,15 +2,15 @@
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
 import { mutators } from './names.ts';
-import { shownCurrent } from './observations.ts';
+import { encodeCurrent } from './observations.ts';
 
 export interface JepsenEvent {
   readonly type: HistoryEvent['type'];
   readonly f: string;
   readonly value: Value;
   /**
-   * Set if a reader could not infer the key from the value: null for an event without a key, since `[key value]` looks
-   * like any other pair, and the key of a transaction, which looks like one without.
+   * Set if a reader could not infer the key from the value. It is null for an event without a key, whose value could be
+   * mistaken for `[key value]`, and it is always set for a transaction.
    */
   readonly key?: Value;
   readonly error?: Value;
@@ -18,10 +18,10 @@ export interface JepsenEvent {
   readonly result?: Value;
 }
 
-/** A completion repeats its input unless it has a result. */
+/** Converts an event to Jepsen's form, in which a completion repeats its input unless it has a result. */
 export function asJepsen(event: HistoryEvent, invocation: HistoryEvent | undefined): JepsenEvent {
   const { process, f, key, error } = event;
-  const data = dataOf(event, invocation);
+  const data = jepsenValue(event, invocation);
   const isNamed = process !== 'nemesis' && (key === null || f === 'txn');
   const value = process === 'nemesis' || isNamed ? data : [key, data];
   const named = isNamed ? { key } : {};
@@ -33,7 +33,7 @@ export function asJepsen(event: HistoryEvent, invocation: HistoryEvent | undefin
       f,
       value,
       ...named,
-      error: [precondition, ...(current === undefined ? [] : [shownCurrent(current)])],
+      error: [precondition, ...(current === undefined ? [] : [encodeCurrent(current)])],
     };
   }
   return {
@@ -48,7 +48,7 @@ export function asJepsen(event: HistoryEvent, invocation: HistoryEvent | undefin
 
 function isMistakable({ type, f, value }: HistoryEvent, invocation: HistoryEvent | undefined): boolean {
   if (type !== 'ok') return false;
-  // The values of these do not contain their results.
+  // The value of a write or cas always repeats the input, so any result needs its own field.
   if (f === 'write') return value !== null;
   if (f === 'cas') return !hasSwapped(value);
   if (invocation === undefined || invocation.value === null) return false;
@@ -85,7 +85,7 @@ const isRefused = ({ f, type }: HistoryEvent, value: Value): value is { readonly
   !isList(value) &&
   value['swapped'] === false;
 
-function dataOf({ process, f, type, value }: HistoryEvent, invocation: HistoryEvent | undefined): Value {
+function jepsenValue({ process, f, type, value }: HistoryEvent, invocation: HistoryEvent | undefined): Value {
   if (process === 'nemesis' || type === 'invoke') return value;
   if (f === 'read' || f === 'write' || f === 'cas') return f === 'read' && type === 'ok' ? value : repeated(invocation);
   return type === 'ok' && value !== null ? value : repeated(invocation);

@@ -1,4 +1,4 @@
-/** Identifies syntax of other languages that is not valid JSON. */
+/** Explains why a text is not valid JSON, recognizing syntax from other languages. */
 import { excerpt } from './excerpt.ts';
 
 const token = /\s*(?:"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|[[\]{},:])/y;
@@ -10,10 +10,10 @@ const foreignTokens: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Describes invalid JSON for an error message: the invalid word with a fix if it is known, and otherwise the whole
- * text.
+ * Describes invalid JSON for an error message. Returns the offending token and a fix if the mistake is a known one, and
+ * otherwise an excerpt of the text.
  */
-export function jsonFault(text: string): string {
+export function describeInvalidJson(text: string): string {
   let at = 0;
   for (token.lastIndex = 0; token.test(text);) at = token.lastIndex;
   const rest = text.slice(at, at + 20).trimStart();

@@ -1,6 +1,6 @@
 /**
- * Remembers what stands between the process and the key of JSON lines: `,"type":"ok","f":"read","key":`. A history has
- * only a few such texts, and comparing one as a whole is much faster than reading its five parts.
+ * Caches the middle of JSON lines, from the process to the key: `,"type":"ok","f":"read","key":`. A history has only a
+ * few distinct middles, and comparing one as a whole is much faster than parsing its five parts.
  */
 import type { EventType } from '../history/operation.ts';
 
@@ -20,9 +20,9 @@ const bits = 8;
 export class Middles {
   readonly #known: (Known | undefined)[] = Array.from({ length: 2 ** bits }, () => undefined);
 
-  /** The known text that begins here. At least 32 bytes must follow. */
+  /** Returns the cached middle that starts at `from`, if any. At least 32 bytes must follow. */
   at(view: DataView, from: number): Known | undefined {
-    const known = this.#known[placeOf(view, from)];
+    const known = this.#known[hashSlot(view, from)];
     if (known === undefined || from + known.length > view.byteLength) return undefined;
     const { groups, length } = known;
     const last = groups.length - 1;
@@ -35,11 +35,11 @@ export class Middles {
     const groups = new Float64Array(Math.ceil((end - from) / 8)).map((_, group) =>
       view.getFloat64(Math.min(from + 8 * group, end - 8), true),
     );
-    this.#known[placeOf(view, from)] = { type, f, length: end - from, groups };
+    this.#known[hashSlot(view, from)] = { type, f, length: end - from, groups };
   }
 }
 
-/** Hashes bytes that hold the beginning of the type and of the function, with and without spaces. */
-const placeOf = (view: DataView, from: number): number =>
+/** Hashes the bytes that vary with the type and the function, in lines with or without spaces. */
+const hashSlot = (view: DataView, from: number): number =>
   Math.imul(view.getInt32(from + 17, true) ^ Math.imul(view.getInt32(from + 22, true), 1_031), 0x9e3779b1) >>>
   (32 - bits);

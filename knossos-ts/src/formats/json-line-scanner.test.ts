@@ -5,7 +5,7 @@ import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonMapScanner } from './json-map-scanner.ts';
 import type { LineScanner } from './scanned-lines.ts';
 
-/** Returns undefined for a line that the scanner leaves to the ordinary reader. Scanned lines need some text after them. */
+/** Returns undefined for a line that falls back to the general reader. A scanned line needs some padding after it. */
 function scanned(line: string, scanner: LineScanner<object> = new JsonLineScanner()): object | undefined {
   scanner.use(Buffer.from(`${line}\n${' '.repeat(40)}`));
   return scanner.scan(0);
@@ -31,17 +31,17 @@ const known: readonly HistoryEvent[] = [
   { ...event, value: [], node: 'n1' },
 ];
 
-test.each(known)('the scanner knows every kind of line that harness writes: %j', (one) => {
+test.each(known)('the scanner handles every kind of line that harness writes: %j', (one) => {
   expect(scanned(formatJsonLine(one))).toEqual(one);
 });
 
-test('spaces after colons and commas are no matter', () => {
+test('spaces after colons and commas are allowed', () => {
   const line = formatJsonLine({ ...event, value: [1, 2] }).replaceAll(/[:,]/g, '$& ');
 
   expect(scanned(line)).toEqual({ ...event, value: [1, 2] });
 });
 
-test('a line that is not certain is left to the ordinary reader', () => {
+test('an unusual line falls back to the general reader', () => {
   const line = formatJsonLine(event).replace('"index":12', '"index":1.2e1');
 
   expect(scanned(line)).toBeUndefined();

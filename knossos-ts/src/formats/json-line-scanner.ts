@@ -1,18 +1,18 @@
 /**
- * Reads events from the bytes of JSON lines, without a text and an object for each line. It knows lines with the fields
- * in the order in which `formatJsonLine` writes them, and leaves everything else, also whatever is wrong, to the
- * ordinary reader.
+ * Fast path for our JSON lines, which works directly on the bytes and so avoids a string and an extra object per line.
+ * It handles lines whose fields are in the order that `formatJsonLine` writes. Any other line, including a malformed
+ * one, falls back to the general reader.
  */
 import type { EventType, HistoryEvent } from '../history/operation.ts';
 import { isError } from './event-rules.ts';
 import { Middles, type Middle } from './json-line-middles.ts';
-import { deepestList, JsonValueLine } from './json-value-line.ts';
+import { maxListDepth, JsonValueLine } from './json-value-line.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { word, type Word } from './word.ts';
 
 const [space, comma] = [32, 44] as const;
 
-/** The name of a field with the byte before it, and the same with a space between them. */
+/** Returns a field name preceded by the byte `before`, in two variants: without and with a space between them. */
 const named = (before: string, name: string): readonly [Word, Word] => [
   word(`${before}"${name}":`),
   word(`${before} "${name}":`),
@@ -46,9 +46,9 @@ export class JsonLineScanner extends JsonValueLine implements LineScanner<Histor
     const middle = process === -1 ? undefined : this.#middle();
     if (middle === undefined) return undefined;
     const { type, f } = middle;
-    const key = this.takeValue(deepestList);
+    const key = this.takeValue(maxListDepth);
     if (key === undefined || !this.#takeName(names.value)) return undefined;
-    const value = this.takeValue(deepestList);
+    const value = this.takeValue(maxListDepth);
     if (value === undefined) return undefined;
     const event: HistoryEvent = { index, time, process, type, f, key, value };
     return this.bytes[this.at] === comma ? this.#withRest(event) : this.takeEnd() ? event : undefined;
@@ -94,7 +94,7 @@ export class JsonLineScanner extends JsonValueLine implements LineScanner<Histor
   #withNode(event: HistoryEvent): HistoryEvent | undefined {
     const node = this.#takeName(names.node) ? this.takeText() : undefined;
     if (typeof node !== 'string' || !this.takeEnd()) return undefined;
-    // Most completions of a run have a node, and spreading takes several times as long.
+    // Most completions of a run have a node, and object spread is several times slower.
     const { index, time, process, type, f, key, value, error } = event;
     return error === undefined ? { index, time, process, type, f, key, value, node } : { ...event, node };
   }

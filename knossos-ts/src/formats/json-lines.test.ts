@@ -52,7 +52,7 @@ test('blank lines are skipped but counted', () => {
   expect(() => parseJsonLines('\n\n5\n')).toThrow('Line 3: expected a JSON object, found "5"');
 });
 
-test('a last line that lacks only its line end is complete', () => {
+test('a last line that lacks only its newline is complete', () => {
   expect(parseJsonLines(text.slice(0, -1))).toEqual({ events, torn: false });
 });
 

@@ -1,27 +1,27 @@
 /**
- * The format of harness: one JSON object per line and event, with the fields of `HistoryEvent` in their order. A line
- * that was incomplete when the writer died is recognised by its missing line end.
+ * The native format of harness: one JSON object per line and event, with the fields of `HistoryEvent` in order. If the
+ * writer crashed in the middle of a line, that line is recognized by its missing newline.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { complaint, isEvent, isRecord, isType, type Fields } from './event-rules.ts';
+import { invalidEventError, isEvent, isRecord, isType, type Fields } from './event-rules.ts';
 import { ExactTimes, withWrittenTime, writtenTime, type WrittenTime } from './exact-times.ts';
-import { deepestValue, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
-import { jsonFault } from './json-fault.ts';
+import { maxValueDepth, type EventFields, type EventReader, type Format, type ReaderOptions } from './format.ts';
+import { describeInvalidJson } from './json-fault.ts';
 import { JsonLineScanner } from './json-line-scanner.ts';
 import { JsonObjects } from './json-objects.ts';
 import { isTooDeep, readLooseJson, writeJson, writtenNumber } from './json-text.ts';
 import { isNonClient, mutators, readers } from './names.ts';
-import { textOf, type Piece } from './piece.ts';
+import { decodePiece, type Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { TextLines } from './text-lines.ts';
 
 export const jsonLines: Format = {
   title: 'one JSON object per line, as harness writes it',
   read: (options) => new JsonLinesReader(new OwnEvents(options)),
-  understand: () => {
+  interpret: () => {
     const times = new ExactTimes();
-    return (fields) => eventOf(fields, fields['time'], fields.line, times);
+    return (fields) => toEvent(fields, fields['time'], fields.line, times);
   },
   write: function* (events) {
     for (const event of events) yield formatJsonLine(event);
@@ -29,16 +29,17 @@ export const jsonLines: Format = {
 };
 
 /**
- * Formats an event, without a line end. A bigint is written in digits, which JSON allows but `JSON.parse` would round.
+ * Formats an event as one line, without a newline. A bigint is written as plain digits, which JSON allows but
+ * `JSON.parse` would round.
  */
 export function formatJsonLine(event: HistoryEvent): string {
-  return lineOf(event, writtenTime(event));
+  return formatLine(event, writtenTime(event));
 }
 
-/** Does the same as `formatJsonLine`, but writes `time` and not the time as it was read. */
-export const formatPlainLine = (event: HistoryEvent): string => lineOf(event, event.time);
+/** Like `formatJsonLine`, but writes `event.time` instead of the time as it was read. */
+export const formatPlainLine = (event: HistoryEvent): string => formatLine(event, event.time);
 
-function lineOf(event: HistoryEvent, time: WrittenTime): string {
+function formatLine(event: HistoryEvent, time: WrittenTime): string {
   const { process, error, node } = event;
   const who = process === 'nemesis' ? '"nemesis"' : process;
   let line = `{"index":${event.index},"time":${time},"process":${who},"type":"${event.type}","f":${JSON.stringify(event.f)},"key":${writeJson(event.key)},"value":${writeJson(event.value)}`;
@@ -63,20 +64,20 @@ export function parseJsonLines(text: string): ParsedLines {
   return { events, torn: reader.torn !== undefined };
 }
 
-/** Reads lines that `formatPlainLine` wrote, without keeping them. */
+/** Streams the events from lines that `formatPlainLine` wrote. */
 export function* parsePlainLines(pieces: Iterable<Piece>): Generator<HistoryEvent> {
   const reader = new JsonLinesReader(new OwnEvents({}, plainTimes));
   for (const piece of pieces) yield* reader.push(piece);
   yield* reader.end();
 }
 
-/** Reads the same events from one list, or with several lines per event. */
-export function laidOutEvents(options: ReaderOptions): EventReader {
+/** Returns a reader for our events when they are saved as one JSON list or span several lines each. */
+export function createMultilineReader(options: ReaderOptions): EventReader {
   const events = new OwnEvents(options);
-  return new LaidOutReader((record, { line, text }) => events.event(record, line, text));
+  return new MultilineReader((record, { line, text }) => events.event(record, line, text));
 }
 
-class LaidOutReader extends JsonObjects {
+class MultilineReader extends JsonObjects {
   readonly order = 'index';
 }
 
@@ -104,7 +105,7 @@ export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
   }
 
   push(piece: Piece): Iterable<HistoryEvent> {
-    if (typeof piece === 'string' || this.#events.areAsWritten) return this.read(textOf(piece));
+    if (typeof piece === 'string' || this.#events.areAsWritten) return this.read(decodePiece(piece));
     return new ScannedLines((this.#scanner ??= new JsonLineScanner()), this, piece);
   }
 
@@ -132,11 +133,11 @@ export class JsonLinesReader implements EventReader, LineReader<HistoryEvent> {
   }
 }
 
-/** Lines with an event begin with a bracket, so the slower test is rarely needed. */
+/** Event lines start with a brace, so the slower `trim` is rarely needed. */
 const isBlank = (line: string): boolean => !line.startsWith('{') && line.trim() === '';
 
 const notJson = (piece: string, line: number): HistoryError =>
-  new HistoryError(`Line ${line}: expected a JSON object, found ${jsonFault(piece)}`, { line });
+  new HistoryError(`Line ${line}: expected a JSON object, found ${describeInvalidJson(piece)}`, { line });
 
 export class OwnEvents {
   readonly #times: Times;
@@ -148,15 +149,15 @@ export class OwnEvents {
     this.areAsWritten = asWritten;
   }
 
-  /** `text`: the text from which the record was parsed. */
+  /** `text` is the source from which `record` was parsed. */
   event(record: Fields, line: number, text: string): HistoryEvent {
     const times = this.#times;
     const time = writtenNumber(text, 'time', record['time'], times.hasFractions);
-    const event = eventOf(record, time, line, times);
+    const event = toEvent(record, time, line, times);
     return this.areAsWritten ? { ...event, value: { ...record, time, line } as EventFields } : event;
   }
 
-  /** Makes the time of an event exact. `event`: with its time as written, a whole number. */
+  /** Converts the time of a scanned event, which still holds the integer as written, to a comparable time. */
   timed(event: HistoryEvent): HistoryEvent {
     const written = event.time;
     const time = this.#times.at(written, event.index) ?? written;
@@ -164,27 +165,24 @@ export class OwnEvents {
   }
 }
 
-/** `written`: the time with all its digits. */
-function eventOf(record: Fields, written: unknown, line: number, times: Times): HistoryEvent {
-  const place = record['index'];
-  const exact = written === undefined ? undefined : times.at(written, typeof place === 'number' ? place : 0);
+/** Validates a record and converts it to an event. `written` is the time with all its digits. */
+function toEvent(record: Fields, written: unknown, line: number, times: Times): HistoryEvent {
+  const rawIndex = record['index'];
+  const exact = written === undefined ? undefined : times.at(written, typeof rawIndex === 'number' ? rawIndex : 0);
   const timed = exact === undefined || exact === record['time'] ? record : { ...record, time: exact };
-  const value = isEvent(timed) ? timed : completed(timed);
-  if (!isEvent(value)) throw complaint(value, line);
+  const value = isEvent(timed) ? timed : withDefaults(timed);
+  if (!isEvent(value)) throw invalidEventError(value, line);
   const { index, time, process, type, f, key, value: data, error, node } = value;
   if (isTooDeep(data) || isTooDeep(key)) {
-    throw new HistoryError(`Line ${line}: expected values nested at most ${deepestValue} deep`, { line });
+    throw new HistoryError(`Line ${line}: expected values nested at most ${maxValueDepth} deep`, { line });
   }
   const event = { index, time, process, type, f, key, value: data };
   if (error === undefined) return withWrittenTime(node === undefined ? event : { ...event, node }, written);
   return withWrittenTime(node === undefined ? { ...event, error } : { ...event, error, node }, written);
 }
 
-/**
- * Fills in what other programs omit or write differently: fields without a value may be missing or null, and errors may
- * be strings.
- */
-function completed(written: Fields): Fields {
+/** Normalizes records from other programs, in which empty fields may be missing or null and errors may be strings. */
+function withDefaults(written: Fields): Fields {
   const { error = null, node = null, ...event } = written;
   const { process, type, f, key, value } = event as { readonly [name: string]: Value };
   return {
@@ -200,8 +198,8 @@ function completed(written: Fields): Fields {
 }
 
 /**
- * Whether a value may be missing. It may not be if it could be an omitted zero: a correct store would seem to invent
- * values.
+ * Whether an event may omit its value. It may not if the value could be an omitted zero, because a correct store would
+ * then appear to invent values.
  */
 function mayLackValue(type: unknown, f: string): boolean {
   if (type === 'invoke') return readers.has(f);

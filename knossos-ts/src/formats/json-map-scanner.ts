@@ -1,10 +1,10 @@
 /**
- * Reads Jepsen's maps from the bytes of JSON lines, as the programs of users write them. It leaves everything else to
- * the ordinary reader, also whatever is wrong.
+ * Fast path for JSON with one Jepsen map per line and fields in any order, which works directly on the bytes. Any other
+ * line, including a malformed one, falls back to the general reader.
  */
 import type { Value } from '../history/operation.ts';
 import type { JepsenMap } from './jepsen-events.ts';
-import { deepestList, JsonValueLine } from './json-value-line.ts';
+import { maxListDepth, JsonValueLine } from './json-value-line.ts';
 import { Field, MapFields } from './map-fields.ts';
 import type { LineScanner } from './scanned-lines.ts';
 
@@ -16,20 +16,20 @@ export class JsonMapScanner extends JsonValueLine implements LineScanner<JepsenM
   scan(from: number): JepsenMap | undefined {
     this.at = from;
     if (!this.takeByte(openRecord)) return undefined;
-    let place = 0;
+    let position = 0;
     do {
       this.takeByte(space);
-      const field = this.#fields.takeName(this, place++);
+      const field = this.#fields.takeName(this, position++);
       if (field < 0) return undefined;
       this.takeByte(space);
-      const value = field === Field.time ? this.#time() : this.takeValue(deepestList);
+      const value = field === Field.time ? this.#time() : this.takeValue(maxListDepth);
       if (value === undefined) return undefined;
       this.#fields.set(field, value);
     } while (this.takeByte(comma));
     return this.takeEnd() ? this.#fields.map() : undefined;
   }
 
-  /** Only whole numbers: the decimal places of others have to be read from the text. */
+  /** Scans integer times only. Fractional times fall back to the general reader, which keeps all their digits. */
   #time(): Value | undefined {
     const from = this.at;
     const number = this.takeNumber();

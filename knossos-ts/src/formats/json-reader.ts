@@ -1,25 +1,25 @@
 /**
  * Reads and writes the JSON of Jepsen's tools, such as elle-cli: Jepsen's maps with strings for keywords, as a sequence
- * or one list. Transactions are lists such as `["append", 3, 1]`. Whole numbers are exact.
+ * or one list. Transactions are lists of parts such as `["append", 3, 1]`. Integers are exact.
  */
 import { writtenTime } from './exact-times.ts';
 import type { Format, ReaderOptions } from './format.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import { JepsenEvents, resultsOfJepsen, type JepsenMap } from './jepsen-events.ts';
+import { JepsenEvents, resultsFileError, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
 import { JsonMapScanner } from './json-map-scanner.ts';
 import { JsonObjects, type JsonRecord } from './json-objects.ts';
 import type { LineOrder } from './line-order.ts';
 import { writeJson, writtenNumber } from './json-text.ts';
-import { nameOf } from './names.ts';
+import { keywordName } from './names.ts';
 import type { Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 
 export const json: Format = {
   title: "a JSON list of Jepsen's maps, as elle-cli takes it",
   read: (options) => new JsonReader(options),
-  understand: (options) => {
+  interpret: (options) => {
     const events = new JepsenEvents(options, quoted);
     return (fields) => events.event(fields);
   },
@@ -30,7 +30,7 @@ const quoted = (name: string): string => JSON.stringify(name);
 
 /** Some programs keep the colons of EDN in the names of fields. */
 const withoutColons = (record: JsonRecord): JsonRecord =>
-  Object.fromEntries(Object.entries(record).map(([name, value]) => [nameOf(name) ?? name, value]));
+  Object.fromEntries(Object.entries(record).map(([name, value]) => [keywordName(name) ?? name, value]));
 
 class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
   readonly #events: JepsenEvents;
@@ -41,7 +41,7 @@ class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
     super((record, { line, text }) => {
       const hasColons = ':process' in record;
       const map: JepsenMap = Object.assign(hasColons ? withoutColons(record) : record, { line });
-      if (map.process === undefined && 'valid?' in record) throw resultsOfJepsen(line);
+      if (map.process === undefined && 'valid?' in record) throw resultsFileError(line);
       const time = writtenNumber(text, hasColons ? ':time' : 'time', map.time, events.times.hasFractions) as
         | Value
         | undefined;
@@ -66,7 +66,7 @@ class JsonReader extends JsonObjects implements LineReader<JepsenMap> {
   }
 
   get saysKeyless(): boolean {
-    return this.#events.saysKeyless;
+    return this.#events.hasKeylessEvents;
   }
 }
 
@@ -95,4 +95,4 @@ function* formatJson(events: Iterable<HistoryEvent>): Generator<string> {
 
 /** Removes the colon from an error code, since JSON has no keywords: `["precondition-failed", 4]`. */
 const plainCode = (error: Value): Value =>
-  isList(error) ? error.map((part, at) => (at === 0 ? (nameOf(part) ?? part) : part)) : error;
+  isList(error) ? error.map((part, at) => (at === 0 ? (keywordName(part) ?? part) : part)) : error;

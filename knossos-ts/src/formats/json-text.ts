@@ -1,25 +1,22 @@
 /**
- * Reads and writes JSON without loss. `JSON.parse` rounds whole numbers beyond 2^53, and two different ones may become
- * equal, so that a stale value would look fresh. Here whole numbers of any size are exact, as bigints where necessary.
- * Numbers with a point or an exponent are floating-point numbers.
+ * Reads and writes JSON without loss. `JSON.parse` rounds integers beyond 2^53, so two different values may become
+ * equal and a stale read may look fresh. Here integers of any size are exact, as bigints where necessary. Numbers with
+ * a point or an exponent are floats.
  */
-import { deepestValue } from './format.ts';
+import { maxValueDepth } from './format.ts';
 import type { Value } from '../history/operation.ts';
 
 /** Returns undefined if the text is not JSON. */
 export function readJson(text: string): { readonly value: unknown } | undefined {
   try {
     const value = JSON.parse(text) as unknown;
-    return { value: hasRounded(value) ? new Exact(text).value() : value };
+    return { value: hasRounded(value) ? new ExactParser(text).value() : value };
   } catch {
     return undefined;
   }
 }
 
-/**
- * Does the same as `readJson`, but allows a comma after the last item or field, or at the end, as people and editors
- * leave it.
- */
+/** Like `readJson`, but allows trailing commas, which are common in hand-edited files. */
 export function readLooseJson(text: string): { readonly value: unknown } | undefined {
   return readJson(text) ?? (trailing.test(text) ? readJson(withoutTrailingCommas(text)) : undefined);
 }
@@ -43,17 +40,17 @@ function withoutTrailingCommas(text: string): string {
   return kept + text.slice(start);
 }
 
-/** Whether the value contains a whole number that may have been rounded, down to the maximum depth. */
-const hasRounded = (value: unknown, left: number = deepestValue): boolean =>
+/** Whether the value contains an integer that may have been rounded. Searches at most `left` levels deep. */
+const hasRounded = (value: unknown, left: number = maxValueDepth): boolean =>
   typeof value === 'number'
     ? value >= 2 ** 53 || value <= -(2 ** 53)
     : left > 0 && someInside(value, hasRounded, left - 1);
 
-/** Whether the test holds for an item or a field. `for in` would take much longer for a list. */
+/** Whether `test` holds for any item or field. Lists use an indexed loop, because `for in` is much slower for them. */
 function someInside(value: unknown, test: (part: unknown, left: number) => boolean, left: number): boolean {
   if (typeof value !== 'object' || value === null) return false;
   if (Array.isArray(value)) {
-    for (let place = 0; place < value.length; place++) if (test(value[place], left)) return true;
+    for (let index = 0; index < value.length; index++) if (test(value[index], left)) return true;
     return false;
   }
   for (const name in value) if (test((value as { readonly [name: string]: unknown })[name], left)) return true;
@@ -61,16 +58,16 @@ function someInside(value: unknown, test: (part: unknown, left: number) => boole
 }
 
 /**
- * Returns the number of a field with all its digits: as a string if it has more decimal places than a number holds.
- * `value`: the parsed value of that field. `isRound`: also look up a number that seems to be whole.
+ * Returns a numeric field with all its digits, as a string if it has more decimal places than a double holds. `value`
+ * is the parsed value of the field. With `isRound`, the text is consulted even if `value` is an integer.
  */
 export function writtenNumber(text: string, field: string, value: unknown, isRound: boolean): unknown {
   if (typeof value !== 'number' || (Number.isInteger(value) ? !isRound : String(value).length < 16)) return value;
-  const written = new Exact(text).written(field);
+  const written = new ExactParser(text).written(field);
   return written?.includes('.') === true ? written : value;
 }
 
-/** Writes whole numbers of any size in digits, and floating-point numbers with a point or an exponent. */
+/** Writes integers of any size as plain digits, and floats with a point or an exponent. */
 export function writeJson(value: Value): string {
   if (typeof value === 'number') return writeNumber(value);
   if (typeof value === 'bigint') return String(value);
@@ -86,16 +83,16 @@ function writeNumber(value: number): string {
 }
 
 /** Whether lists and records are nested deeper than allowed. */
-export const isTooDeep = (value: unknown, left: number = deepestValue): boolean =>
+export const isTooDeep = (value: unknown, left: number = maxValueDepth): boolean =>
   typeof value === 'object' && value !== null && (left === 0 || someInside(value, isTooDeep, left - 1));
 
 const space = /[\s,:]*/y;
 const number = /-?\d+(\.\d+)?([eE][+-]?\d+)?/y;
-/** A number or a literal name. */
+/** Matches a number, `true`, `false` or `null`. */
 const bare = /[\w.+-]+/y;
 
 /** Parses text that `JSON.parse` has already accepted, so it needs no error handling. */
-class Exact {
+class ExactParser {
   readonly #text: string;
   #at = 0;
 

@@ -1,26 +1,28 @@
-/** Steps over JSON values in the bytes of a line. */
+/** Scans JSON values directly from the bytes of a line. */
 import type { Value } from '../history/operation.ts';
 import { ByteLine } from './byte-line.ts';
-import { endOfString } from './end-of-string.ts';
-import { deepestValue } from './format.ts';
+import { findStringEnd } from './end-of-string.ts';
+import { maxValueDepth } from './format.ts';
 import { isTooDeep, readJson } from './json-text.ts';
-import { KnownValues } from './known-values.ts';
+import { ValueCache } from './known-values.ts';
 import { word } from './word.ts';
 
 const [lineEnd, carriageReturn, space, quote, comma, zero, nine] = [10, 13, 32, 34, 44, 48, 57] as const;
 const [openList, backslash, closeList, openRecord, closeRecord] = [91, 92, 93, 123, 125] as const;
 
-const nothing = word('null');
+const nullWord = word('null');
 const refused = [word('{"swapped"'), word(':false,"cur'), word('rent":')] as const;
 
-/** Deeper lists are left to `JSON.parse`. */
-export const deepestList = 8;
+/** Lists nested deeper than this fall back to `JSON.parse`. */
+export const maxListDepth = 8;
 
-/** The caller checks what follows a value, which may be more of it: `1.5`, `nullx`. */
+/** Callers must check the byte after a value, because the token may continue, as in `1.5` or `nullx`. */
 export abstract class JsonValueLine extends ByteLine {
-  readonly #known = new KnownValues((text) => {
+  readonly #known = new ValueCache((text) => {
     const read = readJson(text);
-    return read === undefined || isTooDeep(read.value, deepestValue - deepestList) ? undefined : (read.value as Value);
+    return read === undefined || isTooDeep(read.value, maxValueDepth - maxListDepth)
+      ? undefined
+      : (read.value as Value);
   });
 
   protected override takeValue(left: number): Value | undefined {
@@ -28,7 +30,7 @@ export abstract class JsonValueLine extends ByteLine {
     if (byte >= zero && byte <= nine) return this.#number();
     if (byte === quote) return this.takeText();
     if (byte === openList && left > 0) return this.takeList(left);
-    if (this.take(nothing)) return null;
+    if (this.take(nullWord)) return null;
     return this.#refusal() ?? this.#other();
   }
 
@@ -39,7 +41,7 @@ export abstract class JsonValueLine extends ByteLine {
     return byte >= zero && byte <= nine ? this.#number() : this.takeValue(left);
   }
 
-  /** Steps over a value that is probably a string. */
+  /** Consumes a value that is expected to be a string, with a fast path for strings without escapes. */
   protected takeText(): Value | undefined {
     const { bytes, at: from } = this;
     let at = from + 1;
@@ -47,10 +49,10 @@ export abstract class JsonValueLine extends ByteLine {
     while (byte > quote && byte !== backslash) byte = bytes[++at] as number;
     if (byte !== quote || bytes[from] !== quote) return this.#other();
     this.at = at + 1;
-    return this.#known.of(this.view, from, at + 1);
+    return this.#known.get(this.view, from, at + 1);
   }
 
-  /** Steps over the end of an object and of its line. */
+  /** Consumes the closing brace of an object and the end of its line. */
   protected takeEnd(): boolean {
     if (!this.takeByte(closeRecord)) return false;
     this.takeByte(carriageReturn);
@@ -66,7 +68,7 @@ export abstract class JsonValueLine extends ByteLine {
     return this.#other();
   }
 
-  /** The result of a refused cas, of which there are many different ones. */
+  /** Fast path for the result of a refused cas, which has too many distinct values to cache. */
   #refusal(): Value | undefined {
     const from = this.at;
     if (this.take(refused[0]) && this.take(refused[1]) && this.take(refused[2])) {
@@ -79,19 +81,19 @@ export abstract class JsonValueLine extends ByteLine {
 
   #other(): Value | undefined {
     const from = this.at;
-    this.at = endOf(this.bytes, from);
-    return this.at <= from ? undefined : this.#known.of(this.view, from, this.at);
+    this.at = findValueEnd(this.bytes, from);
+    return this.at <= from ? undefined : this.#known.get(this.view, from, this.at);
   }
 }
 
-/** Where the value ends that begins at `from`; -1 where the line ends before. Correct for whatever is JSON. */
-function endOf(bytes: Buffer, from: number): number {
+/** Returns the end offset of the value that starts at `from`, or -1 if the line ends first. Assumes valid JSON. */
+function findValueEnd(bytes: Buffer, from: number): number {
   let depth = 0;
   for (let at = from; ; at++) {
     const byte = bytes[at] as number;
     if (byte < space) return -1;
     if (byte === quote) {
-      at = endOfString(bytes, at);
+      at = findStringEnd(bytes, at);
       if (at < 0) return -1;
     } else if (byte === openList || byte === openRecord) depth++;
     else if (byte === comma || byte === space || byte === closeList || byte === closeRecord) {

@@ -1,47 +1,49 @@
 /**
- * Remembers the values of short texts by their bytes, so that a function name or a repeated value is parsed once. Equal
- * texts then share one value, which nobody may change.
+ * Caches the parsed values of short byte strings, so that a function name or a repeated value is parsed only once.
+ * Equal strings share one value, which must not be mutated.
  */
 import type { Value } from '../history/operation.ts';
 
-/** Number of texts, as a power of two, and their maximum length. A text replaces an earlier one in the same place. */
-const [bits, longest] = [12, 64];
-const places = 2 ** bits;
-/** A place has the length of its text, and its bytes in groups of four. */
-const cellsPerPlace = 1 + longest / 4;
+/** The cache has 2^`bits` slots, for texts of at most `maxLength` bytes. A collision evicts the earlier text. */
+const [bits, maxLength] = [12, 64];
+const slots = 2 ** bits;
+/** A slot holds the length of its text, followed by the bytes in groups of four. */
+const cellsPerSlot = 1 + maxLength / 4;
 
-export class KnownValues {
+export class ValueCache {
   readonly #parse: (text: string) => Value | undefined;
-  readonly #values: (Value | undefined)[] = Array.from({ length: places }, () => undefined);
-  readonly #cells = new Int32Array(places * cellsPerPlace);
+  readonly #values: (Value | undefined)[] = Array.from({ length: slots }, () => undefined);
+  readonly #cells = new Int32Array(slots * cellsPerSlot);
 
-  /** `parse`: returns undefined for what it does not know. */
+  /** `parse` returns undefined for text that it cannot handle. */
   constructor(parse: (text: string) => Value | undefined) {
     this.#parse = parse;
   }
 
-  /** The text must not be empty, and at least three more bytes must follow it. */
-  of(view: DataView, from: number, end: number): Value | undefined {
-    if (end - from > longest) return this.#parse(textIn(view, from, end));
+  /**
+   * Returns the value of the bytes from `from` to `end`. The range must not be empty, and three more bytes must follow.
+   */
+  get(view: DataView, from: number, end: number): Value | undefined {
+    if (end - from > maxLength) return this.#parse(textIn(view, from, end));
     let hash = 0;
     for (let at = from; at < end; at += 4) hash = Math.imul(hash ^ groupAt(view, at, end), 0x9e3779b1);
-    const place = hash >>> (32 - bits);
+    const slot = hash >>> (32 - bits);
     const cells = this.#cells;
-    let cell = place * cellsPerPlace;
+    let cell = slot * cellsPerSlot;
     let isKnown = cells[cell] === end - from;
     for (let at = from; isKnown && at < end; at += 4) isKnown = cells[++cell] === groupAt(view, at, end);
-    return isKnown ? this.#values[place] : this.#learn(place, view, from, end);
+    return isKnown ? this.#values[slot] : this.#fill(slot, view, from, end);
   }
 
-  #learn(place: number, view: DataView, from: number, end: number): Value | undefined {
-    let cell = place * cellsPerPlace;
+  #fill(slot: number, view: DataView, from: number, end: number): Value | undefined {
+    let cell = slot * cellsPerSlot;
     this.#cells[cell] = end - from;
     for (let at = from; at < end; at += 4) this.#cells[++cell] = groupAt(view, at, end);
-    return (this.#values[place] = this.#parse(textIn(view, from, end)));
+    return (this.#values[slot] = this.#parse(textIn(view, from, end)));
   }
 }
 
-/** Up to four bytes before `end`, as one number. */
+/** Packs up to four bytes from `at`, stopping at `end`, into one integer. */
 const groupAt = (view: DataView, at: number, end: number): number =>
   end - at < 4 ? view.getInt32(at, true) << (32 - 8 * (end - at)) : view.getInt32(at, true);
 

@@ -1,21 +1,20 @@
 /**
- * Determines what gives the order of the events of a text: their indices, otherwise their times, otherwise only the
- * lines. Also finds the first line that contradicts the times. Nemesis events are ignored, since no operation depends
- * on them.
+ * Determines the source of the event order: indices if present, otherwise times, otherwise line order. Also finds the
+ * first line whose time is out of order. The times of nemesis events are ignored, since no operation depends on them.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { writtenTime, type WrittenTime } from './exact-times.ts';
 
-/** Which of the two fields an event has. */
+/** Whether an event has an index and a time. */
 export interface Marks {
   readonly index: boolean;
   readonly time: boolean;
 }
 
-/** A contradiction between the order of the lines and that of the times. */
+/** A conflict between line order and time order. */
 export interface Disorder {
-  /** The first line with an earlier time than a line before it. */
+  /** The first line whose time is earlier than that of a preceding line. */
   readonly line: number;
   /** A description for error messages. */
   readonly what: string;
@@ -28,7 +27,7 @@ export class LineOrder {
   #lastLine = 0;
   #lastWritten: WrittenTime = 0;
   disorder: Disorder | undefined;
-  /** The first line without a time, except for nemesis events. */
+  /** The first line without a time, ignoring nemesis events. */
   untimed: number | undefined;
 
   constructor(label: (field: string) => string) {

@@ -1,10 +1,10 @@
 /**
- * Texts that are not histories are rejected with the line and what was expected there, and no incomplete history passes
- * as complete.
+ * Malformed input is rejected with the line number and what was expected there, and an incomplete history is never
+ * accepted as complete.
  */
 import { describe, expect, test } from 'vitest';
 import { HistoryError } from '../history/history-error.ts';
-import { deepestValue, longestEvent, type FormatName } from './format.ts';
+import { maxValueDepth, maxEventLength, type FormatName } from './format.ts';
 import { readHistory, type ReadOptions } from './read-history.ts';
 
 const refusal = (text: string | Iterable<string>, options: ReadOptions = {}): string => {
@@ -22,7 +22,7 @@ const refusal = (text: string | Iterable<string>, options: ReadOptions = {}): st
 const ours = (index: number, process: number, type: string, f = 'write', value: unknown = 1): string =>
   `${JSON.stringify({ index, time: index, process, type, f, key: 'k', value })}\n`;
 
-describe('a history that breaks the rules is rejected with the line number', () => {
+describe('a history that is not well-formed is rejected with the line number', () => {
   test.each<[string, string, string]>([
     [
       'a process that acts after its info',
@@ -40,12 +40,12 @@ describe('a history that breaks the rules is rejected with the line number', () 
       'Line 1: process 1 completes write without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok',
     ],
     [
-      'a completion without invocation, of which nobody knows whether it has a key',
+      'a completion without invocation that may or may not have a key',
       '{:process 9, :type :ok, :f :read, :value nil}',
       'Line 1: process 9 completes read without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok',
     ],
     [
-      'a completion of something else',
+      'a completion of a different function',
       ours(0, 1, 'invoke') + ours(1, 1, 'ok', 'read'),
       'Line 2: process 1 completes read, but what it invoked is write',
     ],
@@ -55,7 +55,7 @@ describe('a history that breaks the rules is rejected with the line number', () 
       'Line 2: process 1 completes write on key x, but invoked it on key k',
     ],
     [
-      'an index that comes twice',
+      'a duplicate index',
       ours(4, 1, 'invoke') + ours(4, 1, 'ok'),
       'Line 2: found the index 4 again; give each event its own, or none to any of them',
     ],
@@ -233,18 +233,18 @@ describe('excessive nesting is rejected and does not overflow the stack', () => 
     ['porcupine-jepsen', `INFO  jepsen.util - 0 :invoke :write ${deep}\n`],
   ])('%s', (format, text) => {
     expect(refusal(text, { format, independent: false })).toMatch(
-      new RegExp(`nested at most ${deepestValue} deep|a deeply nested value`),
+      new RegExp(`nested at most ${maxValueDepth} deep|a deeply nested value`),
     );
   });
 });
 
 test('an endless event is rejected before it fills the memory', () => {
-  function* endless(beginning: string, more: string): Generator<string> {
-    yield beginning;
-    for (let length = 0; length < 2 * longestEvent; length += more.length) yield more;
+  function* endless(head: string, more: string): Generator<string> {
+    yield head;
+    for (let length = 0; length < 2 * maxEventLength; length += more.length) yield more;
   }
   const more = 'x'.repeat(2 ** 20);
-  const message = `Line 1: expected an event of at most ${longestEvent} characters, found a longer one; is this a history?`;
+  const message = `Line 1: expected an event of at most ${maxEventLength} characters, found a longer one; is this a history?`;
   expect(refusal(endless('{"index":0,"value":"', more))).toBe(message);
   expect(refusal(endless('{:process 0 :value "', more))).toBe(message);
   expect(refusal(endless('[{"process":0,"value":"', more))).toBe(message);
@@ -265,7 +265,7 @@ test('invalid UTF-8 is rejected with a readable error', () => {
   expect(refusal(new TextDecoder().decode(Buffer.from([0xff, 0xfe, 0x7b])))).toMatch(/^Line 1: expected a history/);
 });
 
-describe('a read that is ok without a value', () => {
+describe('an ok read without a value', () => {
   const json = '{"process":0,"type":"invoke","f":"read","key":"x"}\n{"process":0,"type":"ok","f":"read","key":"x"}\n';
   const edn = '{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read}\n';
   const remedy = 'found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
@@ -280,7 +280,7 @@ describe('a read that is ok without a value', () => {
   });
 });
 
-describe('an invocation without an input that it needs', () => {
+describe('an invocation without its required input', () => {
   const remedy = 'found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
   const history = (...fields: string[]): string =>
     fields

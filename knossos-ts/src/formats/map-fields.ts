@@ -1,4 +1,4 @@
-/** Collects the fields of one of Jepsen's maps from the bytes of a line, in any order and any notation. */
+/** Collects the fields of a Jepsen map from the bytes of a line, in any order and in either EDN or JSON. */
 import type { Value } from '../history/operation.ts';
 import type { ByteLine } from './byte-line.ts';
 import type { JepsenMap } from './jepsen-events.ts';
@@ -6,37 +6,37 @@ import { word, type Word } from './word.ts';
 
 const names = ['process', 'type', 'f', 'value', 'index', 'time', 'key', 'error', 'node', 'result'] as const;
 export const Field = { process: 0, type: 1, f: 2, index: 4, time: 5 } as const;
-/** The first four, as bits. */
+/** Bit mask of the required fields, which are the first four in `names`. */
 const required = 0b1111;
 
 export class MapFields {
   readonly #words: readonly Word[];
-  /** The field at each place of the line before. */
+  /** The field order of the previous line, which is tried first. */
   readonly #order: number[] = [];
   readonly #values: (Value | undefined)[] = names.map(() => undefined);
   #seen = 0;
 
-  /** `written`: the text that begins a field. */
+  /** `written` returns the text that introduces a field in this notation. */
   constructor(written: (name: string) => string) {
     this.#words = names.map((name) => word(written(name)));
   }
 
   /**
-   * Steps over the name of the field at this place of its map, from 0, and returns its number. Returns -1 if it is
-   * unknown or repeated.
+   * Consumes the name of the field at the 0-based `position` in its map, and returns its index in `names`. Returns -1
+   * if the name is unknown or repeated.
    */
-  takeName(line: ByteLine, place: number): number {
-    if (place === 0) this.#seen = 0;
-    let field = this.#order[place] ?? 0;
-    if (!line.take(this.#words[field] as Word)) field = this.#find(line, place);
+  takeName(line: ByteLine, position: number): number {
+    if (position === 0) this.#seen = 0;
+    let field = this.#order[position] ?? 0;
+    if (!line.take(this.#words[field] as Word)) field = this.#find(line, position);
     if (field < 0 || (this.#seen & (1 << field)) !== 0) return -1;
     this.#seen |= 1 << field;
     return field;
   }
 
-  #find(line: ByteLine, place: number): number {
+  #find(line: ByteLine, position: number): number {
     const field = this.#words.findIndex((name) => line.take(name));
-    if (field >= 0) this.#order[place] = field;
+    if (field >= 0) this.#order[position] = field;
     return field;
   }
 
@@ -44,7 +44,10 @@ export class MapFields {
     this.#values[field] = value;
   }
 
-  /** Undefined if a field is missing. All maps have the same shape, which makes reading them fast. The caller sets `line`. */
+  /**
+   * Returns the map, or undefined if a required field is missing. All maps have the same shape, which keeps property
+   * access fast. The caller sets `line`.
+   */
   map(): JepsenMap | undefined {
     if ((this.#seen & required) !== required) return undefined;
     const values = this.#values;

@@ -1,6 +1,9 @@
 /** Explains how to fix an event without a required field. */
 
-/** `names`: the fields that the event has; `label`: formats a field name in the notation of the file. */
+/**
+ * Returns the hint for a missing field. `names` are the fields that the event does have, and `label` formats a field
+ * name in the notation of the file.
+ */
 export function missingField(field: string, names: readonly string[], label: (name: string) => string): string {
   const other = names.find((name) => name !== field && name.toLowerCase() === field);
   if (other !== undefined) return `, found ${label(other)}; write the name in lower case (with a json tag in Go)`;

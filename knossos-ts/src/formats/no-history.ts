@@ -1,14 +1,15 @@
-/** Identifies a text that does not begin like a history, and explains how to fix it. */
+/** Diagnoses a text that does not start like a history, and explains how to fix it. */
 import { formatNames } from './catalogue.ts';
 import { csvExample } from './csv.ts';
 import { excerpt } from './excerpt.ts';
 import { HistoryError } from '../history/history-error.ts';
 
 /**
- * `beginning`: the beginning of the text, including its first line; `isHistory`: whether a text begins like a history.
+ * Returns the error for unrecognized input. `head` is the start of the text, including its whole first line, and
+ * `isHistory` tests whether a text starts like a history.
  */
-export function notAHistory(beginning: string, isHistory: (text: string) => boolean): HistoryError {
-  const lines = beginning.split('\n', farthestTitle);
+export function notAHistory(head: string, isHistory: (text: string) => boolean): HistoryError {
+  const lines = head.split('\n', maxTitleLines);
   const line = lines.findIndex((text) => text.trim() !== '') + 1;
   const found = (lines[line - 1] ?? '').trim();
   return new HistoryError(
@@ -19,31 +20,31 @@ export function notAHistory(beginning: string, isHistory: (text: string) => bool
   );
 
   function fix(): string {
-    const wrapper = wrapperOf(beginning.trimStart());
+    const wrapper = findWrapperField(head.trimStart());
     if (wrapper !== undefined) return `, an object with the history in ${wrapper}; give only that list`;
     if (/^[[({]*\s*\{\s*'/.test(found)) return ', which is Python syntax; write JSON with json.dumps';
     if (/^"[[{(]/.test(found)) return ', which a spreadsheet has put into quotes; use the original file';
     if (/^[^[({]+\{.*\bprocess\b/.test(found)) return `, which has text before the event; keep only the part in {}`;
     if (isTable(found)) return table;
-    const begins = lines.findIndex(
+    const start = lines.findIndex(
       (text, at) => at >= line && text.trim() !== '' && isHistory(lines.slice(at).join('\n')),
     );
-    if (begins !== -1) return `; the history begins in line ${begins + 1}, so delete the lines above it`;
+    if (start !== -1) return `; the history begins in line ${start + 1}, so delete the lines above it`;
     return hasCells(found) ? table : '';
   }
 }
 
 /** Returns the field that contains the history, if it is part of a larger object: `{"events": [{"process": ...`. */
-export function wrapperOf(text: string): string | undefined {
+export function findWrapperField(text: string): string | undefined {
   const [, name] =
     /^\{\s*([":][^"\s]+"?)\s*:?\s*[[(]\s*\{[^{}]*[":](?:process|client_?id|client|call|op)\b/i.exec(text) ?? [];
   return name === undefined || /^[":](value|key|error|result|input|output)\b/i.test(name) ? undefined : name;
 }
 
-/** Number of lines that are searched for the beginning of a history. */
-const farthestTitle = 50;
+/** Number of lines to search for the start of a history. */
+const maxTitleLines = 50;
 
-/** Whether a line belongs to a table: it has the names of our fields, or a type in one of its cells. */
+/** Whether a line looks like a table row: it has our field names, or an event type in one of its cells. */
 const isTable = (line: string): boolean =>
   /[,;\t|]/.test(line) &&
   (/\bprocess\b/i.test(line)

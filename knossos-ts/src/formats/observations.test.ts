@@ -34,13 +34,13 @@ const notations: { readonly [name: string]: (calls: readonly Call[]) => string }
     mapsOf(calls)
       .map(({ error, ...event }, index) => {
         const [code = null, text = null] = Array.isArray(error) ? (error as Json[]) : [error];
-        const said = typeof code === 'string' ? { code: null, text: code.replace(/^:/, '') } : { code, text };
+        const reported = typeof code === 'string' ? { code: null, text: code.replace(/^:/, '') } : { code, text };
         return JSON.stringify({
           index,
           time: index,
           key: null,
           ...event,
-          ...(error === undefined ? {} : { error: said }),
+          ...(error === undefined ? {} : { error: reported }),
         });
       })
       .join('\n'),
@@ -59,7 +59,7 @@ const wrote = (value: Json): Call => ['write', value, 'ok', value];
 const read = (value: Json): Call => ['read', null, 'ok', value];
 
 const cases: readonly (readonly [valid: boolean, model: DataTypeName, calls: readonly Call[]])[] = [
-  // The text of an error is for people.
+  // The message of an error is not interpreted.
   ...['expected 1, but had 4', 'expected 1, but had 7', '4', '', null].flatMap(
     (text): [boolean, DataTypeName, readonly Call[]][] => [
       [true, 'cas-register', [wrote(4), ['cas', [1, 2], 'fail', [1, 2], [':precondition-failed', text]], read(4)]],
@@ -105,15 +105,15 @@ const cases: readonly (readonly [valid: boolean, model: DataTypeName, calls: rea
   ],
   // Results are interpreted, not assumed.
   ...[false, ':fail', { swapped: false }, { swapped: false, current: 1 }].flatMap(
-    (said): [boolean, DataTypeName, readonly Call[]][] => [
-      [true, 'cas-register', [wrote(1), ['cas', [0, 2], 'ok', said], read(1)]],
-      [false, 'cas-register', [wrote(1), ['cas', [1, 2], 'ok', said]]],
-      [true, 'key-value', [wrote(1), ['cas', [0, 2], 'ok', said], read(1)]],
+    (result): [boolean, DataTypeName, readonly Call[]][] => [
+      [true, 'cas-register', [wrote(1), ['cas', [0, 2], 'ok', result], read(1)]],
+      [false, 'cas-register', [wrote(1), ['cas', [1, 2], 'ok', result]]],
+      [true, 'key-value', [wrote(1), ['cas', [0, 2], 'ok', result], read(1)]],
     ],
   ),
-  ...[true, ':ok', [1, 2], { swapped: true }].flatMap((said): [boolean, DataTypeName, readonly Call[]][] => [
-    [true, 'cas-register', [wrote(1), ['cas', [1, 2], 'ok', said], read(2)]],
-    [false, 'cas-register', [wrote(3), ['cas', [1, 2], 'ok', said]]],
+  ...[true, ':ok', [1, 2], { swapped: true }].flatMap((result): [boolean, DataTypeName, readonly Call[]][] => [
+    [true, 'cas-register', [wrote(1), ['cas', [1, 2], 'ok', result], read(2)]],
+    [false, 'cas-register', [wrote(3), ['cas', [1, 2], 'ok', result]]],
   ]),
   [true, 'register', [wrote(1), ['write', 2, 'ok', false], read(1)]],
   [true, 'put-if-absent', [['insert', 3, 'ok', 3], ['insert', 4, 'ok', false], read(3)]],
@@ -179,7 +179,7 @@ const cases: readonly (readonly [valid: boolean, model: DataTypeName, calls: rea
 ];
 
 test.each(cases.flatMap((one) => Object.keys(notations).map((notation) => [...one, notation] as const)))(
-  '%s: %s with %j in %s, also when it is converted',
+  '%s: %s with %j in %s, before and after conversion',
   (valid, dataType, calls, notation) => {
     const verdictOf = (text: string): unknown => checkSync(readHistory(text), { model: dataType }).verdict.valid;
     const text = `${notations[notation]?.(calls)}\n`;
@@ -191,7 +191,7 @@ test.each(cases.flatMap((one) => Object.keys(notations).map((notation) => [...on
   },
 );
 
-test('transactions with a key from jepsen.independent are about the map under that key', () => {
+test('transactions with a key from jepsen.independent operate on the map under that key', () => {
   const verdictOf = (seen: string): unknown => {
     const text = `
       {:process 0, :type :invoke, :f :txn, :value ["a" [[:w 0 1]]]}
@@ -204,8 +204,8 @@ test('transactions with a key from jepsen.independent are about the map under th
 });
 
 test("Porcupine's logs also show refused operations", () => {
-  const log = (said: string): string =>
-    ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '1\t:invoke\t:cas\t[0 2]', `1\t:ok\t:cas\t${said}`, '']
+  const log = (result: string): string =>
+    ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '1\t:invoke\t:cas\t[0 2]', `1\t:ok\t:cas\t${result}`, '']
       .map((line) => (line === '' ? line : `INFO  jepsen.util - ${line}`))
       .join('\n');
   const verdictOf = (text: string): unknown => checkSync(readHistory(text), { model: 'cas-register' }).verdict.valid;
@@ -239,11 +239,11 @@ test('an ambiguous result leaves the verdict undecided, and is written unchanged
 });
 
 test('results of operations with keys are read, with or without their key', () => {
-  const verdictOf = (said: string): unknown => {
+  const verdictOf = (result: string): unknown => {
     const text = `{:process 0, :type :invoke, :f :write, :value ["a" 1]}
       {:process 0, :type :ok, :f :write, :value ["a" 1]}
       {:process 0, :type :invoke, :f :cas, :value ["a" [0 2]]}
-      {:process 0, :type :ok, :f :cas, :value ${said}}
+      {:process 0, :type :ok, :f :cas, :value ${result}}
       {:process 0, :type :invoke, :f :read, :value ["a" nil]}
       {:process 0, :type :ok, :f :read, :value ["a" 1]}`;
     return checkSync(readHistory(text), { model: 'cas-register' }).verdict.valid;
@@ -257,12 +257,12 @@ test('results of operations with keys are read, with or without their key', () =
   ]);
 });
 
-test('a read result without its key has that of its invocation', () => {
-  const verdictOf = (said: number): unknown => {
+test('a read result without a key inherits the key of its invocation', () => {
+  const verdictOf = (result: number): unknown => {
     const text = `{:process 0, :type :invoke, :f :write, :value ["a" 1]}
       {:process 0, :type :ok, :f :write, :value ["a" 1]}
       {:process 0, :type :invoke, :f :read, :value ["a" nil]}
-      {:process 0, :type :ok, :f :read, :value ${said}}`;
+      {:process 0, :type :ok, :f :read, :value ${result}}`;
     return checkSync(readHistory(text), { model: 'register' }).verdict.valid;
   };
   expect([1, 2].map(verdictOf)).toEqual([true, false]);

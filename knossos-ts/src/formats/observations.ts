@@ -1,9 +1,9 @@
 /**
- * Extracts observations from completions. Clients record a refusal as a failure whose error contains a name or a
- * number, and usually a text for people, which is not data. "There is no such key" is an observation like any other
- * read; ignoring it would hide lost writes.
+ * Extracts observations from completions. Clients record a refusal as a failure whose error has a name or a number,
+ * usually with a human-readable message that is not interpreted. "No such key" is an observation like any other read,
+ * and ignoring it would hide lost writes.
  */
-import { casResultOf, insertResultOf } from '../history/answers.ts';
+import { parseCasResult, parseInsertResult } from '../history/answers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
 import { withValue } from './with-value.ts';
@@ -21,14 +21,14 @@ const findings: ReadonlyMap<string, Finding> = new Map<string, Finding>([
 ]);
 
 /**
- * `error`: a name, a number, a list that begins with one, or a record with a `code`, `name` or `type`. Returns
- * undefined if it says nothing about the object.
+ * Classifies an error, which may be a name, a number, a list that starts with either, or a record with a `code`, `name`
+ * or `type`. Returns undefined if the error reveals nothing about the object's state.
  */
-function findingIn(error: Value): Finding | undefined {
+function classifyError(error: Value): Finding | undefined {
   if (typeof error !== 'object') return findingNamed(error);
   if (isList(error)) return findingNamed(error[0]);
   const { code, name, type, text }: { readonly [name: string]: Value } = error ?? {};
-  // The text next to a code is for people.
+  // If there is a numeric code, the text is only a human-readable message.
   return (
     findingNamed(code) ??
     findingNamed(name) ??
@@ -37,25 +37,23 @@ function findingIn(error: Value): Finding | undefined {
   );
 }
 
-/** Whether an error says that the store refused an operation because of the state of the object. */
-export const isRefusal = (error: Value): boolean => findingIn(error) !== undefined;
+/** Whether an error means that the store refused the operation because of the object's state. */
+export const isRefusal = (error: Value): boolean => classifyError(error) !== undefined;
 
-const findingNamed = (said: Value | undefined): Finding | undefined =>
-  typeof said === 'string' || typeof said === 'number' ? findings.get(nameIn(said)) : undefined;
+const findingNamed = (code: Value | undefined): Finding | undefined =>
+  typeof code === 'string' || typeof code === 'number' ? findings.get(normalizeName(code)) : undefined;
 
-/** Normalises names: `:key-does-not-exist`, `KeyDoesNotExist` and "Key does not exist" are the same. */
-const nameIn = (said: string | number): string =>
-  String(said)
+/** Normalizes an error name, so that `:key-does-not-exist`, `KeyDoesNotExist` and "Key does not exist" are equal. */
+const normalizeName = (code: string | number): string =>
+  String(code)
     .replace(/^:/, '')
     .replaceAll(/(?<=[a-z])(?=[A-Z])|[\s_]+/g, '-')
     .replace(/\.$/, '')
     .toLowerCase();
 
-/**
- * Returns the result that corresponds to an error. Undefined if the error says nothing that the function could observe.
- */
-function resultIn(error: Value, f: string, input: Value): Value | undefined {
-  const finding = findingIn(error);
+/** Returns the result that an error implies, or undefined if the error is not an observation for this function. */
+function impliedResult(error: Value, f: string, input: Value): Value | undefined {
+  const finding = classifyError(error);
   if (finding === 'empty') return f === 'dequeue' ? null : undefined;
   if (finding === 'present') return f === 'insert' ? { inserted: false } : undefined;
   if (finding === 'refused') return f === 'cas' ? { swapped: false, ...currentIn(error) } : undefined;
@@ -73,31 +71,31 @@ function resultIn(error: Value, f: string, input: Value): Value | undefined {
  * write.
  */
 function currentIn(error: Value): { readonly current?: Value } {
-  const said = isList(error) && error.length === 2 ? error[1] : undefined;
-  if (typeof said === 'number' || typeof said === 'bigint') return { current: said };
-  if (typeof said !== 'object' || said === null || isList(said) || Object.keys(said).length !== 1) return {};
-  return said['current'] === undefined ? {} : { current: said['current'] };
+  const detail = isList(error) && error.length === 2 ? error[1] : undefined;
+  if (typeof detail === 'number' || typeof detail === 'bigint') return { current: detail };
+  if (typeof detail !== 'object' || detail === null || isList(detail) || Object.keys(detail).length !== 1) return {};
+  return detail['current'] === undefined ? {} : { current: detail['current'] };
 }
 
-/** The second part of the error of a refused cas, in a form that cannot be mistaken for a text for people. */
-export const shownCurrent = (current: Value): Value =>
+/** Encodes the current value for the error of a refused cas, so that it cannot be mistaken for an error message. */
+export const encodeCurrent = (current: Value): Value =>
   typeof current === 'number' || typeof current === 'bigint' ? current : { current };
 
-/** Converts a completion to the form of our own events. `error`: the error as written. */
+/** Converts a completion to the form of our own events. `error` is the error as written. */
 export function observed(event: HistoryEvent, invocation: HistoryEvent, error: Value): HistoryEvent {
   const { f, type } = event;
-  if (type === 'ok') return withValue(event, resultOf(f, event.value, invocation.value));
-  // An operation that changes the object may have done so before the store looked for the key.
+  if (type === 'ok') return withValue(event, normalizeResult(f, event.value, invocation.value));
+  // An indeterminate mutation may have taken effect before the store reported the error.
   if (error === null || (type === 'info' && f !== 'read' && f !== 'get')) return event;
-  const value = resultIn(error, f, invocation.value);
+  const value = impliedResult(error, f, invocation.value);
   if (value === undefined) return event;
   const { error: _, ...rest } = event;
   return { ...rest, type: 'ok', value };
 }
 
 /** Returns an unreadable result unchanged; the data type reports it. */
-function resultOf(f: string, said: Value, input: Value): Value {
-  if (f === 'cas') return casResultOf(said, input) ?? said;
-  if (f === 'insert' && said !== null) return insertResultOf(said, input) ?? said;
-  return f === 'write' && said !== null && sameValue(said, input) ? null : said;
+function normalizeResult(f: string, result: Value, input: Value): Value {
+  if (f === 'cas') return parseCasResult(result, input) ?? result;
+  if (f === 'insert' && result !== null) return parseInsertResult(result, input) ?? result;
+  return f === 'write' && result !== null && sameValue(result, input) ? null : result;
 }

@@ -15,12 +15,12 @@ import { OperationRecords, type RecordedOperation } from './operation-records.ts
 import { isTransaction } from './transaction-values.ts';
 import { checkMemory } from './whole-file.ts';
 
-/** An operation that was called. */
+/** An operation and the process assigned to it. */
 interface Call {
   readonly operation: RecordedOperation;
   process: number;
   isOpen: boolean;
-  /** Whether its process is not the session of a client, and may be reused after it. */
+  /** Whether the process comes from the spare pool instead of a client's session, so it can be reused afterward. */
   isSpare: boolean;
 }
 
@@ -31,7 +31,7 @@ export class OperationEvents {
   /** The last call in the session of each client. */
   readonly #sessions = new Map<ValueKey, Call>();
   readonly #spare: number[] = [];
-  /** The first process number that no client has. */
+  /** The next process number above those of all clients. */
   #unused = 0;
   #hasOverlap = false;
   /** The line of the last event. */
@@ -45,7 +45,7 @@ export class OperationEvents {
     return [...this.#records.names.ignored];
   }
 
-  /** @throws HistoryError with the line. */
+  /** Adds the record of one operation. @throws HistoryError with the line. */
   add(record: Written, line: number): void {
     const operation = this.#records.read(record, line);
     if (operation === undefined) return;
@@ -54,7 +54,7 @@ export class OperationEvents {
     checkMemory(this.#calls.push({ operation, process: 0, isOpen: false, isSpare: false }), line);
   }
 
-  /** Call it after the last record. */
+  /** Yields all events in time order. Call it after the last record. */
   *events(): Generator<HistoryEvent> {
     this.#checkKeys();
     const calls = this.#calls.splice(0).toSorted(byCall);
@@ -75,7 +75,10 @@ export class OperationEvents {
     for (const one of returns.slice(next)) if (one.isOpen) yield this.#completion(one);
   }
 
-  /** If the key is in a field with an unknown name, all operations would seem to use one object. */
+  /**
+   * Rejects keyless records with unknown fields. If one of those held the key, all operations would seem to share one
+   * object.
+   */
   #checkKeys(): void {
     const { ignoredFields } = this;
     const first = this.#calls.find(({ operation }) => operation.f !== 'txn')?.operation;
@@ -136,12 +139,14 @@ export class OperationEvents {
 
   #event(map: JepsenMap, time: number, written: WrittenTime): HistoryEvent {
     this.line = map.line;
-    // The time is set afterwards: it is relative already, and may be -1.
+    // The time is set afterward, because it has already been converted and may legitimately be -1.
     return withWrittenTime({ ...this.#events.event(map), time }, written);
   }
 }
 
-/** Larger ids are numbered like names, so that there are always unused numbers above them. */
+/**
+ * Whether a client id can serve as a process number. Larger ids are renumbered, so that unused numbers remain above.
+ */
 const isProcess = (client: RecordedOperation['client']): client is number =>
   Number.isInteger(client) && (client as number) >= 0 && (client as number) < 2 ** 48;
 

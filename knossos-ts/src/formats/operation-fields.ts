@@ -1,4 +1,4 @@
-/** The names of fields in records of whole operations. Letter case, spaces and punctuation in a name do not matter. */
+/** Maps the field names of operation records to their roles. Case, spaces and punctuation in a name are ignored. */
 import type { Value } from '../history/operation.ts';
 
 /** For each role, the usual name comes first, and takes precedence over later ones. */
@@ -19,13 +19,13 @@ const names = {
   unknown: 'unknown timeout timedout indeterminate',
   error: 'error err',
   node: 'node server',
-  /** Fields that certainly do not affect the verdict. */
+  /** Fields that are known not to affect the verdict. */
   remark: 'id opid index seq n duration latency comment note description metadata',
 } as const;
 
 export type Role = keyof typeof names | 'call' | 'return';
 
-/** A field that is present with `undefined` is an empty cell. */
+/** A record as written. A field whose value is `undefined` is an empty cell. */
 export type Written = { readonly [name: string]: Value | undefined };
 
 export type OperationFields = { [role in Role]?: Value | undefined } & {
@@ -51,7 +51,7 @@ const time = new RegExp(
   `^(?:t|ts|time)?(?:(${calls})|${returns})(?:time|timestamp|at|ts)?(?:ns|nanos|(us|micros)|(ms|millis)|(s|sec|seconds))?$`,
 );
 
-function meaningOf(written: string): Meaning | undefined {
+function classifyField(written: string): Meaning | undefined {
   const name = written
     .toLowerCase()
     .replaceAll('µ', 'u')
@@ -62,25 +62,25 @@ function meaningOf(written: string): Meaning | undefined {
   return { role: call === undefined ? 'return' : 'call', rank: 0, exponent };
 }
 
-export const roleOf = (name: string): Role | undefined => meaningOf(name)?.role;
+export const roleOf = (name: string): Role | undefined => classifyField(name)?.role;
 
-/** Limits the memory for files whose field names are data. */
+/** Bounds the memory used for files that have data in their field names. */
 const maxNames = 1_000;
 
 export class FieldNames {
   readonly #meanings = new Map<string, Meaning | null>();
-  /** The names that have no role, or whose role another field has. */
+  /** The names of fields that have no role, or whose role is taken by another field. */
   readonly ignored: Set<string> = new Set();
 
   /** Whether some field of the record has one of the roles. */
   hasAny(record: Written, roles: readonly Role[]): boolean {
-    return Object.keys(record).some((name) => roles.some((role) => role === this.#meaningOf(name)?.role));
+    return Object.keys(record).some((name) => roles.some((role) => role === this.#classify(name)?.role));
   }
 
-  fieldsOf(record: Written): OperationFields {
+  extractFields(record: Written): OperationFields {
     const fields: OperationFields = { exponents: { call: 0, return: 0 } };
     for (const name in record) {
-      const meaning = this.#meaningOf(name);
+      const meaning = this.#classify(name);
       if (meaning === null || (meaning.role in fields && !this.#replaces(record, name, meaning))) {
         this.#ignore(name, meaning);
         continue;
@@ -93,9 +93,9 @@ export class FieldNames {
 
   /** Whether a field takes precedence over all others with its role. */
   #replaces(record: Written, name: string, { role, rank }: Meaning): boolean {
-    const rivals = Object.keys(record).filter((other) => other !== name && this.#meaningOf(other)?.role === role);
-    if (rivals.some((other) => (this.#meaningOf(other)?.rank ?? 0) <= rank)) return false;
-    for (const other of rivals) this.#ignore(other, this.#meaningOf(other));
+    const rivals = Object.keys(record).filter((other) => other !== name && this.#classify(other)?.role === role);
+    if (rivals.some((other) => (this.#classify(other)?.rank ?? 0) <= rank)) return false;
+    for (const other of rivals) this.#ignore(other, this.#classify(other));
     return true;
   }
 
@@ -103,10 +103,10 @@ export class FieldNames {
     if (meaning?.role !== 'remark' && this.ignored.size < maxNames) this.ignored.add(name);
   }
 
-  #meaningOf(name: string): Meaning | null {
+  #classify(name: string): Meaning | null {
     let meaning = this.#meanings.get(name);
     if (meaning !== undefined) return meaning;
-    meaning = meaningOf(name) ?? null;
+    meaning = classifyField(name) ?? null;
     if (this.#meanings.size < maxNames) this.#meanings.set(name, meaning);
     return meaning;
   }

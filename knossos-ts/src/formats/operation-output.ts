@@ -8,7 +8,7 @@ import type { FormatName } from './format.ts';
 import { readers } from './names.ts';
 
 export interface OperationRow {
-  /** Null from the first event that shows that processes are not the sessions of clients. */
+  /** The process, or null once an overlap marker has shown that processes do not correspond to client sessions. */
   readonly client: number | null;
   readonly op: string;
   readonly key: Value;
@@ -23,7 +23,7 @@ export interface OperationRow {
 }
 
 /** @throws HistoryError if the times do not give the order of the events, since these formats have no indices. */
-export function* rowsOf(events: Iterable<HistoryEvent>, format: FormatName): Generator<OperationRow> {
+export function* toRows(events: Iterable<HistoryEvent>, format: FormatName): Generator<OperationRow> {
   const open = new Map<number, HistoryEvent>();
   let [last, hasSessions] = [-Infinity, true];
   const rowOf = (process: number, invocation: HistoryEvent, completion?: HistoryEvent): OperationRow => ({

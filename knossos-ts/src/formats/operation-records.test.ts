@@ -45,7 +45,7 @@ test.each([
   expect(eventsIn(text)).toEqual(events);
 });
 
-test('timestamps are exact, and their zones count', () => {
+test('timestamps are exact and respect their time zones', () => {
   const text = lines('op,value,start,end', 'write,1,2026-08-01T11:00:00.000000001+02:00,2026-08-01 09:00:00.000000003');
 
   expect(pairOperations(readHistory(text)).map((one) => one.completedAt - one.invokedAt)).toEqual([2]);
@@ -101,11 +101,11 @@ test.each([
   ['[{"input": {"op": "get", "key": "k"}, "output": {}, "call": 1, "return": 2}]', 'do not omit zeros'],
   ['[{"input": {"op": 0, "key": "k"}, "call": 1, "return": 2}]', 'expected "op" to be the name of a function'],
   ['{"operations": [{"client_id": 1, "call": 1}]}', 'an object with the history in "operations"; give only that list'],
-])('%j is refused', (text, message) => {
+])('%j is rejected', (text, message) => {
   expect(() => eventsIn(text)).toThrow(message);
 });
 
-test('a column that is not understood is named, since it may hold the outcome', async () => {
+test('an unknown column is reported, since it may hold the outcome', async () => {
   const path = writeFile('operations.csv', table.replace('status', 'phase'));
 
   const { code, err } = await run(['check', path, '--model', 'register']);

@@ -1,16 +1,16 @@
 /**
  * Interprets a record of a whole operation, with its call and return times. The record may be flat, or have `input` and
- * `output` objects as in Porcupine. If the outcome is unclear it counts as indeterminate, which never blames a store.
+ * `output` objects as in Porcupine. An unclear outcome counts as indeterminate, which cannot cause a false positive.
  */
-import { underAnyName } from '../data-types/usual-name.ts';
+import { withAliases } from '../data-types/usual-name.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { ExactTimes, type WrittenTime } from './exact-times.ts';
-import { nameOf, readers } from './names.ts';
+import { keywordName, readers } from './names.ts';
 import { isRefusal } from './observations.ts';
 import { FieldNames, type OperationFields, type Written } from './operation-fields.ts';
-import { isNever, nanosecondsOf } from './operation-times.ts';
+import { isNever, parseNanoseconds } from './operation-times.ts';
 import { hasParts } from './transaction-names.ts';
 import { withoutReadResults } from './transaction-values.ts';
 
@@ -27,7 +27,7 @@ export interface RecordedOperation {
   readonly result: Value | undefined;
   readonly error: Value;
   readonly node: Value;
-  /** Comparable nanoseconds. `returned` is Infinity if the operation never returned. */
+  /** Times in nanoseconds, comparable across records. `returned` is Infinity if the operation never returned. */
   readonly called: number;
   readonly returned: number;
   readonly writtenCall: WrittenTime;
@@ -45,7 +45,7 @@ const outcomes: ReadonlyMap<string, Operation['type']> = new Map([
     .map((word) => [word, 'info'] as const),
 ]);
 
-function outcomeOf(status: Value | undefined): Operation['type'] | undefined {
+function parseOutcome(status: Value | undefined): Operation['type'] | undefined {
   if (typeof status !== 'string' && typeof status !== 'boolean') return undefined;
   const word = String(status);
   const known = outcomes.get(word) ?? outcomes.get(word.toLowerCase().replaceAll(/[:\s_-]/g, ''));
@@ -58,10 +58,10 @@ const isRecord = (value: Value | undefined): value is { readonly [name: string]:
 /** Go writes the zero value of a field that an operation does not use. */
 const isZero = (value: Value | undefined): boolean => (value ?? 0) === 0 || value === '';
 
-/** Functions whose zero result in Go means that they have none. */
-const withoutResult = underAnyName(['write', 'put', 'append', 'enqueue', 'delete'], ['add']);
+/** Functions for which a Go zero value in the result means that there is no result. */
+const withoutResult = withAliases(['write', 'put', 'append', 'enqueue', 'delete'], ['add']);
 
-const casNames = underAnyName(['cas']);
+const casNames = withAliases(['cas']);
 
 const noFields: OperationFields = { exponents: { call: 0, return: 0 } };
 
@@ -75,22 +75,22 @@ export class OperationRecords {
   /** Returns undefined for a record of the nemesis. @throws HistoryError with the line. */
   read(record: Written, line: number): RecordedOperation | undefined {
     this.#line = line;
-    const fields = this.names.fieldsOf(record);
+    const fields = this.names.extractFields(record);
     const { client = null, node = null, input: nested } = fields;
-    if (nameOf(client) === 'nemesis') return undefined;
+    if (keywordName(client) === 'nemesis') return undefined;
     const isNested = isRecord(nested) && this.names.hasAny(nested, ['f', 'type', 'key']);
-    const request = isNested ? this.names.fieldsOf(nested) : fields;
+    const request = isNested ? this.names.extractFields(nested) : fields;
     this.hasKeys ||= 'key' in request || 'key' in fields;
     const given = isNested ? request.value : (nested ?? fields.value);
     const named = request.f ?? fields.f;
     const f = hasParts(given ?? null) ? 'txn' : this.#functionOf(named ?? request.type ?? fields.type);
     const response = this.#responseOf(fields, f, named === undefined && request.type === fields.type);
     const writtenCall = this.#time(fields, 'call');
-    const called = this.#times.of(writtenCall) ?? 0;
+    const called = this.#times.convert(writtenCall) ?? 0;
     // Go writes 0 for a time that was never set.
     const isOpen = isNever(fields.return ?? null) || (fields.return === 0 && Number(writtenCall) > 0);
     const writtenReturn = isOpen ? Infinity : this.#time(fields, 'return');
-    const returned = isOpen ? Infinity : (this.#times.of(writtenReturn) ?? 0);
+    const returned = isOpen ? Infinity : (this.#times.convert(writtenReturn) ?? 0);
     if (returned < called)
       throw this.#malformed(`a return time of at least ${writtenCall}, the call time`, fields.return);
     const { status = null, error: reported } = response;
@@ -98,12 +98,12 @@ export class OperationRecords {
     const type = this.#typeOf(response, error, isOpen ? fields : undefined);
     return {
       line,
-      client: clientOf(client),
+      client: normalizeClient(client),
       f,
       key: request.key ?? fields.key ?? null,
-      input: inputOf(f, given, request),
+      input: extractInput(f, given, request),
       type,
-      result: resultOf(f, response, isNested ? noFields : fields),
+      result: extractResult(f, response, isNested ? noFields : fields),
       error: type === 'ok' ? null : isRefusal(status) ? status : error,
       node,
       called,
@@ -114,18 +114,20 @@ export class OperationRecords {
   }
 
   #functionOf(written: Value | undefined): string {
-    const name = nameOf(written)?.trim().toLowerCase() ?? '';
+    const name = keywordName(written)?.trim().toLowerCase() ?? '';
     if (name === '') throw this.#malformed('"op" to be the name of a function, such as read or write', written);
     return casNames.has(name) ? 'cas' : name;
   }
 
-  /** Collects the fields about the outcome. `isTypeUsed`: whether `type` names the function and not the status. */
+  /**
+   * Collects the fields that describe the outcome. `isTypeUsed` is true if `type` holds the function, not the status.
+   */
   #responseOf(fields: OperationFields, f: string, isTypeUsed: boolean): OperationFields {
     const response = { ...fields };
     const { output, type } = fields;
-    if (!isTypeUsed && !('status' in fields) && outcomeOf(type) !== undefined) response.status = type;
+    if (!isTypeUsed && !('status' in fields) && parseOutcome(type) !== undefined) response.status = type;
     if (isRecord(output) && (Object.keys(output).length === 0 || this.names.hasAny(output, responseRoles))) {
-      const inner = this.names.fieldsOf(output);
+      const inner = this.names.extractFields(output);
       // Porcupine's models report a refused cas as ok: false.
       const isResult = f === 'cas' && typeof inner.status === 'boolean' && inner.swapped === undefined;
       for (const role of ['error', 'found', 'unknown', 'swapped'] as const)
@@ -139,17 +141,17 @@ export class OperationRecords {
     }
     if ('output' in fields && fields.result === undefined) response.result = output;
     // A column named result often holds the status.
-    const outcome = typeof response.result === 'string' ? outcomeOf(response.result) : undefined;
+    const outcome = typeof response.result === 'string' ? parseOutcome(response.result) : undefined;
     if (outcome === undefined || 'status' in response) return response;
     if (outcome === 'ok' && readers.has(f) && !('value' in fields)) return response;
     const { result: status, ...rest } = response;
     return { ...rest, status };
   }
 
-  /** `open`: the fields, if the operation has no return time. */
+  /** Determines the outcome. `open` holds the record's fields if the operation has no return time. */
   #typeOf(response: OperationFields, error: Value, open?: OperationFields): Operation['type'] {
     const { status = null, unknown } = response;
-    const stated = outcomeOf(status);
+    const stated = parseOutcome(status);
     if (stated === undefined && status !== null && status !== '')
       throw this.#malformed('the status to be ok, fail (it did not happen) or info (it may have happened)', status);
     if (isSet(unknown)) return 'info';
@@ -157,15 +159,15 @@ export class OperationRecords {
       throw this.#malformed('the return time of an operation that succeeded', open.return);
     if (open !== undefined) return stated ?? 'info';
     if (stated === 'fail' || (error !== null && isRefusal(error))) return 'fail';
-    // An empty cell in a column of statuses does not say that the operation succeeded.
+    // An empty cell in a status column does not imply success.
     const isBlank = 'status' in response && stated === undefined;
     return error === null && !isBlank ? (stated ?? 'ok') : 'info';
   }
 
   #time(fields: OperationFields, role: 'call' | 'return'): WrittenTime {
     const value = fields[role];
-    const time = isNever(value ?? null) ? undefined : nanosecondsOf(value ?? null, fields.exponents[role]);
-    if (time !== undefined && this.#times.of(time) !== undefined) return time;
+    const time = isNever(value ?? null) ? undefined : parseNanoseconds(value ?? null, fields.exponents[role]);
+    if (time !== undefined && this.#times.convert(time) !== undefined) return time;
     throw this.#malformed(`the ${role} time to be a number such as 1250 or 1.25, or a time in ISO 8601`, value);
   }
 
@@ -177,13 +179,13 @@ export class OperationRecords {
 
 const responseRoles = ['value', 'result', 'error', 'status', 'found', 'unknown', 'swapped'] as const;
 
-/** JSON writers may put the number of a client into quotes. */
-const clientOf = (client: Value): Value =>
+/** Normalizes a client id. Some JSON writers quote numeric ids. */
+const normalizeClient = (client: Value): Value =>
   client === '' ? null : typeof client === 'string' && /^(0|[1-9]\d{0,13})$/.test(client) ? Number(client) : client;
 
 const isSet = (flag: Value | undefined): boolean => flag === true || flag === 1;
 
-function inputOf(f: string, given: Value | undefined, request: OperationFields): Value | undefined {
+function extractInput(f: string, given: Value | undefined, request: OperationFields): Value | undefined {
   if (readers.has(f)) return null;
   if (f === 'txn' && given !== undefined && isList(given)) return withoutReadResults(given);
   const { from = null, to } = request;
@@ -192,8 +194,8 @@ function inputOf(f: string, given: Value | undefined, request: OperationFields):
   return isSplit ? [from, to ?? given ?? null] : given;
 }
 
-/** `flat`: the fields in which the value of a read or a transaction may be its result. */
-function resultOf(f: string, response: OperationFields, flat: OperationFields): Value | undefined {
+/** Extracts the result. In a flat record (`flat`), the value of a read or a transaction may double as its result. */
+function extractResult(f: string, response: OperationFields, flat: OperationFields): Value | undefined {
   const { result, swapped, found } = response;
   if (f === 'cas') return swapped ?? result ?? undefined;
   if (readers.has(f)) {

@@ -5,9 +5,11 @@ import type { WrittenTime } from './exact-times.ts';
 const timestamp = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/i;
 const decimal = /^[+-]?\d{1,40}(?:\.\d{0,40})?(?:e[+-]?\d{1,2})?$/i;
 
-/** Returns nanoseconds, or undefined if the value is not a time. `exponent`: of the unit, such as 6 for milliseconds. */
-export function nanosecondsOf(value: Value, exponent: number): WrittenTime | undefined {
-  if (typeof value === 'string' && !decimal.test(value)) return timestampOf(value);
+/**
+ * Returns nanoseconds, or undefined if the value is not a time. The unit is 10^`exponent` ns, so 6 means milliseconds.
+ */
+export function parseNanoseconds(value: Value, exponent: number): WrittenTime | undefined {
+  if (typeof value === 'string' && !decimal.test(value)) return parseTimestamp(value);
   if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'bigint') return undefined;
   if (exponent === 0) return typeof value === 'string' ? value.replace(/^\+?0*(?=\d)/, '').replace(/\.$/, '') : value;
   // Rounding may create a tie, but never reverses two times.
@@ -17,14 +19,14 @@ export function nanosecondsOf(value: Value, exponent: number): WrittenTime | und
 }
 
 /** A timestamp without a zone counts as UTC. */
-function timestampOf(text: string): bigint | undefined {
+function parseTimestamp(text: string): bigint | undefined {
   const [, day, clock, fraction = '', zone = 'Z'] = timestamp.exec(text) ?? [];
   const offset = /^[+-]/.test(zone) ? `${zone.slice(0, 3)}:${zone.length > 3 ? zone.slice(-2) : '00'}` : 'Z';
   const milliseconds = day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${offset}`);
   return Number.isNaN(milliseconds) ? undefined : BigInt(milliseconds) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }
 
-/** Whether a return time says that the operation never returned: nothing, -1, infinity, or the limit of Go's types. */
+/** Whether a return time means "never returned": it is empty, -1, infinite, or an extreme value of a Go type. */
 export const isNever = (value: Value): boolean =>
   value === null ||
   value === -1 ||

@@ -5,25 +5,25 @@ import { JsonObjects } from './json-objects.ts';
 import { writeJson } from './json-text.ts';
 import { OperationEvents } from './operation-events.ts';
 import { roleOf } from './operation-fields.ts';
-import { rowsOf } from './operation-output.ts';
+import { toRows } from './operation-output.ts';
 import type { Piece } from './piece.ts';
 import { cutOff } from './whole-file.ts';
 
 export const operationsJson: Format = {
   title: 'one JSON object per operation, with its call and return times',
   read: (options) => new OperationsReader(options),
-  understand: cannotBeSorted,
+  interpret: cannotBeSorted,
   write: function* (events) {
-    for (const { call, return: returned, ...row } of rowsOf(events, 'operations-json'))
+    for (const { call, return: returned, ...row } of toRows(events, 'operations-json'))
       yield `${writeJson(row).slice(0, -1)},"call":${call},"return":${returned}}`;
   },
 };
 
 /** Whether the first object has the time of a call or a return, and the text has no invocations. */
-export function areOperations(beginning: string): boolean {
-  if (/:\s*":?invoke"/i.test(beginning)) return false;
+export function areOperations(head: string): boolean {
+  if (/:\s*":?invoke"/i.test(head)) return false;
   try {
-    for (const names of new JsonObjects((record) => Object.keys(record)).push(beginning))
+    for (const names of new JsonObjects((record) => Object.keys(record)).push(head))
       return names.map(roleOf).some((role) => role === 'call' || role === 'return');
   } catch {
     // The error is reported when the whole text is read.

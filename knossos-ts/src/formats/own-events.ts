@@ -1,16 +1,15 @@
 /**
- * Distinguishes our own events, saved as one JSON list or with several lines per event, from Jepsen's maps in JSON.
- * Both may have the same fields in any order. They differ in their completions: ours contain results, Jepsen's repeat
- * the input, and so does everything that `convert --to json` writes.
+ * Distinguishes our own events from Jepsen's maps in JSON. Both may have the same fields in any order, so the
+ * completions decide: ours contain results, while Jepsen's repeat the input, as does the output of `convert --to json`.
  */
 import type { Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
 import { JsonObjects, type JsonRecord } from './json-objects.ts';
 import { isNonClient } from './names.ts';
 
-/** Returns undefined if the beginning of the text means the same in both forms. */
-export function areOurEvents(beginning: string): boolean | undefined {
-  const maps = mapsOf(beginning).filter(({ process, f, value }) => !isNonClient(process, f, value));
+/** Whether the text holds our own events. Returns undefined if its start means the same in both formats. */
+export function areOurEvents(head: string): boolean | undefined {
+  const maps = readLeadingMaps(head).filter(({ process, f, value }) => !isNonClient(process, f, value));
   const [first] = maps;
   if (first === undefined) return undefined;
   // We always write these fields; in Jepsen's maps they are optional.
@@ -23,16 +22,16 @@ export function areOurEvents(beginning: string): boolean | undefined {
   // Lines may be in any order, so an invocation may be missing here.
   for (const map of maps.toSorted((one, other) => Number(one['index']) - Number(other['index']))) {
     const { process = null, type = null, f = null, value = null } = map;
-    const begun = invocations.get(process);
+    const invocation = invocations.get(process);
     if (type === 'invoke') invocations.set(process, map);
-    else if (f !== 'txn' && begun?.['f'] === f && (begun['value'] ?? null) !== null) {
+    else if (f !== 'txn' && invocation?.['f'] === f && (invocation['value'] ?? null) !== null) {
       if (value === null) return true;
-      repeats ||= sameValue(value, begun['value'] ?? null);
+      repeats ||= sameValue(value, invocation['value'] ?? null);
     }
   }
   if (maps.some((map) => !('key' in map))) return false;
-  // A result may equal the input, like the count after the first add of 1. The order of the fields then shows who wrote
-  // it.
+  // A result may equal the input, such as the count after a first add of 1. In that case the field order identifies the
+  // writer.
   if (repeats) return hasKeyFirst(first);
   // In Jepsen's maps keys are part of the values, except for transactions.
   return maps.some(({ f, key = null }) => f !== 'txn' && key !== null) ? true : undefined;
@@ -44,12 +43,12 @@ function hasKeyFirst(map: JsonRecord): boolean {
   return names.indexOf('key') < names.indexOf('value');
 }
 
-/** Returns the complete objects at the beginning of the text. */
-function mapsOf(beginning: string): JsonRecord[] {
+/** Returns the complete objects at the start of the text. */
+function readLeadingMaps(head: string): JsonRecord[] {
   const maps: JsonRecord[] = [];
   const reader = new JsonObjects((map) => maps.push(map));
   try {
-    for (const _ of reader.push(beginning));
+    for (const _ of reader.push(head));
     for (const _ of reader.end());
   } catch {
     // The error is reported when the whole text is read.

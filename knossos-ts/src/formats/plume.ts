@@ -3,7 +3,7 @@
  * `w(key,value,session,transaction)`. Every key starts at 0. The transaction -1 stands for all aborted transactions.
  * A session runs its transactions in the order of their first lines; there is no real time.
  */
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
@@ -20,11 +20,11 @@ export const plume: Format = {
   title: 'transactions as w(key,value,session,transaction), for Plume, PolySI and AWDIT',
   initial: 0,
   read: () => new PlumeReader(),
-  understand: cannotBeSorted,
+  interpret: cannotBeSorted,
   write: formatPlume,
 };
 
-export const isPlume = (beginning: string): boolean => /^"?[rw]\s*\(\s*-?\d/i.test(beginning);
+export const isPlume = (head: string): boolean => /^"?[rw]\s*\(\s*-?\d/i.test(head);
 
 const access = /^([rw])\s*\(\s*(-?\d+)\s*,\s*(-?\d+)\s*,\s*(\d{1,15})\s*,\s*(-1|\d+)\s*\)$/i;
 
@@ -40,7 +40,7 @@ interface Transaction {
 class PlumeReader implements EventReader {
   readonly #lines = new TextLines();
   readonly #transactions: Transaction[] = [];
-  /** By session and id. The lines of transactions may be interleaved. */
+  /** Committed transactions by session and id, since their lines may be interleaved. */
   readonly #committed = new Map<string, Transaction>();
   line = 0;
   readonly torn = undefined;
@@ -55,7 +55,7 @@ class PlumeReader implements EventReader {
     if (/^[rw][^)]*$/i.test(last)) throw cutOff(this.#malformed(last));
     this.#read(last);
     this.#committed.clear();
-    const events = new UntimedTransactions(json.understand({}));
+    const events = new UntimedTransactions(json.interpret({}));
     for (const transaction of this.#transactions.splice(0)) {
       this.line = transaction.line;
       yield* events.eventsOf({ ...transaction });
@@ -68,7 +68,7 @@ class PlumeReader implements EventReader {
     if (letter === undefined) throw this.#malformed(text);
     const line = this.#lines.number;
     checkMemory(line, line);
-    const part = [letter.toLowerCase(), integerOf(key), integerOf(value)];
+    const part = [letter.toLowerCase(), parseInteger(key), parseInteger(value)];
     const process = Number(session);
     if (id === aborted) {
       if (part[0] === 'w') this.#transactions.push({ line, process, type: 'fail', value: [part] });
@@ -89,7 +89,8 @@ class PlumeReader implements EventReader {
   }
 }
 
-const integerOf = (digits: string): Value => (Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits));
+const parseInteger = (digits: string): Value =>
+  Number.isSafeInteger(Number(digits)) ? Number(digits) : BigInt(digits);
 
 /** A read of null is written as a read of the initial value, 0. */
 function* formatPlume(events: Iterable<HistoryEvent>): Generator<string> {
@@ -101,7 +102,7 @@ function* formatPlume(events: Iterable<HistoryEvent>): Generator<string> {
     open += type === 'invoke' ? 1 : -1;
     if (type === 'invoke') continue;
     if (type === 'info') throw unrepresentable(indeterminate);
-    const isAborted = type === 'fail' || saysUndone(value);
+    const isAborted = type === 'fail' || reportsNoEffect(value);
     const id = isAborted ? aborted : committed++;
     const hasResult = !isAborted && value !== null;
     const parts = hasResult ? value : (invocation?.value ?? null);

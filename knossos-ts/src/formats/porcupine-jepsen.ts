@@ -8,7 +8,7 @@ import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { readEdn } from './edn-text.ts';
-import { valueOf, writeEdn } from './edn-values.ts';
+import { ednToValue, writeEdn } from './edn-values.ts';
 import { excerpt } from './excerpt.ts';
 import { cannotBeSorted, type EventReader, type Format } from './format.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
@@ -18,15 +18,15 @@ import { TextLines } from './text-lines.ts';
 export const porcupineJepsen: Format = {
   title: "Jepsen's logs of etcd, as used by Porcupine's tests: read, write and cas on one register",
   read: () => new LogReader(),
-  understand: cannotBeSorted,
+  interpret: cannotBeSorted,
   write: function* (events) {
-    for (const [event, invocation] of withInvocations(events)) yield lineOf(event, invocation);
+    for (const [event, invocation] of withInvocations(events)) yield formatLine(event, invocation);
   },
 };
 
-/** A line of the log. An error may follow the value. */
+/** Matches a log line with an event. An error may follow the value. */
 const operation = /^INFO\s+jepsen\.util\s+-\s+(\d+|:nemesis)\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(\S[^\t]*)(?:\t.*)?$/;
-/** Other lines of the log. */
+/** Matches the other log lines, which are skipped. */
 const other = /^(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\s+\S+\s+-\s+(?!\d|:)|^\s*$/;
 
 class LogReader implements EventReader {
@@ -47,7 +47,7 @@ class LogReader implements EventReader {
     if (last === undefined) return;
     const { line } = this;
     try {
-      // A number at the end may be incomplete: 12 may be the rest of 123.
+      // A trailing number may be truncated: 12 may be the start of 123.
       if (/[^\]"})]$/.test(last))
         throw new HistoryError(
           `Line ${line}: expected a line end, found the end of the text; add one if the line is whole`,
@@ -73,7 +73,7 @@ class LogReader implements EventReader {
   #value(data: string): Value {
     const { line } = this;
     const [form, more] = readEdn(data, line);
-    if (form !== undefined && more === undefined) return valueOf(form);
+    if (form !== undefined && more === undefined) return ednToValue(form);
     throw new HistoryError(`Line ${line}: expected one value, found ${excerpt(data)}`, { line });
   }
 
@@ -88,7 +88,7 @@ class LogReader implements EventReader {
   }
 }
 
-function lineOf(event: HistoryEvent, invocation: HistoryEvent | undefined): string {
+function formatLine(event: HistoryEvent, invocation: HistoryEvent | undefined): string {
   const { process, key } = event;
   if (key !== null)
     throw new HistoryError(
@@ -104,6 +104,6 @@ function lineOf(event: HistoryEvent, invocation: HistoryEvent | undefined): stri
   const type = isUndone ? 'fail' : rest.type;
   const isRefused = error !== undefined && event.type === 'ok';
   const isLost = process !== 'nemesis' && (type === 'info' || (type === 'fail' && !isRefused));
-  const said = isLost ? (type === 'info' ? ':timed-out' : ':failed') : writeEdn(value);
-  return `INFO  jepsen.util - ${process === 'nemesis' ? ':nemesis' : process}\t:${type}\t:${f}\t${said}`;
+  const data = isLost ? (type === 'info' ? ':timed-out' : ':failed') : writeEdn(value);
+  return `INFO  jepsen.util - ${process === 'nemesis' ? ':nemesis' : process}\t:${type}\t:${f}\t${data}`;
 }

@@ -12,14 +12,14 @@ import type { HistoryEvent } from '../history/operation.ts';
 export const porcupineKv: Format = {
   title: "Porcupine's key-value logs: get, put and append of texts",
   read: ({ asWritten = false }) => edn.read({ independent: false, asWritten }),
-  understand: () => edn.understand({ independent: false }),
+  interpret: () => edn.interpret({ independent: false }),
   write: function* (events) {
-    for (const [event, invocation] of withInvocations(events)) yield lineOf(event, invocation);
+    for (const [event, invocation] of withInvocations(events)) yield formatLine(event, invocation);
   },
 };
 
-function lineOf({ process, type, f, key, value }: HistoryEvent, invocation: HistoryEvent | undefined): string {
-  const said = value === null && f !== 'get' && type !== 'invoke' ? (invocation?.value ?? null) : value;
+function formatLine({ process, type, f, key, value }: HistoryEvent, invocation: HistoryEvent | undefined): string {
+  const data = value === null && f !== 'get' && type !== 'invoke' ? (invocation?.value ?? null) : value;
   const who = process === 'nemesis' ? ':nemesis' : process;
-  return `{:process ${who}, :type :${type}, :f :${f}, :key ${writeEdn(key)}, :value ${writeEdn(said)}}`;
+  return `{:process ${who}, :type :${type}, :f :${f}, :key ${writeEdn(key)}, :value ${writeEdn(data)}}`;
 }

@@ -1,4 +1,4 @@
-/** What a reader detects without options. */
+/** Properties of a history that the reader detects without options. */
 import { describe, expect, test } from 'vitest';
 import type { FormatName } from './format.ts';
 import { readHistory } from './read-history.ts';
@@ -14,16 +14,16 @@ describe('whether values are [key value]', () => {
       true,
     ],
     [
-      'a read of the one object',
+      'a read of a single object',
       map('invoke', 'write', '[1 2]') + map('ok', 'write', '[1 2]') + map('invoke', 'read', 'nil'),
       false,
     ],
     ['a cas on a key', map('invoke', 'cas', '[1 [2 3]]'), true],
-    ['a cas on the one object', map('invoke', 'cas', '[2 3]'), false],
+    ['a cas on a single object', map('invoke', 'cas', '[2 3]'), false],
     ['a bare value', map('invoke', 'enqueue', '5'), false],
     ['a key of a transaction', map('invoke', 'txn', '[1 [[:r 1 nil] [:w 2 3]]]'), true],
     [
-      'a read of the one object beside a transaction',
+      'a read of a single object beside a transaction',
       map('invoke', 'txn', '[[:r 1 nil]]') + map('ok', 'txn', '[[:r 1 2]]') + map('invoke', 'read', 'nil'),
       false,
     ],
@@ -33,7 +33,7 @@ describe('whether values are [key value]', () => {
       true,
     ],
     ['nothing but writes of pairs', map('invoke', 'write', '[1 2]'), true],
-  ])('%s shows it', (_, text, independent) => {
+  ])('is detected from %s', (_, text, independent) => {
     expect(readHistory(text).independent).toBe(independent);
     expect([...readHistory(text)].length).toBeGreaterThan(0);
   });
@@ -73,7 +73,7 @@ describe('whether values are [key value]', () => {
   });
 });
 
-test('a completion without its key gets that of its invocation', () => {
+test('a completion without a key inherits the key of its invocation', () => {
   const edn = map('invoke', 'write', '["x" 2]') + map('info', 'write', 'nil');
   expect([...readHistory(edn, { independent: true })].map(({ key }) => key)).toEqual(['x', 'x']);
 });
@@ -98,7 +98,7 @@ test.each<[string, FormatName]>([
   ['', 'jsonl'],
   ['{:process 0, :type :invoke, :f :get, :key "7", :value nil}\n', 'porcupine-kv'],
   ['INFO  jepsen.util - 0\t:invoke\t:read\tnil\n', 'porcupine-jepsen'],
-])('%j begins a history in %s', (text, format) => {
+])('%j is detected as %s', (text, format) => {
   expect(readHistory(text).format).toBe(format);
 });
 
@@ -117,14 +117,11 @@ test('a history is read once, and its source is closed when iteration stops earl
   expect(isClosed).toBe(true);
 });
 
-test.each(['[', '[{"a":', '{:a '])(
-  'what begins %s a hundred thousand times is an error, and not a torn end',
-  (open) => {
-    expect(() => [...readHistory(open.repeat(100_000))]).toThrow(
-      /^Line 1: expected (values|forms) nested at most 200 deep$/,
-    );
-  },
-);
+test.each(['[', '[{"a":', '{:a '])('%s repeated 100,000 times is a nesting error, not a torn end', (open) => {
+  expect(() => [...readHistory(open.repeat(100_000))]).toThrow(
+    /^Line 1: expected (values|forms) nested at most 200 deep$/,
+  );
+});
 
 test('a cas without a valid result is an error with its line number', () => {
   const line = (index: number, type: string, value: unknown): string =>

@@ -1,23 +1,23 @@
 /** Reads a history in any format, event by event, so that the text need not fit into memory. */
 import { formats } from './catalogue.ts';
 import { CheckedEvents } from './checked-events.ts';
-import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Beginning } from './detect.ts';
+import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head } from './detect.ts';
 import type { EventReader, FormatName, FormatOptions } from './format.ts';
-import { readerOf } from './layout.ts';
+import { createReader } from './layout.ts';
 import type { LineOrder } from './line-order.ts';
-import { textOf, type Piece } from './piece.ts';
+import { decodePiece, type Piece } from './piece.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { BrokenRule, WellFormed } from './well-formed.ts';
 
 export interface ReadOptions extends FormatOptions {
-  /** Default: detected from the beginning of the text. */
+  /** Default: detected from the start of the text. */
   readonly format?: FormatName;
 }
 
 /**
- * Reads the events of a text, which may be given whole or in pieces that end anywhere; see `Piece`. The events can be iterated only
- * once, while the text is read.
- * @throws HistoryError during iteration, with the line that is malformed or breaks the rules of histories.
+ * Reads the events of a text, given whole or in pieces that may be split anywhere (see `Piece`). The text is read
+ * lazily, so the events can be iterated only once.
+ * @throws HistoryError during iteration, with the line that is malformed or makes the history invalid.
  */
 export function readHistory(text: string | Iterable<Piece>, options: ReadOptions = {}): HistoryReading {
   return new HistoryReading(typeof text === 'string' ? [text] : text, options);
@@ -31,13 +31,13 @@ export const readAsWritten = (pieces: Iterable<Piece>, options: ReadOptions): Hi
 
 export class HistoryReading implements Iterable<HistoryEvent> {
   readonly format: FormatName;
-  /** Whether values are read as `[key value]`; only EDN and JSON leave that open. */
+  /** Whether values are read as `[key value]`. This matters only for EDN and JSON. */
   readonly independent: boolean;
   /** Whether the values of registers are `[version value]`; only the value is kept. */
   readonly versioned: boolean;
   readonly #reader: EventReader;
   readonly #rules: WellFormed;
-  readonly #beginning: Piece;
+  readonly #head: Piece;
   readonly #pieces: Iterator<Piece>;
   /** Whether lines end with CR only, as some spreadsheets write them. */
   #endsInReturns = false;
@@ -47,18 +47,18 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   constructor(pieces: Iterable<Piece>, { format, ...options }: ReadOptions, asWritten: boolean = false) {
     this.#asWritten = asWritten;
     this.#pieces = pieces[Symbol.iterator]();
-    const { text: written, piece } = this.#begin();
+    const { text: written, piece } = this.#readHead();
     this.#endsInReturns = !written.includes('\n') && /\r./.test(written);
-    const text = textOf(this.#withNewlines(written));
-    const beginning = { text, piece: this.#withNewlines(piece) };
-    this.#beginning = beginning.piece;
+    const text = decodePiece(this.#withNewlines(written));
+    const head = { text, piece: this.#withNewlines(piece) };
+    this.#head = head.piece;
     this.format = format ?? detectFormat(text);
     this.#rules = new WellFormed(this.format);
-    this.independent = options.independent ?? detectIndependent(this.format, beginning) ?? true;
+    this.independent = options.independent ?? detectIndependent(this.format, head) ?? true;
     const { independent } = this;
-    this.versioned = independent && detectVersions(this.format, beginning);
+    this.versioned = independent && detectVersions(this.format, head);
     const { versioned } = this;
-    this.#reader = readerOf(this.format, text, { ...options, independent, versioned, asWritten });
+    this.#reader = createReader(this.format, text, { ...options, independent, versioned, asWritten });
   }
 
   /** The line of the last event, from 1. */
@@ -66,9 +66,7 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     return this.#reader.line;
   }
 
-  /**
-   * Set if the text ended in the middle of an event, which was dropped: a description of the error. Known at the end.
-   */
+  /** Describes the incomplete last event if one was dropped. Available after iteration. */
   get torn(): string | undefined {
     return this.#reader.torn?.message;
   }
@@ -78,23 +76,23 @@ export class HistoryReading implements Iterable<HistoryEvent> {
     return formats[this.format].initial;
   }
 
-  /** False if the history records only the order within each process. Known at the end. */
+  /** False if the history records only the order within each process. Available after iteration. */
   get hasRealTime(): boolean {
     return this.#rules.hasRealTime;
   }
 
-  /** The names of the fields of operations that were not understood. Known at the end. */
+  /** The names of unrecognized fields in operation records. Available after iteration. */
   get ignoredFields(): readonly string[] {
     return this.#reader.ignoredFields ?? [];
   }
 
-  /** The first line that contradicts the times, if no index gives the order. Known at the end. */
+  /** Describes the first line whose time is out of order, if the events have no indices. Available after iteration. */
   get disorder(): string | undefined {
     const { order } = this.#reader;
     return order === 'index' ? undefined : order?.disorder?.what;
   }
 
-  /** What determines the order of the events. */
+  /** The source of the event order: indices, times or lines. */
   get order(): LineOrder | 'index' | undefined {
     return this.#reader.order;
   }
@@ -107,8 +105,8 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   }
 
   /**
-   * Yields the same events as long as the times do not contradict their order.
-   * @throws BrokenRule when they do.
+   * Yields the events in line order, and checks that their times agree with that order.
+   * @throws BrokenRule at the first time that is out of order.
    */
   inOrder(): CheckedEvents {
     const rules = this.#rules;
@@ -121,19 +119,19 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   }
 
   #events(checked: (event: HistoryEvent) => HistoryEvent): CheckedEvents {
-    const first = [this.#beginning];
+    const first = [this.#head];
     const pieces = { next: () => first.pop() ?? this.#next(), close: () => void this.#pieces.return?.() };
     return new CheckedEvents(this.#reader, pieces, checked);
   }
 
   /** Returns enough text to detect the format. */
-  #begin(): Beginning {
+  #readHead(): Head {
     let text = '';
     let first: Piece | undefined;
     for (let piece = this.#next(); piece !== undefined; piece = this.#next()) {
       // The next piece may overwrite the bytes of the first.
       first = text === '' ? piece : undefined;
-      text += textOf(piece);
+      text += decodePiece(piece);
       if (text.length >= enoughToDetect) break;
     }
     return { text, piece: first ?? text };
@@ -145,6 +143,6 @@ export class HistoryReading implements Iterable<HistoryEvent> {
   }
 
   #withNewlines(piece: Piece): Piece {
-    return this.#endsInReturns ? textOf(piece).replaceAll('\r', '\n') : piece;
+    return this.#endsInReturns ? decodePiece(piece).replaceAll('\r', '\n') : piece;
   }
 }

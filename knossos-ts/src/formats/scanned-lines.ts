@@ -1,30 +1,30 @@
-/** Reads the lines in a piece of bytes with a scanner that knows what most lines look like. */
+/** Reads the lines in a piece of bytes with a fast scanner, and falls back to the format's general reader. */
 import type { HistoryEvent } from '../history/operation.ts';
-import { textOf } from './piece.ts';
+import { decodePiece } from './piece.ts';
 
-/** `Found`: what it makes of a line. */
+/** Parses common lines directly from bytes. `Found` is the result for one line. */
 export interface LineScanner<Found extends object> {
-  /** Where the last line that was read ended. */
+  /** The offset after the last scanned line. */
   readonly at: number;
-  /** Gets a `Buffer`, whose type is missing where the types of Node are not installed. */
+  /** Sets the bytes to scan. They must be a `Buffer`; the type avoids a dependency on Node's type definitions. */
   use(bytes: Uint8Array): void;
-  /** Reads the line that begins at `from`. Returns undefined if it is not certain what the line says. */
+  /** Scans the line that starts at `from`. Returns undefined if the line needs the general reader. */
   scan(from: number): Found | undefined;
 }
 
-/** The reader of a format, which gets every line: as the scanner found it, or as text. */
+/** The general reader of a format. It receives every line, either already scanned or as text. */
 export interface LineReader<Found extends object> {
-  /** Whether it is in the middle of an event, and needs the text. */
+  /** Whether the reader is in the middle of an event, and so needs the next line as text. */
   readonly isInside: boolean;
   scanned(found: Found): HistoryEvent;
   read(text: string): Iterator<HistoryEvent>;
 }
 
-/** Scanners may compare this many bytes from the end of a line on. */
+/** Scanners may read up to this many bytes past the end of a line. */
 const slack = 32;
 const newline = 10;
 
-/** The events of a piece. It is no generator, which would take a third as long as scanning. */
+/** Iterates over the events of one piece. A generator would add a third to the scanning time. */
 export class ScannedLines<Found extends object> implements IterableIterator<HistoryEvent> {
   readonly #scanner: LineScanner<Found>;
   readonly #reader: LineReader<Found>;
@@ -32,7 +32,7 @@ export class ScannedLines<Found extends object> implements IterableIterator<Hist
   /** The end of the lines that can be scanned. */
   readonly #end: number;
   #at = 0;
-  /** The events of the last text that was left to the reader. */
+  /** The remaining events from the last text that was passed to the general reader. */
   #read: Iterator<HistoryEvent> | undefined;
 
   constructor(scanner: LineScanner<Found>, reader: LineReader<Found>, piece: Uint8Array) {
@@ -60,7 +60,7 @@ export class ScannedLines<Found extends object> implements IterableIterator<Hist
     return this.#reader.scanned(found);
   }
 
-  /** Leaves lines to the reader until there is an event. Undefined at the end of the piece. */
+  /** Passes lines to the general reader until one yields an event. Returns undefined at the end of the piece. */
   #fromText(): HistoryEvent | undefined {
     const bytes = this.#bytes;
     for (;;) {
@@ -68,7 +68,7 @@ export class ScannedLines<Found extends object> implements IterableIterator<Hist
         const from = this.#at;
         if (from === bytes.length) return undefined;
         this.#at = from < this.#end ? bytes.indexOf(newline, from) + 1 : bytes.length;
-        this.#read = this.#reader.read(textOf(bytes.subarray(from, this.#at)));
+        this.#read = this.#reader.read(decodePiece(bytes.subarray(from, this.#at)));
       }
       const next = this.#read.next();
       if (next.done !== true) return next.value;

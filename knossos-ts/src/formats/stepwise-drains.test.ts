@@ -12,17 +12,17 @@ const enqueued = (...values: readonly string[]): Line[] =>
     [0, 'ok', 'enqueue', value],
   ]);
 
-/** Repeats the invocation of the drain for each value, as the test of RabbitMQ does. */
+/** Repeats the invocation of the drain for each value, as Jepsen's RabbitMQ test does. */
 const rabbit = (process: number, ...values: readonly string[]): Line[] => [
   [process, 'invoke', 'drain', 'nil'],
-  ...values.flatMap((value, place): Line[] => [
-    ...(place === 0 ? [] : [[process, 'invoke', 'drain', 'nil'] as const]),
+  ...values.flatMap((value, position): Line[] => [
+    ...(position === 0 ? [] : [[process, 'invoke', 'drain', 'nil'] as const]),
     [process, 'ok', 'dequeue', value],
   ]),
   [process, 'ok', 'drain', ':exhausted'],
 ];
 
-/** Invokes each dequeue, as the test of Disque does. */
+/** Invokes each dequeue, as Jepsen's Disque test does. */
 const disque = (process: number, ...values: readonly string[]): Line[] => [
   [process, 'invoke', 'drain', 'nil'],
   ...values.flatMap((value): Line[] => [
@@ -45,12 +45,12 @@ const edn = (lines: readonly Line[]): string =>
 const verdictOf = (text: string): unknown => checkSync(readHistory(text), { model: 'unordered-queue' }).verdict.valid;
 
 describe.each([
-  ['the invocation of the drain', rabbit],
+  ['repeated drain invocations', rabbit],
   ['dequeues', disque],
-])('a drain among whose steps are %s', (_, drain) => {
+])('a drain recorded with %s', (_, drain) => {
   test.each([
-    [true, 'took all', [...enqueued('1', '2'), ...drain(5, '2', '1')]],
-    [true, 'left nothing to the next one', [...enqueued('1', '2'), ...drain(5, '1', '2'), ...drain(6)]],
+    [true, 'took every value', [...enqueued('1', '2'), ...drain(5, '2', '1')]],
+    [true, 'left nothing for the next drain', [...enqueued('1', '2'), ...drain(5, '1', '2'), ...drain(6)]],
     [false, 'missed one', [...enqueued('1', '2'), ...drain(5, '2')]],
     [false, 'took one twice', [...enqueued('1', '2'), ...drain(5, '2', '2', '1')]],
   ])('is %s if it %s, also after conversion', (valid, _what, lines) => {

@@ -1,7 +1,7 @@
 /**
- * Combines drains that were recorded value by value, as in Jepsen's tests of RabbitMQ, Disque and Kafka. Between the
- * invocation of a drain and its `:exhausted` the same process dequeues. Some of these tests write an invocation for
- * each dequeue, and some repeat that of the drain. Here such a drain returns the list of the values it took.
+ * Combines drains that were recorded value by value, as in Jepsen's tests of RabbitMQ, Disque and Kafka. The draining
+ * process dequeues between the drain's invocation and its `:exhausted`. Some tests write an invocation for each
+ * dequeue, and others repeat the drain's invocation. The combined drain returns the list of values that it took.
  */
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 
@@ -29,7 +29,8 @@ export class StepwiseDrains {
     const taken = this.#taken.get(process);
     this.#taken.delete(process);
     if (taken === undefined || taken.length === 0 || event.type === 'info') return event;
-    // A failed drain did not find the queue empty, but its values are gone. No data type can read that result.
+    // A failed drain removed its values without finding the queue empty. No data type accepts this result, so the
+    // verdict is unknown.
     return event.type === 'ok' ? { ...event, value: taken } : { ...event, type: 'ok', value: { taken } };
   }
 }

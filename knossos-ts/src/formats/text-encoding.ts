@@ -6,11 +6,11 @@ import { HistoryError } from '../history/history-error.ts';
 
 export type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** Number of bytes that `encodingOf` examines. */
+/** Number of bytes that `detectEncoding` examines. */
 export const headBytes = 512;
 
 interface Kind {
-  /** The bytes at `offset` (default 0) or anywhere in the head, in hexadecimal. */
+  /** The magic bytes in hexadecimal, expected at `offset` (default 0). */
   readonly magic: string;
   readonly offset?: number | 'anywhere';
   readonly name: string;
@@ -50,15 +50,15 @@ const foreign: readonly Kind[] = [
   { magic: '0000feff', name: 'text in UTF-32', remedy: 'save it as UTF-8' },
 ];
 
-/** `head`: the first bytes of the file. @throws HistoryError when the file is not text. */
-export function encodingOf(head: Uint8Array): Encoding {
+/** `head` holds the first bytes of the file. @throws HistoryError when the file is not text. */
+export function detectEncoding(head: Uint8Array): Encoding {
   const bytes = Buffer.from(head.buffer, head.byteOffset, Math.min(head.byteLength, headBytes));
   const kind = foreign.find(({ magic, offset = 0 }) =>
     offset === 'anywhere' ? bytes.includes(magic, 0, 'hex') : bytes.subarray(offset).indexOf(magic, 0, 'hex') === 0,
   );
   if (kind !== undefined) throw new HistoryError(`expected a history, found ${kind.name}; ${kind.remedy}`);
   const [first = 1, second = 1, third = 1, fourth = 1] = bytes;
-  // A history begins with two ASCII characters. Windows may write UTF-16 without a byte order mark.
+  // A history starts with two ASCII characters, which reveals UTF-16 even if Windows wrote no byte order mark.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0 && third !== 0 && fourth === 0)) {
     return 'utf-16le';
   }
@@ -71,5 +71,5 @@ export function encodingOf(head: Uint8Array): Encoding {
   return 'utf-8';
 }
 
-/** Whether a byte cannot occur at the beginning of a text. Tab, line ends and form feed are 9 to 13. */
+/** Whether a byte is a control character other than whitespace (9 to 13). */
 const isControl = (byte: number): boolean => byte < 9 || (byte > 13 && byte < 32);

@@ -1,10 +1,10 @@
 /** Splits a text that arrives in pieces into lines. A line ends with LF or CR LF. A byte order mark is removed. */
 import { HistoryError } from '../history/history-error.ts';
-import { longestEvent } from './format.ts';
-import { textOf, type Piece } from './piece.ts';
+import { maxEventLength } from './format.ts';
+import { decodePiece, type Piece } from './piece.ts';
 
 export class TextLines {
-  /** The number of the last line, from 1. */
+  /** The 1-based number of the last line. */
   number = 0;
   #rest = '';
 
@@ -14,7 +14,7 @@ export class TextLines {
   }
 
   *push(text: Piece): Generator<string> {
-    const piece = textOf(text);
+    const piece = decodePiece(text);
     let start = 0;
     for (let end = piece.indexOf('\n'); end !== -1; end = piece.indexOf('\n', start)) {
       const line = this.#rest + piece.slice(start, end);
@@ -23,10 +23,10 @@ export class TextLines {
       yield this.#next(line.endsWith('\r') ? line.slice(0, -1) : line);
     }
     this.#rest += piece.slice(start);
-    if (this.#rest.length > longestEvent) throw tooLong(this.number + 1);
+    if (this.#rest.length > maxEventLength) throw tooLong(this.number + 1);
   }
 
-  /** Returns the text after the last line end, or undefined if there is none. */
+  /** Returns the text after the last newline, or undefined if there is none. */
   end(): string | undefined {
     const line = this.#rest === '' ? '' : this.#next(this.#rest);
     return line === '' ? undefined : line;
@@ -34,15 +34,15 @@ export class TextLines {
 
   #next(line: string): string {
     this.number++;
-    return this.number === 1 ? withoutMark(line) : line;
+    return this.number === 1 ? stripBom(line) : line;
   }
 }
 
-/** Removes the byte order mark that some editors put at the beginning of a text. */
-export const withoutMark = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text);
+/** Removes the byte order mark that some editors put at the start of a file. */
+export const stripBom = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text);
 
 export const tooLong = (line: number): HistoryError =>
   new HistoryError(
-    `Line ${line}: expected an event of at most ${longestEvent} characters, found a longer one; is this a history?`,
+    `Line ${line}: expected an event of at most ${maxEventLength} characters, found a longer one; is this a history?`,
     { line },
   );

@@ -1,4 +1,4 @@
-/** Recognises transactions by their parts, since some clients name them after what they do (`:read`, `:write`). */
+/** Recognizes transactions by their parts, since some clients name them `:read` or `:write` instead of `:txn`. */
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 

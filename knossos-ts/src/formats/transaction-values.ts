@@ -1,7 +1,7 @@
 /** Recognizes and normalizes the values of transactions, which are lists of `[f key value]` as in Elle. */
 import type { Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import { nameOf } from './names.ts';
+import { keywordName } from './names.ts';
 
 type Parts = readonly (readonly Value[])[];
 
@@ -12,12 +12,12 @@ export const isTransaction = (value: Value): value is Parts =>
 const isRead = (f: Value | undefined): boolean => f === 'r' || f === 'read' || f === ':r' || f === ':read';
 
 /**
- * Removes the colon from function names: `["append", 3, 1]`. With `within`, keys include the key of the map that
- * contains them: `["append", ["a", 3], 1]`.
+ * Removes the colon from function names: `["append", 3, 1]`. If `within` is given, each key is prefixed with it, the
+ * key of the enclosing map: `["append", ["a", 3], 1]`.
  */
 export const plainParts = (value: Parts, within?: Value): Value =>
   value.map((part) => {
-    const f = part[0] === ':r' ? 'r' : part[0] === ':append' ? 'append' : (nameOf(part[0]) ?? null);
+    const f = part[0] === ':r' ? 'r' : part[0] === ':append' ? 'append' : (keywordName(part[0]) ?? null);
     const key = within === undefined ? (part[1] ?? null) : [within, part[1] ?? null];
     return part.length === 3 ? [f, key, part[2] as Value] : [f, key, ...part.slice(2)];
   });
@@ -25,8 +25,8 @@ export const plainParts = (value: Parts, within?: Value): Value =>
 const isBareRead = (part: Value): boolean => isList(part) && part.length === 2 && isRead(part[0]);
 
 /**
- * Completes reads that are invoked as `[r key]`. Use it for invocations only: in a completion, the missing value may be
- * an omitted zero.
+ * Adds the null placeholder to reads that are invoked as `[r key]`. Use it only for invocations: in a completion, the
+ * missing value may be an omitted zero.
  */
 export const withReadPlaceholders = (input: Value): Value =>
   isList(input) && input.some(isBareRead) ? withoutReadResults(input) : input;

@@ -1,8 +1,8 @@
-/** Explains how to fix a field with an invalid value, for common errors of programs. */
+/** Explains how to fix common mistakes in the value of a field. */
 import type { Value } from '../history/operation.ts';
 
-/** `found`: the value without the markers of its notation. */
-export function unfitField(field: string, found: Value): string {
+/** Returns a hint for an invalid field, or an empty string. `found` is its value, without the colon of a keyword. */
+export function invalidFieldHint(field: string, found: Value): string {
   if (typeof found !== 'string') return '';
   switch (field) {
     case 'index':

@@ -6,25 +6,25 @@ import type { EventFields } from './format.ts';
 import { withoutReadResults } from './transaction-values.ts';
 
 export class UntimedTransactions {
-  readonly #understand: (fields: EventFields) => HistoryEvent;
+  readonly #interpret: (fields: EventFields) => HistoryEvent;
   #count = 0;
 
-  /** `understand`: interprets one of Jepsen's maps. */
-  constructor(understand: (fields: EventFields) => HistoryEvent) {
-    this.#understand = understand;
+  /** `interpret` converts a Jepsen map to an event. */
+  constructor(interpret: (fields: EventFields) => HistoryEvent) {
+    this.#interpret = interpret;
   }
 
   /**
-   * Yields an invocation and the completion, after the mark if this is the first transaction. The nth transaction is
-   * invoked at index 2n. All events have the same time.
+   * Yields an invocation and the completion. The first transaction is preceded by the `noRealTime` marker. The nth
+   * transaction is invoked at index 2n, and all events have the same time.
    */
   *eventsOf(completion: EventFields): Generator<HistoryEvent> {
     const { line, value = null } = completion;
     if (this.#count === 0)
-      yield this.#understand({ line, index: 0, time: 0, process: 'nemesis', type: 'info', f: noRealTime });
+      yield this.#interpret({ line, index: 0, time: 0, process: 'nemesis', type: 'info', f: noRealTime });
     const index = 2 * ++this.#count;
     const input = isList(value) ? withoutReadResults(value) : [];
-    yield this.#understand({ ...completion, index, time: 0, type: 'invoke', f: 'txn', value: input, error: null });
-    yield this.#understand({ ...completion, index: index + 1, time: 0, f: 'txn' });
+    yield this.#interpret({ ...completion, index, time: 0, type: 'invoke', f: 'txn', value: input, error: null });
+    yield this.#interpret({ ...completion, index: index + 1, time: 0, f: 'txn' });
   }
 }

@@ -8,7 +8,10 @@ import { isList, sameValue } from '../history/value.ts';
 
 const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas']);
 
-/** `events`: from the beginning of a history, with keys already separated from the values. */
+/**
+ * Whether register values are `[version value]`. `events` are the first events of a history, with keys already split
+ * off.
+ */
 export function haveVersions(events: Iterable<HistoryEvent>): boolean {
   const inputs = new Map<HistoryEvent['process'], Value>();
   let isShown = false;
@@ -33,6 +36,6 @@ const addsVersion = (f: string, value: Value, input: Value): boolean =>
   isUnversioned(input) &&
   (f === 'read' ? input[1] === null : sameValue(value[1], input[1]));
 
-/** Returns the value of `[version value]` if the function is one of a register. */
+/** Strips the version from `[version value]` if `f` is a register function. */
 export const withoutVersion = (f: string, value: Value): Value =>
   functions.has(f) && isPair(value) ? value[1] : value;

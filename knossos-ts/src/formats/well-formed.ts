@@ -1,7 +1,7 @@
 /**
- * Checks Jepsen's rules of histories: indices increase, a process has at most one operation in progress, and a process
- * that got `info` never acts again, because its operation may still be running. They are checked while a text is read,
- * because only then the line of each event is known.
+ * Checks that a history is well-formed by Jepsen's rules: indices increase, a process has at most one operation in
+ * progress, and a process never acts again after an `info`, because its operation may still be running. The checks run
+ * while the text is read, because only then is the line of each event known.
  */
 import { ByProcess } from './by-process.ts';
 import { withWrittenTime, writtenTime } from './exact-times.ts';
@@ -15,16 +15,16 @@ import { marksNoRealTime } from '../history/no-real-time.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 
-/** The events break the rules in the order of the lines. */
+/** The events are not a well-formed history when taken in line order. */
 export class BrokenRule extends HistoryError {}
 
 export class WellFormed {
-  /** The invocation of the operation in progress; null after an `info`. */
+  /** The invocation that each process has in progress; null after an `info`. */
   readonly #open = new ByProcess<HistoryEvent | null>();
   #lastIndex = -1;
   readonly #names = new TransactionNames();
   readonly #format: FormatName;
-  /** False after the mark of a history without real time. */
+  /** False once the `noRealTime` marker has been seen. */
   hasRealTime = true;
 
   constructor(format: FormatName) {
@@ -32,7 +32,7 @@ export class WellFormed {
   }
 
   /**
-   * Returns the event in the form of our own events, and with its key, which a completion may lack.
+   * Validates and normalizes an event. A completion without a key gets the key of its invocation.
    * @throws BrokenRule with the line.
    */
   checked(written: HistoryEvent, line: number): HistoryEvent {
@@ -43,30 +43,31 @@ export class WellFormed {
       this.hasRealTime &&= !marksNoRealTime(written);
       return written;
     }
-    const begun = this.#open.get(process);
-    if (begun === null) throw retired(process, line);
+    const invocation = this.#open.get(process);
+    if (invocation === null) throw retired(process, line);
     const f = this.#names.functionOf(process, type, written.f, written.value);
     const named = f === written.f ? written : { ...written, f };
     if (type === 'invoke') {
-      if (begun !== undefined) throw busy(process, f, begun, line);
-      // The readers of the other formats have done this.
+      if (invocation !== undefined) throw busy(process, f, invocation, line);
+      // The readers of the other formats have already added the placeholders.
       const isOwn = f === 'txn' && this.#format === 'jsonl';
-      const invocation = isOwn ? withValue(named, withReadPlaceholders(named.value)) : named;
-      this.#open.set(process, invocation);
-      return timed(invocation, written);
+      const normalized = isOwn ? withValue(named, withReadPlaceholders(named.value)) : named;
+      this.#open.set(process, normalized);
+      return timed(normalized, written);
     }
-    if (begun === undefined) throw uninvoked(process, f, line);
-    const event = observed(named, begun, written.error ?? null);
-    if (f !== begun.f || event.key !== begun.key || f === 'cas') this.#compare(event, begun, line);
+    if (invocation === undefined) throw uninvoked(process, f, line);
+    const event = observed(named, invocation, written.error ?? null);
+    if (f !== invocation.f || event.key !== invocation.key || f === 'cas') this.#compare(event, invocation, line);
     this.#open.set(process, event.type === 'info' ? null : undefined);
-    return timed(event.key !== null || begun.key === null ? event : { ...event, key: begun.key }, written);
+    return timed(event.key !== null || invocation.key === null ? event : { ...event, key: invocation.key }, written);
   }
 
-  /** Checks that a completion fits its invocation. */
-  #compare({ process, type, f, key, value }: HistoryEvent, begun: HistoryEvent, line: number): void {
-    if (begun.f !== f) throw broken(line, `process ${process} completes ${f}, but what it invoked is ${begun.f}`);
-    if (key !== null && !sameValue(key, begun.key)) {
-      const [one, other] = [key, begun.key].map(showKey(key) === showKey(begun.key) ? showValue : showKey);
+  /** Checks that a completion matches its invocation. */
+  #compare({ process, type, f, key, value }: HistoryEvent, invocation: HistoryEvent, line: number): void {
+    if (invocation.f !== f)
+      throw broken(line, `process ${process} completes ${f}, but what it invoked is ${invocation.f}`);
+    if (key !== null && !sameValue(key, invocation.key)) {
+      const [one, other] = [key, invocation.key].map(showKey(key) === showKey(invocation.key) ? showValue : showKey);
       throw broken(line, `process ${process} completes ${f} on key ${one}, but invoked it on key ${other}`);
     }
     // For other formats the data type reports results that it cannot read.
@@ -77,7 +78,7 @@ export class WellFormed {
   }
 }
 
-/** Gives a changed event the time of the original one, as it was written. */
+/** Copies the time as written from the original event to a modified copy. */
 const timed = (event: HistoryEvent, written: HistoryEvent): HistoryEvent =>
   event === written ? event : withWrittenTime(event, writtenTime(written));
 
@@ -89,10 +90,10 @@ const outOfOrder = (index: number, last: number, line: number): BrokenRule =>
 const retired = (process: number, line: number): BrokenRule =>
   broken(line, `process ${process} acts again after its info; a new process must take its place`);
 
-const busy = (process: number, f: string, begun: HistoryEvent, line: number): BrokenRule =>
+const busy = (process: number, f: string, invocation: HistoryEvent, line: number): BrokenRule =>
   broken(
     line,
-    `process ${process} invokes ${f} while its ${begun.f} is in progress; clients that act at the same time are different processes`,
+    `process ${process} invokes ${f} while its ${invocation.f} is in progress; clients that act at the same time are different processes`,
   );
 
 const isCasResult = (value: Value): boolean =>
@@ -105,4 +106,4 @@ export const uninvoked = (process: number, f: string, line: number): BrokenRule 
     `process ${process} completes ${f} without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok`,
   );
 
-const broken = (line: number, what: string): BrokenRule => new BrokenRule(`Line ${line}: ${what}`, { line });
+const broken = (line: number, message: string): BrokenRule => new BrokenRule(`Line ${line}: ${message}`, { line });

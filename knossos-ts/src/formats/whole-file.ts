@@ -1,10 +1,13 @@
-/** Errors of the formats that have one record per operation or transaction, in an order that says nothing about time. */
+/**
+ * Errors for formats that must be read whole, because their records of operations or transactions are not in time
+ * order.
+ */
 import { getHeapStatistics } from 'node:v8';
 import { HistoryError } from '../history/history-error.ts';
 
 /**
- * The error for a torn end. It cannot be dropped as in a list of events: a read in the file may have observed a write
- * in the missing part.
+ * Returns the error for a truncated file. Unlike in an event log, the torn end cannot be dropped: a read in the file
+ * may have observed a write in the missing part.
  */
 export const cutOff = (torn: Error): HistoryError =>
   new HistoryError(
@@ -13,7 +16,7 @@ export const cutOff = (torn: Error): HistoryError =>
   );
 
 /**
- * Call it for each record that is kept until the end of the file. `count`: the number of records so far.
+ * Checks the heap periodically. Call it for each buffered record, with the number of records so far as `count`.
  * @throws HistoryError before the heap is exhausted.
  */
 export function checkMemory(count: number, line: number): void {

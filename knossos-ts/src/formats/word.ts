@@ -1,4 +1,4 @@
-/** A known word of 4 to 12 ASCII characters that is compared with the bytes of a text four at a time. */
+/** A fixed string of 4 to 12 ASCII characters, stored so that it can be compared with input four bytes at a time. */
 export interface Word {
   readonly length: number;
   readonly first: number;

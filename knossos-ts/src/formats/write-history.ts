@@ -3,8 +3,8 @@ import { formats } from './catalogue.ts';
 import type { FormatName } from './format.ts';
 
 /**
- * Formats a history, line by line and without line ends. The Porcupine formats have neither indices nor times, and
- * cannot represent every history.
+ * Formats a history line by line, without newlines. The Porcupine formats have no indices or times, and cannot
+ * represent every history.
  */
 export const formatHistory = (events: Iterable<HistoryEvent>, format: FormatName): Iterable<string> =>
   formats[format].write(events);

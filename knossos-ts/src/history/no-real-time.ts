@@ -1,6 +1,6 @@
 /**
- * The mark of a history that records only the order within each process. The order of its events across processes is
- * arbitrary, so it can neither prove nor refute a model that depends on real time.
+ * The marker for a history that records only the order within each process. The order of events across processes is
+ * arbitrary, so such a history can neither confirm nor refute a model that depends on real time.
  */
 import type { HistoryEvent } from './operation.ts';
 

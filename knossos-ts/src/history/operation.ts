@@ -7,8 +7,8 @@ export type Value = null | boolean | number | bigint | string | readonly Value[]
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
 /**
- * One line of a history. Times are nanoseconds since the run began. Checkers rely on the order of events, and on times
- * only if several events in a row have the same one (see `TieRule`).
+ * One line of a history. Times are nanoseconds since the start of the run. Checkers rely on the order of events, and
+ * use times only to detect consecutive events with the same time (see `TieRule`).
  */
 export interface HistoryEvent {
   readonly index: number;
@@ -21,7 +21,7 @@ export interface HistoryEvent {
   /** The input of an invocation, or the result of an ok completion. For a cas: `[from, to]`, then a `CasResult`. */
   readonly value: Value;
   readonly error?: { readonly code: number | null; readonly text: string };
-  /** The node that answered, if known. */
+  /** The node that replied, if known. */
   readonly node?: string;
 }
 
@@ -46,8 +46,8 @@ export interface Operation {
   readonly called: number;
   readonly returned: number;
   /**
-   * Nanoseconds, only for display. For an info operation, `completedAt` is the time at which it was given up, or
-   * Infinity if it never was.
+   * Times in nanoseconds, for display only. For an info operation, `completedAt` is the time at which the client gave
+   * up, or Infinity if it never did.
    */
   readonly invokedAt: number;
   readonly completedAt: number;

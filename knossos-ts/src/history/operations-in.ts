@@ -1,6 +1,6 @@
 /**
- * What a recorded history holds: its operations, all together or by key, and the events of the nemesis. Those of a long
- * history are made whenever they are read, so read them one after the other instead of collecting them.
+ * Views of a recorded history: its operations, in total or by key, and its nemesis events. The operations of a long
+ * history are created on each access, so iterate over them instead of collecting them.
  */
 import type { GroupedOperations } from '../intake/grouped-operations.ts';
 import { longHistoryOf } from '../intake/long-history.ts';
@@ -9,7 +9,7 @@ import { pairOperations } from './pair-operations.ts';
 import { valueKey, type ValueKey } from './value.ts';
 
 /**
- * The operations by invocation, as `pairOperations` returns them.
+ * Returns the operations in invocation order, like `pairOperations`.
  * @throws HistoryError as `pairOperations` does.
  */
 export const operationsIn = (events: readonly HistoryEvent[]): readonly Operation[] =>
@@ -18,22 +18,25 @@ export const operationsIn = (events: readonly HistoryEvent[]): readonly Operatio
 export const nemesisEventsIn = (events: readonly HistoryEvent[]): readonly HistoryEvent[] =>
   longHistoryOf(events)?.nemesis ?? events.filter(({ process }) => process === 'nemesis');
 
-/** The operations of each key by invocation, and the keys by their first one. */
+/** Yields the operations of each key in invocation order. Keys are ordered by their first operation. */
 export function* operationsByKey(operations: readonly Operation[]): Generator<readonly Operation[]> {
   const groups = longHistoryOf(operations)?.grouped();
   if (groups === undefined) yield* grouped(operations).values();
   else for (const key of groups.keys.keys()) yield groups.operationsOf(key);
 }
 
-/** Returns a function that finds the operations on a key, by invocation. Use it for several keys. */
+/**
+ * Returns a function that looks up the operations on a key, in invocation order. It builds an index on first use, so
+ * reuse it across keys.
+ */
 export function keyedOperations(operations: readonly Operation[]): (key: Value) => readonly Operation[] {
   const long = longHistoryOf(operations);
   if (long !== undefined) {
     let index: GroupedOperations | undefined;
     return (key) => {
       index ??= long.grouped();
-      const place = index.placeOf(key);
-      return place === undefined ? [] : index.operationsOf(place);
+      const keyIndex = index.indexOf(key);
+      return keyIndex === undefined ? [] : index.operationsOf(keyIndex);
     };
   }
   let groups: ReadonlyMap<ValueKey, readonly Operation[]> | undefined;

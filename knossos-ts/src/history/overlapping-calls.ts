@@ -1,6 +1,6 @@
 /**
- * The mark of a history in which one client had several operations in progress. Each of them has its own process, so
- * the processes are not the sessions of clients, and nothing is known about any model that depends on sessions.
+ * The marker for a history in which a client had several operations in progress at once. Each of those gets its own
+ * process, so processes no longer correspond to client sessions, and models that depend on sessions cannot be decided.
  */
 import type { HistoryEvent } from './operation.ts';
 

@@ -11,7 +11,7 @@ const thrown = (script: Script): unknown => {
   }
 };
 
-test('an invocation and its completion make one operation, with the node that answered', () => {
+test('an invocation and its completion form one operation, with the node that replied', () => {
   const { events } = new Script().invoke(1, 'read').invoke(2, 'write', 7).ok(2, 'write').ok(1, 'read', 7, 'n3');
 
   expect(pairOperations(events)).toEqual([
@@ -45,7 +45,7 @@ test('an invocation and its completion make one operation, with the node that an
   ]);
 });
 
-test('an operation without a completion is info and was never given up; one that ended in info was given up at that time', () => {
+test('an info operation has a completion time only if it has a completion event', () => {
   const { events } = new Script().invoke(1, 'write', 1).invoke(2, 'write', 2).info(2, 'write');
 
   expect(pairOperations(events).map(({ type, returned, completedAt }) => ({ type, returned, completedAt }))).toEqual([

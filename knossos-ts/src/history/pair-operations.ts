@@ -9,18 +9,19 @@ import type { HistoryEvent, Operation } from './operation.ts';
  * @throws HistoryError when indices do not increase, or a process invokes twice, completes an operation that it did not
  * invoke, or acts after its info.
  */
-export const pairOperations = (events: Iterable<HistoryEvent>): Operation[] => joined(events, 'ordered').operations;
+export const pairOperations = (events: Iterable<HistoryEvent>): Operation[] =>
+  pairWithTies(events, 'ordered').operations;
 
-/** Number of events or operations that take well below a millisecond. */
-const perPiece = 1_000;
+/** Number of events or operations between pauses. A batch takes well under a millisecond. */
+const batchSize = 1_000;
 
 const withoutPause = (): void => {};
 
 /**
- * Does the same as `pairOperations`, with the tie rule of a check. `tied`: number of events that share their time with
- * another. `pause` is called between pieces, and may throw.
+ * Like `pairOperations`, but applies the given tie rule. `tied` in the result counts the events that share their time
+ * with another. `pause` is called between batches, and may throw.
  */
-export function joined(
+export function pairWithTies(
   history: Iterable<HistoryEvent>,
   ties: TieRule,
   pause: () => void = withoutPause,
@@ -28,12 +29,12 @@ export function joined(
   const events = asArray(history, pause);
   const columns = new EventColumns(events, { ties });
   while (columns.hasMore) {
-    columns.advance(perPiece);
+    columns.advance(batchSize);
     pause();
   }
   const operations: Operation[] = [];
   for (let number = 0; number < columns.size; number++) {
-    if (number % perPiece === 0) pause();
+    if (number % batchSize === 0) pause();
     operations.push(columns.operation(number));
   }
   return { events, operations, tied: columns.tied };
@@ -42,6 +43,6 @@ export function joined(
 function asArray(history: Iterable<HistoryEvent>, pause: () => void): readonly HistoryEvent[] {
   if (Array.isArray(history)) return history as readonly HistoryEvent[];
   const events: HistoryEvent[] = [];
-  for (const event of history) if (events.push(event) % perPiece === 0) pause();
+  for (const event of history) if (events.push(event) % batchSize === 0) pause();
   return events;
 }

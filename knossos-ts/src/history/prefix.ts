@@ -1,12 +1,12 @@
 /**
- * A history as it was known when a certain operation had returned. Operations that returned by then have their results.
- * Those that were still in progress may have any effect, or none.
+ * Prefixes of a history: the history as it was known when a given operation returned. Operations that had returned by
+ * then keep their results. Operations still in progress are indeterminate.
  */
 import type { Operation } from './operation.ts';
 
 /**
- * An operation that returns later may still have any effect. Its result does not count, because the operation that
- * explains it may not have been called yet.
+ * Makes an operation indeterminate. Its result must be ignored, because the operation that explains it may lie outside
+ * the prefix.
  */
 export const pending = (operation: Operation): Operation => ({
   ...operation,
@@ -15,20 +15,20 @@ export const pending = (operation: Operation): Operation => ({
   returned: Infinity,
 });
 
-/** Operations that returned at the same position are taken in the order of their invocation. */
+/** Orders by return position, and breaks ties by invocation. */
 const byReturn = (one: Operation, other: Operation): number => one.returned - other.returned || one.id - other.id;
 
-/** The operations that returned with a result, first to last. */
+/** Returns the ok operations in the order in which they returned. */
 export const completed = (history: readonly Operation[]): readonly Operation[] =>
   history.filter(({ type }) => type === 'ok').toSorted(byReturn);
 
-/** The whole history as it was known when `last` had returned. Whatever was called later may happen. */
+/** Returns the whole history, with every ok operation that returned after `last` made indeterminate. */
 export const knownAt = (last: Operation, history: readonly Operation[]): readonly Operation[] =>
   history.map((operation) =>
     operation.type === 'ok' && byReturn(operation, last) > 0 ? pending(operation) : operation,
   );
 
-/** The part of it that was called before `last` returned. */
+/** Like `knownAt`, but omits the operations that were called after `last` returned. */
 export const until = (last: Operation, history: readonly Operation[]): readonly Operation[] =>
   knownAt(
     last,

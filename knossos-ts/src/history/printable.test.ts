@@ -19,7 +19,7 @@ test('keys and values are shortened and contain no line breaks', () => {
   expect(showKey('x\nlinearizable: true')).toBe(String.raw`"x\nlinearizable: true"`);
   expect(showValue('\u009b2J')).toBe(String.raw`"\u009b2J"`);
   expect(showValue(10n ** 500n).length).toBeLessThan(100);
-  expect(showValue(Array.from({ length: 1_000 }, (_, place) => place))).toBe(
+  expect(showValue(Array.from({ length: 1_000 }, (_, position) => position))).toBe(
     '[0, 1, 2, 3, 4, 5, 6, 7, 8, 9, …980 more…, 990, 991, 992, 993, 994, 995, 996, 997, 998, 999]',
   );
 });

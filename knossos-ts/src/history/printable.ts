@@ -1,7 +1,6 @@
 /**
  * Makes text from a system under test safe to display. Control characters could clear the screen and print a false
- * verdict, and marks of writing direction could reorder the words around them (Boucher & Anderson, "Trojan Source",
- * 2021).
+ * verdict, and bidirectional marks could reorder the words around them (Boucher & Anderson, "Trojan Source", 2021).
  */
 const invisible = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const invisibleWithinLines = /[\p{Cf}\p{Zl}\p{Zp}]|(?![\n\t])\p{Cc}/gu;
@@ -9,7 +8,7 @@ const invisibleWithinLines = /[\p{Cf}\p{Zl}\p{Zp}]|(?![\n\t])\p{Cc}/gu;
 /** Escapes invisible characters as in JSON: `\u001b`. The result is a single line. */
 export const printable = (text: string): string => text.replace(invisible, escaped);
 
-/** Does the same for a text of several lines, and keeps line ends and tabs. */
+/** Like `printable`, but keeps newlines and tabs. */
 export const printableLines = (text: string): string => text.replace(invisibleWithinLines, escaped);
 
 function escaped(character: string): string {
@@ -17,13 +16,13 @@ function escaped(character: string): string {
   return units.map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`).join('');
 }
 
-const kept = 36;
+const keptAtEachEnd = 36;
 
-/** Shortens a long text to its beginning and end. */
+/** Shortens a long text by eliding its middle. */
 export function shortened(text: string): string {
-  const left = text.length - 2 * kept;
-  // The replacement of the middle needs some room itself.
+  const left = text.length - 2 * keptAtEachEnd;
+  // Eliding only pays off if the middle is longer than its replacement.
   if (left <= 20) return text;
-  const start = text.slice(0, kept).replace(/[\ud800-\udbff]$/, '');
-  return `${start}…${left} more…${text.slice(-kept).replace(/^[\udc00-\udfff]/, '')}`;
+  const start = text.slice(0, keptAtEachEnd).replace(/[\ud800-\udbff]$/, '');
+  return `${start}…${left} more…${text.slice(-keptAtEachEnd).replace(/^[\udc00-\udfff]/, '')}`;
 }

@@ -14,8 +14,8 @@ function randomEvents(count: number): readonly HistoryEvent[] {
   let next = 10;
   const clients = Array.from({ length: next }, (_, process) => process);
   for (let index = 0; index < count; index++) {
-    const [place, time] = [Math.floor(random() * clients.length), index * 1000 + 1];
-    const process = clients[place] as number;
+    const [position, time] = [Math.floor(random() * clients.length), index * 1000 + 1];
+    const process = clients[position] as number;
     const invocation = open.get(process);
     if (index % 100 === 7) {
       events.push({ index, time, process: 'nemesis', type: 'info', f: 'start', key: null, value: { id: index } });
@@ -33,8 +33,8 @@ function randomEvents(count: number): readonly HistoryEvent[] {
         type === 'ok' ? { value: pick<Value>([null, index, { swapped: false }]), node: 'n1' } : { value, error };
       events.push({ index, time, process, type, f, key, ...end });
       open.delete(process);
-      if (type === 'info') clients[place] = next++;
-    } else clients[place] = next++;
+      if (type === 'info') clients[position] = next++;
+    } else clients[position] = next++;
   }
   return events.map((event, index) => ({ ...event, index }));
 }
@@ -44,12 +44,12 @@ const history = new RecordedHistory(100);
 for (const event of events) history.add(event);
 const long = history.events;
 
-test('a long history gives back the events that were added, one by one and all together', () => {
+test('a long history returns the added events, by index and by iteration', () => {
   expect([...long]).toEqual(events);
   expect(long).toHaveLength(events.length);
   for (let count = 0; count < 500; count++) {
-    const place = Math.floor(random() * events.length);
-    expect(long[place]).toEqual(events[place]);
+    const position = Math.floor(random() * events.length);
+    expect(long[position]).toEqual(events[position]);
   }
   expect([long.at(-1), long[events.length], long[-1]]).toEqual([events.at(-1), undefined, undefined]);
   expect(long.filter(({ type }) => type === 'info')).toEqual(events.filter(({ type }) => type === 'info'));
@@ -57,7 +57,7 @@ test('a long history gives back the events that were added, one by one and all t
   expect(long.findLast(({ type }) => type === 'fail')).toEqual(events.findLast(({ type }) => type === 'fail'));
 });
 
-test('it can be read while it grows', () => {
+test('a long history can be read while it grows', () => {
   const growing = new RecordedHistory(10);
   for (const [index, event] of events.slice(0, 3000).entries()) {
     growing.add(event);
@@ -67,7 +67,7 @@ test('it can be read while it grows', () => {
   }
 });
 
-test('it has the same operations as an array of its events, together and by key', () => {
+test('a long history has the same operations as an array of its events, in total and by key', () => {
   const operations = operationsIn(events);
   expect([...operationsIn(long)]).toEqual(operations);
   expect(operationsIn(long)[700]).toEqual(operations[700]);
@@ -77,7 +77,7 @@ test('it has the same operations as an array of its events, together and by key'
   expect(nemesisEventsIn(long)).toEqual(nemesisEventsIn(events));
 });
 
-test('it cannot be changed through its array', () => {
+test('a long history cannot be modified through its array', () => {
   expect(() => (long as HistoryEvent[]).push(events[0] as HistoryEvent)).toThrow(TypeError);
   expect(long).toHaveLength(events.length);
 });

@@ -7,7 +7,7 @@ import { printable, shortened } from './printable.ts';
 
 export type ValueKey = string | number;
 
-/** Returns equal keys for equal values only. The order of fields in an object does not matter. */
+/** Returns a key that is equal for two values exactly if they are equal. The field order of objects does not matter. */
 export function valueKey(value: Value): ValueKey {
   if (typeof value === 'number') return value;
   if (typeof value === 'string') return `"${value}`;
@@ -35,7 +35,7 @@ const nestedKey = (value: Value): string =>
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value);
 
 /**
- * Formats a value for people: as JSON, but with bigints in digits, long values shortened and invisible characters
+ * Formats a value for display: like JSON, but with bigints as digits, long values shortened and invisible characters
  * escaped.
  */
 export function showValue(value: Value): string {
@@ -46,16 +46,16 @@ export function showValue(value: Value): string {
   return `{${abridged(Object.entries(value), ([name, field]) => `${showValue(name)}: ${showValue(field)}`)}}`;
 }
 
-const mostAtEachEnd = 10;
+const maxAtEachEnd = 10;
 
 /** Joins items with commas. A long list is shortened to its first and last items. */
 export function abridged<T>(items: readonly T[], show: (item: T) => string): string {
-  const left = items.length - 2 * mostAtEachEnd;
+  const left = items.length - 2 * maxAtEachEnd;
   if (left <= 1) return items.map(show).join(', ');
-  const ends = [items.slice(0, mostAtEachEnd), items.slice(-mostAtEachEnd)];
+  const ends = [items.slice(0, maxAtEachEnd), items.slice(-maxAtEachEnd)];
   return ends.map((some) => some.map(show).join(', ')).join(`, …${left} more…, `);
 }
 
-/** Formats a key as a name: a string has no quotes, unless its end would be hard to see. */
+/** Formats a key for display. A string is unquoted unless it is empty or contains whitespace or control characters. */
 export const showKey = (key: Value): string =>
   typeof key === 'string' && /^[^\s\p{C}]+$/u.test(key) ? shortened(key) : showValue(key);

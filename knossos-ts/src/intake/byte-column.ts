@@ -1,8 +1,8 @@
-import { bytesOf, grown } from './cells.ts';
+import { bytesOf, nextCapacity } from './cells.ts';
 
-/** A growing list of whole numbers from 0 to 255. */
+/** A growable list of bytes. */
 export class ByteColumn {
-  /** Valid until the next `push`. The array is longer than `length`. */
+  /** The backing array, which may be longer than `length`. Valid until the next `push`. */
   cells: Uint8Array;
   length = 0;
 
@@ -12,7 +12,7 @@ export class ByteColumn {
 
   push(value: number): void {
     if (this.length === this.cells.length) {
-      const cells = bytesOf(grown(this.length));
+      const cells = bytesOf(nextCapacity(this.length));
       cells.set(this.cells);
       this.cells = cells;
     }

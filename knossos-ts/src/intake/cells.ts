@@ -1,17 +1,19 @@
 /**
- * Allocates memory for columns. Large columns use shared memory, although they are not shared: memory that an isolate
- * allocates outside its heap triggers the garbage collector, which would then walk through all events of the history.
- * That takes some seconds for ten million operations, and there is nothing to collect. Shared memory does not count, so
- * repeated checks would accumulate it. The collector is therefore notified between two checks.
+ * Growable typed arrays for the columns of a history, and their allocation.
+ *
+ * Large columns use shared memory, although they are never shared. Ordinary off-heap allocations trigger the garbage
+ * collector, which would then traverse all events of the history: several seconds for ten million operations, with
+ * nothing to collect. Shared memory does not count toward that trigger, so repeated checks would accumulate it.
+ * `notifyCollector` therefore triggers a collection between checks.
  */
 const large = 2 ** 16;
 
 /**
- * Thresholds for notifying the collector, which then has to walk through the heap: the allocated bytes, and their ratio
- * to the used heap.
+ * A collection traverses the whole heap, so it is triggered only once the shared memory exceeds both this many bytes
+ * and this multiple of the used heap.
  */
-const uncounted = 2 ** 26;
-const uncountedHeaps = 2;
+const minBytesToCollect = 2 ** 26;
+const minHeapRatioToCollect = 2;
 /** Size in bytes of the allocation that triggers the collector. */
 const triggerBytes = 2 ** 26;
 
@@ -22,20 +24,21 @@ function shared(bytes: number): SharedArrayBuffer {
   return new SharedArrayBuffer(bytes);
 }
 
-/** Call it when a check begins, because the columns of the previous one are no longer needed. */
+/** Lets the garbage collector free the columns of earlier checks. Call it when a check starts. */
 export function notifyCollector(): void {
-  if (allocated < uncounted || allocated < uncountedHeaps * process.memoryUsage().heapUsed) return;
+  if (allocated < minBytesToCollect || allocated < minHeapRatioToCollect * process.memoryUsage().heapUsed) return;
   allocated = 0;
-  // It is never written to, so it takes no memory, but this kind of buffer counts.
+  // This buffer is never written, so it uses no physical memory, but it counts toward the collector's trigger.
   void new ArrayBuffer(triggerBytes);
 }
 
 const growth = 8;
-/** The first length of a large column. It holds the operations of most histories. */
-const roomy = 2 ** 22;
+/** The minimum capacity to which a large column grows. It is enough for the operations of most histories. */
+const minLargeCapacity = 2 ** 22;
 
-/** The next length of a full list. Large steps avoid copying, and memory that was never written to is free. */
-export const grown = (length: number): number => Math.max(length * growth, length < large ? 0 : roomy);
+/** Returns the next capacity of a full column. Large steps avoid copying, and untouched memory costs nothing. */
+export const nextCapacity = (length: number): number =>
+  Math.max(length * growth, length < large ? 0 : minLargeCapacity);
 
 /** Allocates `length` integers, all 0. */
 export const cellsOf = (length: number): Int32Array =>

@@ -36,7 +36,7 @@ test('with ordered ties, only the positions of events count', () => {
 });
 
 test.each([
-  ['that only come again after others', [1, 5, 1, 5, 1, 5]],
+  ['that repeat but are not consecutive', [1, 5, 1, 5, 1, 5]],
   ['that are missing', [undefined, undefined, undefined, undefined, undefined, undefined]],
 ])('times %s are not a tie', (_, times) => {
   const columns = columnsOf(timed(times));

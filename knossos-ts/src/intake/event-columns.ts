@@ -1,9 +1,10 @@
 /**
- * Stores a history in columns: for each operation, in the order of invocation, the positions of its two events, and its
- * key as a small number. Events in an array stay there; for streamed events the relevant fields are stored in columns.
- * An `Operation` object is created only on demand, since hardly one in a million operations is ever shown. Each
- * invocation is joined with its completion by Jepsen's rules: a process has at most one operation in progress, and a
- * process that got `info` never acts again, because its operation may still be running.
+ * Stores a history in columns. For each operation, in invocation order, it records the positions of its two events and
+ * its key as a small integer. Events given as an array stay there; for streamed events the relevant fields are stored
+ * in columns too. `Operation` objects are created on demand, since very few operations are ever displayed.
+ *
+ * Invocations are paired with completions by Jepsen's rules: a process has at most one operation in progress, and never
+ * acts again after an `info`, because that operation may still be running.
  */
 import { HistoryError } from '../history/history-error.ts';
 import { marksNoRealTime } from '../history/no-real-time.ts';
@@ -12,7 +13,7 @@ import { notifyCollector } from './cells.ts';
 import { IntColumn } from './int-column.ts';
 import { IntTable } from './int-table.ts';
 import { KeyColumn } from './key-column.ts';
-import { operationOf } from './operation-of.ts';
+import { createOperation } from './operation-of.ts';
 import { PackedOperations, type OperationValues } from './packed-operations.ts';
 import { TimeTies, type TieRule } from './time-ties.ts';
 
@@ -23,21 +24,19 @@ const idle = -1;
 /** How the times of events are interpreted. */
 export interface Timing {
   readonly ties: TieRule;
-  /**
-   * Positions of events whose time cannot be compared with that of the event before, in ascending order. Default: none.
-   */
+  /** Ascending positions of the events whose time is not comparable with the previous event's. Default: none. */
   readonly breaks?: readonly number[];
 }
 
-/** Receives operations as their events are joined, to fill its own columns. */
+/** Receives operations as their events are paired, so that it can fill its own columns. */
 export interface OperationReader {
   /** Called for each invocation. Operations are numbered by invocation, from 0. */
   invoked(f: string, input: Value, event: HistoryEvent): void;
   /** Not called for operations that never complete. */
   completed(operation: number, f: string, type: Operation['type'], output: Value): void;
-  /** Whether it stores the values of an operation itself. Those of streamed events are then not stored twice. */
+  /** Whether the reader stores this function's values itself, so that streamed values need not be stored twice. */
   holds?(f: string): boolean;
-  /** Returns the values of an operation that it holds. */
+  /** Returns the values of an operation for which `holds` is true. */
   valuesOf?(operation: number): OperationValues | undefined;
 }
 
@@ -47,9 +46,9 @@ export class EventColumns {
   /** The stored fields, if the events are streamed. */
   readonly #packed: PackedOperations | undefined;
   readonly keys: KeyColumn;
-  /** The event that invokes each operation. */
+  /** The position of each operation's invocation. */
   readonly #called: IntColumn;
-  /** The event that completes each operation; -1 if there is none. */
+  /** The position of each operation's completion, or -1 if it has none. */
   readonly #returned: IntColumn;
   readonly #reader: OperationReader | undefined;
   /** The operation in progress of each process, or `idle` or `retired`. */
@@ -57,20 +56,20 @@ export class EventColumns {
   readonly #largeProcesses = new Map<number, number>();
   #timing: Timing;
   readonly #ties = new TimeTies();
-  /** Cached result of `returned` if ties are concurrent, which is needed for every operation object. */
+  /** Caches `returned` for concurrent ties, because every `operation` call needs it. */
   #ends: Int32Array | undefined;
   #read = 0;
   #lastIndex = -1;
-  /** The time of the last event that is not of the nemesis. */
+  /** The time of the last client event. */
   #lastTime = Number.NaN;
-  #lastPlace = -1;
+  #lastPosition = -1;
   #breaks = 0;
-  /** False after the mark of a history without real time. All later events are then one concurrent tie. */
+  /** False once the `noRealTime` marker has been seen. All later events then form one concurrent tie. */
   hasRealTime = true;
 
   /**
-   * `events`: the whole history, to be read with `advance`; undefined if the events are passed to `add` one by one.
-   * `packed`: where streamed events are stored. Default: where only their operations can be read again.
+   * `events` is the whole history, to be read with `advance`, or undefined if events will be passed to `add` one by
+   * one. `packed` stores streamed events; the default keeps enough to rebuild operations, but not events.
    */
   constructor(
     events: readonly HistoryEvent[] | undefined,
@@ -89,7 +88,7 @@ export class EventColumns {
     this.#returned = new IntColumn(expected);
   }
 
-  /** Number of events that have been joined. */
+  /** Number of events processed so far. */
   get read(): number {
     return this.#read;
   }
@@ -104,14 +103,14 @@ export class EventColumns {
     return this.#ties.events;
   }
 
-  /** The event that invokes each operation. */
+  /** The position of each operation's invocation. */
   get called(): Int32Array {
     return this.#called.all;
   }
 
   /**
-   * The position at which each operation returned, moved to the end of a tie if ties are concurrent; -1 if it never
-   * returned. Valid once all events are joined.
+   * The position at which each operation returned, or -1 if it never did. If ties are concurrent, this is the end of
+   * the tie. Valid once all events are processed.
    */
   get returned(): Int32Array {
     if (this.#timing.ties === 'ordered') return this.#returned.all;
@@ -120,7 +119,7 @@ export class EventColumns {
 
   /** Whether this function was invoked. */
   has(f: string): boolean {
-    return this.#packed?.hasFunction(f) ?? this.called.some((place) => this.#events[place]?.f === f);
+    return this.#packed?.hasFunction(f) ?? this.called.some((position) => this.#events[position]?.f === f);
   }
 
   /** Whether there are more events in the array. */
@@ -129,7 +128,7 @@ export class EventColumns {
   }
 
   /**
-   * Joins up to `count` further events of the array.
+   * Processes up to `count` more events from the array.
    * @throws HistoryError when indices do not increase, or a process invokes twice, completes an operation that it did
    * not invoke, or acts after its info.
    */
@@ -140,7 +139,7 @@ export class EventColumns {
   }
 
   /**
-   * Joins a streamed event.
+   * Processes a streamed event.
    * @throws HistoryError as `advance` does.
    */
   add(event: HistoryEvent): void {
@@ -158,9 +157,9 @@ export class EventColumns {
       const time = this.hasRealTime ? event.time : 0;
       // JavaScript callers may omit times, and Jepsen writes -1 for none.
       if (time === this.#lastTime && typeof time === 'number' && time !== -1)
-        this.#ties.add(this.#lastPlace, this.#read);
+        this.#ties.add(this.#lastPosition, this.#read);
       this.#lastTime = time;
-      this.#lastPlace = this.#read;
+      this.#lastPosition = this.#read;
       if (event.type === 'invoke') this.#invoke(event, process);
       else this.#complete(event, process);
     } else if (marksNoRealTime(event)) {
@@ -175,7 +174,7 @@ export class EventColumns {
     for (; (breaks[this.#breaks] ?? Infinity) <= this.#read; this.#breaks++) this.#lastTime = Number.NaN;
   }
 
-  /** Returns the operation as an object. Valid once all events are joined. */
+  /** Returns the operation as an object. Valid once all events are processed. */
   operation(number: number): Operation {
     const called = this.#called.cells[number] as number;
     const ends = this.#timing.ties === 'ordered' ? this.#returned.cells : this.returned;
@@ -186,10 +185,10 @@ export class EventColumns {
     }
     const returned = this.#returned.cells[number] as number;
     const completion = returned < 0 ? undefined : this.#events[returned];
-    return operationOf(this.#events[called] as HistoryEvent, completion, positions);
+    return createOperation(this.#events[called] as HistoryEvent, completion, positions);
   }
 
-  /** Returns the id of an operation, as in its object. */
+  /** Returns an operation's `id` without creating its object. */
   idOf(number: number): number {
     const called = this.#called.cells[number] as number;
     return this.#packed?.indexAt(called) ?? (this.#events[called] as HistoryEvent).index;
@@ -221,9 +220,9 @@ export class EventColumns {
     const operation = this.#processes.get(number);
     if (operation === retired) throw broken(event, `process ${process} acts again after its info`);
     if (operation < 0) throw broken(event, `process ${process} completes ${event.f} without having invoked it`);
-    const begun = this.#f(operation);
-    if (begun !== event.f)
-      throw broken(event, `process ${process} completes ${event.f}, but what it invoked is ${begun}`);
+    const invoked = this.#f(operation);
+    if (invoked !== event.f)
+      throw broken(event, `process ${process} completes ${event.f}, but what it invoked is ${invoked}`);
     this.#processes.set(number, event.type === 'info' ? retired : idle);
     this.#returned.cells[operation] = this.#read;
     this.#packed?.completed(operation, event, this.#read, this.#reader?.holds?.(event.f) === true);
@@ -239,5 +238,5 @@ export class EventColumns {
   }
 }
 
-const broken = (event: HistoryEvent, what: string): HistoryError =>
-  new HistoryError(`Event ${event.index}: ${what}`, { index: event.index });
+const broken = (event: HistoryEvent, message: string): HistoryError =>
+  new HistoryError(`Event ${event.index}: ${message}`, { index: event.index });

@@ -1,14 +1,14 @@
-import { floatsOf, grown } from './cells.ts';
+import { floatsOf, nextCapacity } from './cells.ts';
 
-/** A growing list of floating-point numbers. */
+/** A growable list of doubles. */
 export class FloatColumn {
-  /** Valid until the next `push`. The array is longer than `length`. */
+  /** The backing array, which may be longer than `length`. Valid until the next `push`. */
   cells: Float64Array = floatsOf(1_024);
   length = 0;
 
   push(value: number): void {
     if (this.length === this.cells.length) {
-      const cells = floatsOf(grown(this.length));
+      const cells = floatsOf(nextCapacity(this.length));
       cells.set(this.cells);
       this.cells = cells;
     }

@@ -1,4 +1,7 @@
-/** The operations of a long history by key. Keys are given by their places, which follow their first operations. */
+/**
+ * The operations of a long history, grouped by key. Keys are identified by their index in `keys`, in order of first
+ * use.
+ */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import type { EventColumns } from './event-columns.ts';
 import type { PackedOperations } from './packed-operations.ts';
@@ -6,7 +9,7 @@ import type { PackedOperations } from './packed-operations.ts';
 export class GroupedOperations {
   readonly #columns: EventColumns;
   readonly #packed: PackedOperations;
-  /** The operations of key k are `members` from `starts[k]` to `starts[k + 1]`, by invocation. */
+  /** The operations of key k are `members[starts[k]]` up to, but excluding, `members[starts[k + 1]]`. */
   readonly #starts: Int32Array;
   readonly #members: Int32Array;
 
@@ -22,8 +25,8 @@ export class GroupedOperations {
     return this.#columns.keys.keys;
   }
 
-  /** Undefined if there are no operations on the key. */
-  placeOf(key: Value): number | undefined {
+  /** Returns the index of a key in `keys`, or undefined if no operation uses it. */
+  indexOf(key: Value): number | undefined {
     return this.#columns.keys.numberOf(key);
   }
 
@@ -32,38 +35,38 @@ export class GroupedOperations {
     return (this.#starts[key + 1] as number) - (this.#starts[key] as number);
   }
 
-  /** The operations on a key, by invocation. */
+  /** Returns the operations on a key, in invocation order. */
   operationsOf(key: number): readonly Operation[] {
     return Array.from(this.#between(key, key + 1), (number) => this.#columns.operation(number));
   }
 
-  /** The events of the operations on some neighbouring keys, in their order. */
+  /** Returns the events of the keys from index `from` up to, but excluding, `to`, in history order. */
   eventsOf(from: number, to: number): readonly HistoryEvent[] {
     const members = this.#between(from, to);
     const { called, returned, keys } = this.#columns;
-    // Each number holds the position of an event, and in its lower digits which event of which member it is.
+    // Each sort key is position * range + 2 * member index, plus 1 for a completion.
     const range = 2 * members.length;
     const order = new Float64Array(range);
     let count = 0;
-    for (let place = 0; place < members.length; place++) {
-      const number = members[place] as number;
-      order[count++] = (called[number] as number) * range + 2 * place;
+    for (let member = 0; member < members.length; member++) {
+      const number = members[member] as number;
+      order[count++] = (called[number] as number) * range + 2 * member;
       const end = returned[number] as number;
-      if (end >= 0) order[count++] = end * range + 2 * place + 1;
+      if (end >= 0) order[count++] = end * range + 2 * member + 1;
     }
     const sorted = order.subarray(0, count);
     sorted.sort();
     return Array.from(sorted, (code) => {
-      const [place, which] = [Math.floor(code / range), code % range];
+      const [position, which] = [Math.floor(code / range), code % range];
       const number = members[which >> 1] as number;
       const key = keys.keyOf(number);
       return which % 2 === 0
-        ? this.#packed.invocation(number, key, place)
-        : this.#packed.completion(number, key, place);
+        ? this.#packed.invocation(number, key, position)
+        : this.#packed.completion(number, key, position);
     });
   }
 
-  /** The numbers of the operations on some neighbouring keys. */
+  /** Returns the operation numbers for a range of key indices. */
   #between(from: number, to: number): Int32Array {
     return this.#members.subarray(this.#starts[from], this.#starts[to]);
   }

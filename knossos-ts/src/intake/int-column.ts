@@ -1,8 +1,8 @@
-import { cellsOf, grown, larger } from './cells.ts';
+import { cellsOf, nextCapacity, larger } from './cells.ts';
 
-/** A growing list of 32-bit integers. */
+/** A growable list of 32-bit integers. */
 export class IntColumn {
-  /** Valid until the next `push`. The array is longer than `length`. */
+  /** The backing array, which may be longer than `length`. Valid until the next `push`. */
   cells: Int32Array;
   length = 0;
 
@@ -16,7 +16,7 @@ export class IntColumn {
   }
 
   /**
-   * Adds a 0 without writing to memory, since all cells are 0 at first. Pages that contain only such zeros take no
+   * Appends a 0 without writing to memory, since cells start out as 0. Pages that are never written use no physical
    * memory.
    */
   pushZero(): void {
@@ -25,7 +25,7 @@ export class IntColumn {
   }
 
   #grow(): void {
-    this.cells = larger(this.cells, grown(this.length));
+    this.cells = larger(this.cells, nextCapacity(this.length));
   }
 
   /** The values that were pushed. */

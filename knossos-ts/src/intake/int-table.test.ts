@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { IntTable, none } from './int-table.ts';
 
 const patterns: readonly (readonly [string, (step: number) => number])[] = [
-  ['numbers in a row', (step) => step],
+  ['consecutive numbers', (step) => step],
   ['negative numbers', (step) => -step],
   ['multiples of a power of two', (step) => (step * 2 ** 20) | 0],
   ['numbers far apart', (step) => Math.imul(step, 0x5bd1e995)],
 ];
 
-test.each(patterns)('it behaves like a map for %s', (_, keyOf) => {
+test.each(patterns)('the table behaves like a Map for %s', (_, keyOf) => {
   const [table, map] = [new IntTable(), new Map<number, number>()];
   for (let step = 0; step < 3_000; step++) {
     table.set(keyOf(step), step);

@@ -1,9 +1,9 @@
 /**
- * A map from 32-bit integers to 32-bit integers, without objects. Neighbouring keys share a block of values, and blocks
- * are found by hashing (open addressing). Keys that are numbered upwards, as processes and written values usually are,
- * therefore take six bytes each and make good use of the cache, and no regular pattern creates long clusters.
+ * A map from 32-bit integers to 32-bit integers that allocates no objects. Adjacent keys share a block of values, and
+ * blocks are found by hashing with open addressing. Sequential keys, such as most processes and written values,
+ * therefore take six bytes each and are cache-friendly, and regular key patterns do not create long clusters.
  */
-import { cellsOf, grown, larger } from './cells.ts';
+import { cellsOf, nextCapacity, larger } from './cells.ts';
 
 /** A block holds the values of 2^3 keys. */
 const bits = 3;
@@ -12,41 +12,41 @@ const within = perBlock - 1;
 
 export class IntTable {
   /**
-   * Pairs of cells: the keys of a block without their lowest bits, and the number of the block, from 1. A number of 0
-   * marks a free place.
+   * The hash table, with two cells per slot: the key without its lowest bits, and the 1-based block number. Block
+   * number 0 marks a free slot.
    */
-  #places: Int32Array;
-  /** The array of which `#places` is a part. */
-  #store: Int32Array;
+  #slots: Int32Array;
+  /** The backing array of `#slots`. */
+  #backing: Int32Array;
   /** The values by block and key; `none` if there is no value. */
   #values: Int32Array;
   #mask: number;
-  /** Shift that reduces a hash to the number of bits needed for a place. */
+  /** The shift that reduces a hash to a slot index. */
   #shift: number;
   #blocks = 0;
   #size = 0;
 
   constructor(expected = 16) {
     const capacity = capacityFor(expected);
-    this.#store = cellsOf(capacity * 2);
-    this.#places = this.#store;
+    this.#backing = cellsOf(capacity * 2);
+    this.#slots = this.#backing;
     this.#mask = capacity - 1;
     this.#shift = Math.clz32(this.#mask);
     this.#values = cellsOf(Math.max(expected, perBlock));
   }
 
-  /** Number of keys that were numbered. */
+  /** Number of keys that `numberOf` has numbered. */
   get size(): number {
     return this.#size;
   }
 
   /** Returns the value of a key, or `none`. */
   get(key: number): number {
-    const block = this.#places[this.#place(key >> bits) * 2 + 1] as number;
+    const block = this.#slots[this.#findSlot(key >> bits) * 2 + 1] as number;
     return block === 0 ? none : (this.#values[(block - 1) * perBlock + (key & within)] as number);
   }
 
-  /** Sets the value of a key; any value except `none`. */
+  /** Sets the value of a key. The value must not be `none`. */
   set(key: number, value: number): void {
     const cell = this.#cell(key);
     this.#values[cell] = value;
@@ -67,11 +67,11 @@ export class IntTable {
   /** Empties the table and makes room for `expected` keys. */
   clear(expected: number): void {
     const capacity = capacityFor(expected);
-    if (capacity * 2 > this.#store.length) {
+    if (capacity * 2 > this.#backing.length) {
       // New memory is 0, and takes no space until it is written to.
-      this.#store = cellsOf(capacity * 2);
-      this.#places = this.#store;
-    } else this.#places = this.#store.subarray(0, capacity * 2).fill(0);
+      this.#backing = cellsOf(capacity * 2);
+      this.#slots = this.#backing;
+    } else this.#slots = this.#backing.subarray(0, capacity * 2).fill(0);
     if (expected > this.#values.length) this.#values = cellsOf(expected);
     this.#mask = capacity - 1;
     this.#shift = Math.clz32(this.#mask);
@@ -81,42 +81,42 @@ export class IntTable {
 
   /** Returns the cell of a key's value, and creates its block if necessary. */
   #cell(key: number): number {
-    const place = this.#place(key >> bits) * 2;
-    const block = this.#places[place + 1] as number;
-    return (block === 0 ? this.#addBlock(place, key >> bits) : (block - 1) * perBlock) + (key & within);
+    const slot = this.#findSlot(key >> bits) * 2;
+    const block = this.#slots[slot + 1] as number;
+    return (block === 0 ? this.#addBlock(slot, key >> bits) : (block - 1) * perBlock) + (key & within);
   }
 
   /** Creates a block and returns the cell of its first value. */
-  #addBlock(place: number, keys: number): number {
+  #addBlock(slot: number, keys: number): number {
     const first = this.#blocks * perBlock;
-    if (first + perBlock > this.#values.length) this.#values = larger(this.#values, grown(this.#values.length));
+    if (first + perBlock > this.#values.length) this.#values = larger(this.#values, nextCapacity(this.#values.length));
     this.#values.fill(none, first, first + perBlock);
-    this.#places[place] = keys;
-    this.#places[place + 1] = ++this.#blocks;
+    this.#slots[slot] = keys;
+    this.#slots[slot + 1] = ++this.#blocks;
     if (this.#blocks * 2 > this.#mask) this.#grow();
     return first;
   }
 
-  /** Returns the place of the block with these keys, or the free place for it. */
-  #place(keys: number): number {
-    const places = this.#places;
+  /** Returns the slot of the block with these high key bits, or the free slot where it belongs. */
+  #findSlot(keys: number): number {
+    const slots = this.#slots;
     const mask = this.#mask;
-    let place = Math.imul(keys, 0x9e3779b1) >>> this.#shift;
-    while (places[place * 2 + 1] !== 0 && places[place * 2] !== keys) place = (place + 1) & mask;
-    return place;
+    let slot = Math.imul(keys, 0x9e3779b1) >>> this.#shift;
+    while (slots[slot * 2 + 1] !== 0 && slots[slot * 2] !== keys) slot = (slot + 1) & mask;
+    return slot;
   }
 
   #grow(): void {
-    const old = this.#places;
+    const old = this.#slots;
     this.#mask = this.#mask * 2 + 1;
     this.#shift--;
-    this.#store = cellsOf(old.length * 2);
-    this.#places = this.#store;
+    this.#backing = cellsOf(old.length * 2);
+    this.#slots = this.#backing;
     for (let cell = 0; cell < old.length; cell += 2) {
       if (old[cell + 1] === 0) continue;
-      const place = this.#place(old[cell] as number) * 2;
-      this.#places[place] = old[cell] as number;
-      this.#places[place + 1] = old[cell + 1] as number;
+      const slot = this.#findSlot(old[cell] as number) * 2;
+      this.#slots[slot] = old[cell] as number;
+      this.#slots[slot + 1] = old[cell + 1] as number;
     }
   }
 }
@@ -124,7 +124,7 @@ export class IntTable {
 /** Marks a missing value. */
 export const none: number = -(2 ** 31);
 
-/** Returns a number of places of which half stay free if keys are numbered upwards. */
+/** Returns a slot count that leaves the table at most half full for `expected` sequential keys. */
 function capacityFor(expected: number): number {
   let capacity = 16;
   while (capacity * perBlock < expected * 2) capacity *= 2;

@@ -6,18 +6,19 @@ import { IntTable, none } from './int-table.ts';
 import { ValueCodes } from './value-codes.ts';
 
 /**
- * Operations grouped by key: those of key k are `members` from `starts[k]` to `starts[k + 1]`, ordered by invocation.
+ * Operations grouped by key, in invocation order. The operations of key k are `members[starts[k]]` up to, but
+ * excluding, `members[starts[k + 1]]`.
  */
 export interface Partition {
   readonly starts: Int32Array;
   /** Undefined if there is only one key, whose members are all operations. */
   readonly members: Int32Array | undefined;
-  /** The position of each operation in `members`. Empty if there is only one key, or if it is not wanted. */
-  readonly places: Int32Array;
+  /** The index of each operation in `members`. Empty if there is only one key, or if it was not requested. */
+  readonly indices: Int32Array;
 }
 
 export class KeyColumn {
-  /** Ordered by first invocation. */
+  /** The distinct keys, in order of first invocation. */
   readonly keys: Value[] = [];
   readonly #numbers: IntColumn;
   readonly #codes = new ValueCodes();
@@ -44,19 +45,19 @@ export class KeyColumn {
     return this.keys[this.#numbers.cells[operation] as number] as Value;
   }
 
-  /** The place of a key among `keys`; undefined if no operation has it. */
+  /** Returns the index of a key in `keys`, or undefined if no operation uses it. */
   numberOf(key: Value): number | undefined {
     const number = this.#table.get(this.#codes.codeOf(key));
     return number === none ? undefined : number;
   }
 
   /** Groups the operations by a counting sort: two passes over small integers. */
-  partition(wantsPlaces: boolean = true): Partition {
+  partition(withIndices: boolean = true): Partition {
     const { cells: numbers, length } = this.#numbers;
     const starts = new Int32Array(this.keys.length + 1);
     if (this.keys.length < 2) {
       starts[this.keys.length] = length;
-      return { starts, members: undefined, places: new Int32Array(0) };
+      return { starts, members: undefined, indices: new Int32Array(0) };
     }
     for (let operation = 0; operation < length; operation++) {
       const after = (numbers[operation] as number) + 1;
@@ -65,14 +66,14 @@ export class KeyColumn {
     for (let key = 1; key < starts.length; key++) starts[key] = (starts[key] as number) + (starts[key - 1] as number);
     const next = starts.slice();
     const members = cellsOf(length);
-    const places = wantsPlaces ? cellsOf(length) : new Int32Array(0);
+    const indices = withIndices ? cellsOf(length) : new Int32Array(0);
     for (let operation = 0; operation < length; operation++) {
       const number = numbers[operation] as number;
-      const place = next[number] as number;
-      members[place] = operation;
-      if (wantsPlaces) places[operation] = place;
-      next[number] = place + 1;
+      const index = next[number] as number;
+      members[index] = operation;
+      if (withIndices) indices[operation] = index;
+      next[number] = index + 1;
     }
-    return { starts, members, places };
+    return { starts, members, indices };
   }
 }

@@ -1,48 +1,49 @@
 /**
- * Numbers what many operations have in common: the function, the node that answered, and the reason of a failure. A
- * column of these numbers takes the place of three references for each operation.
+ * Interns the fields that many operations have in common: the function, the node and the error. One column of these
+ * numbers replaces three references per operation.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 
 export interface Kind {
   readonly f: string;
-  /** The node that the completion names. */
+  /** The node recorded in the completion. */
   readonly node: string | undefined;
-  /** The node that the invocation names, which is rare. */
-  readonly asked: string | undefined;
+  /** The node recorded in the invocation, which is rare. */
+  readonly invocationNode: string | undefined;
   readonly error: HistoryEvent['error'];
 }
 
-const few = 4;
+const maxLinearSearch = 4;
 
 export class KindTable {
   readonly #kinds: Kind[] = [];
-  /** The common ones, by function and node. */
+  /** The common kinds, indexed by function and node. */
   readonly #plain = new Map<string, Map<string | undefined, number>>();
-  /** Those with an error, or with a node that the invocation names. */
+  /** The kinds that have an error or an invocation node. */
   readonly #others = new Map<string, number>();
 
-  numberOf(f: string, node?: string, asked?: string, error?: HistoryEvent['error']): number {
+  numberOf(f: string, node?: string, invocationNode?: string, error?: HistoryEvent['error']): number {
     const kinds = this.#kinds;
-    // Most histories have a few kinds, and comparing them is faster than any map.
-    for (let number = 0; number < kinds.length && number < few; number++) {
+    // Most histories have only a few kinds, and a linear search over those is faster than a map.
+    for (let number = 0; number < kinds.length && number < maxLinearSearch; number++) {
       const kind = kinds[number] as Kind;
-      if (kind.f === f && kind.node === node && kind.asked === asked && kind.error === error) return number;
+      if (kind.f === f && kind.node === node && kind.invocationNode === invocationNode && kind.error === error)
+        return number;
     }
-    return this.#lookUp(f, node, asked, error);
+    return this.#lookUp(f, node, invocationNode, error);
   }
 
-  #lookUp(f: string, node?: string, asked?: string, error?: HistoryEvent['error']): number {
-    if (asked === undefined && error === undefined) {
+  #lookUp(f: string, node?: string, invocationNode?: string, error?: HistoryEvent['error']): number {
+    if (invocationNode === undefined && error === undefined) {
       let nodes = this.#plain.get(f);
       if (nodes === undefined) this.#plain.set(f, (nodes = new Map()));
       let number = nodes.get(node);
-      if (number === undefined) nodes.set(node, (number = this.#add({ f, node, asked, error })));
+      if (number === undefined) nodes.set(node, (number = this.#add({ f, node, invocationNode, error })));
       return number;
     }
-    const name = JSON.stringify([f, node, asked, error?.code, error?.text]);
+    const name = JSON.stringify([f, node, invocationNode, error?.code, error?.text]);
     let number = this.#others.get(name);
-    if (number === undefined) this.#others.set(name, (number = this.#add({ f, node, asked, error })));
+    if (number === undefined) this.#others.set(name, (number = this.#add({ f, node, invocationNode, error })));
     return number;
   }
 

@@ -1,35 +1,35 @@
 /**
- * A growing list of 32-bit integers that takes only as many bytes for each as the largest so far needs: one, two or four.
- * Most columns of a history hold small numbers.
+ * A growable list of 32-bit integers that uses one, two or four bytes per element, depending on the largest value so
+ * far. Most columns of a history hold small numbers.
  */
-import { bytesOf, grown } from './cells.ts';
+import { bytesOf, nextCapacity } from './cells.ts';
 
 type Cells = Int8Array | Int16Array | Int32Array;
 
 export class NarrowColumn {
   #cells: Cells = new Int8Array(1_024);
-  /** The largest number that fits. The smallest is one less than its negative. */
-  #most = 2 ** 7 - 1;
+  /** The largest value that fits the current width. The smallest is `-max - 1`. */
+  #max = 2 ** 7 - 1;
   length = 0;
 
   push(value: number): void {
-    if (this.length === this.#cells.length) this.#replace(this.#cells.BYTES_PER_ELEMENT, grown(this.length));
+    if (this.length === this.#cells.length) this.#replace(this.#cells.BYTES_PER_ELEMENT, nextCapacity(this.length));
     this.set(this.length++, value);
   }
 
-  get(place: number): number {
-    return this.#cells[place] as number;
+  get(index: number): number {
+    return this.#cells[index] as number;
   }
 
-  set(place: number, value: number): void {
-    while (value > this.#most || value < -this.#most - 1) this.#widen();
-    this.#cells[place] = value;
+  set(index: number, value: number): void {
+    while (value > this.#max || value < -this.#max - 1) this.#widen();
+    this.#cells[index] = value;
   }
 
   #widen(): void {
     const { BYTES_PER_ELEMENT: bytes } = this.#cells;
     this.#replace(bytes * 2, this.#cells.length);
-    this.#most = bytes === 1 ? 2 ** 15 - 1 : 2 ** 31 - 1;
+    this.#max = bytes === 1 ? 2 ** 15 - 1 : 2 ** 31 - 1;
   }
 
   #replace(bytes: number, length: number): void {

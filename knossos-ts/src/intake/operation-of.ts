@@ -1,8 +1,8 @@
 /** Creates an operation from its two events. */
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 
-/** `positions`: where the operation begins and ends. Without a completion it is `info`. */
-export function operationOf(
+/** Builds an operation from its two events and their positions. Without a completion, the operation is `info`. */
+export function createOperation(
   invocation: HistoryEvent,
   completion: HistoryEvent | undefined,
   { called, returned }: { readonly called: number; readonly returned: number },

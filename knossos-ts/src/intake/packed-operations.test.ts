@@ -3,7 +3,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { Script } from '../testing/script.ts';
 import { EventColumns } from './event-columns.ts';
 
-/** The operations of streamed events, and those of the same events in an array. */
+/** Returns the operations built from streamed events, and those built from the same events in an array. */
 function bothWays(events: readonly HistoryEvent[]): readonly [packed: unknown, kept: unknown] {
   const packed = new EventColumns(undefined, { ties: 'concurrent' });
   for (const event of events) packed.add(structuredClone(event));
@@ -31,7 +31,7 @@ values.push(
 );
 values.push({ swapped: true }, { swapped: true, node: 1 }, { swapped: false }, { swapped: false, current: 3 }, {});
 
-test('an operation with any values is the same from streamed events and from an array', () => {
+test('streamed events and an array yield the same operations for all kinds of values', () => {
   const script = new Script();
   for (const value of values) script.does(1, 'write', value, null).does(2, 'read', null, value, 'n1');
 
@@ -40,7 +40,7 @@ test('an operation with any values is the same from streamed events and from an 
   expect(packed).toEqual(kept);
 });
 
-test('so is one with any outcome, several keys, large processes, gaps between indices, and equal times', () => {
+test('streamed events and an array agree on outcomes, keys, large processes, index gaps and ties', () => {
   const one = new Script('a')
     .invoke(1, 'cas', [1, 2])
     .info(1, 'cas')
@@ -54,7 +54,7 @@ test('so is one with any outcome, several keys, large processes, gaps between in
   expect(packed).toEqual(kept);
 });
 
-test('violations of the rules have the same error message', () => {
+test('streamed events that are not well-formed give the usual error messages', () => {
   const twice = new Script().invoke(4, 'read').invoke(4, 'write', 1).events;
   const other = new Script().invoke(4, 'read').ok(4, 'write').events;
 

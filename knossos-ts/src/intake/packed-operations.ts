@@ -1,6 +1,7 @@
 /**
- * Stores the operations of a streamed history in columns, with everything that an `Operation` needs. This takes about
- * 50 bytes for each, where its two events would take 250, and leaves nothing for the garbage collector to walk through.
+ * Stores the operations of a streamed history in columns, with every field that an `Operation` needs. This takes about
+ * 50 bytes per operation instead of 250 for two event objects, and leaves nothing for the garbage collector to
+ * traverse.
  */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
@@ -11,15 +12,15 @@ import { NarrowColumn } from './narrow-column.ts';
 import { withNode } from './operation-of.ts';
 
 /**
- * Values are stored as codes. Whole numbers from 0 are their own codes. Negative codes stand for pairs of such numbers if
- * they are even, and for all other values if they are odd, so that the most common ones have small codes.
+ * Values are stored as codes, chosen so that common values have small codes. A non-negative integer below this limit is
+ * its own code. Even negative codes refer to pairs of such integers, and odd negative codes to all other values.
  */
 const limit = 2 ** 30;
 
-/** Marks a duration that is stored elsewhere. */
+/** Marks a duration whose end time is stored in `#otherEnds`. */
 const other = -1;
 
-/** The results of most cas. */
+/** The most common cas results. */
 const resultsOfCas: readonly Value[] = [{ swapped: true }, { swapped: false }];
 
 /** Types of completions. Their position in this list is stored in the lowest two bits, next to the kind. */
@@ -33,20 +34,22 @@ export interface OperationValues {
 
 export class PackedOperations {
   /**
-   * The difference between the index and the position of the events. It rarely changes, so only changes are stored, each
+   * The difference between an event's index and its position. It rarely changes, so only the changes are stored, each
    * with the first position to which it applies.
    */
   readonly #offsets: { readonly from: number; readonly offset: number }[] = [];
   readonly #processes = new NarrowColumn();
   /** Processes beyond 31 bits, by operation. */
   readonly #largeProcesses = new Map<number, number>();
-  /** Four times the number of the kind, plus the type of the completion; `invoke` if there is none. */
+  /** The kind number times four, plus the index of the completion type in `types` (`invoke` if not yet completed). */
   readonly #types = new NarrowColumn();
   readonly #kinds = new KindTable();
   readonly #inputs = new NarrowColumn();
   readonly #outputs = new NarrowColumn();
   readonly #invokedAt = new FloatColumn();
-  /** Nanoseconds until each completion, in 32 bits without a sign; `other` if that is not exact. */
+  /**
+   * The duration of each operation in nanoseconds, as an unsigned 32-bit integer, or `other` if that would be inexact.
+   */
   readonly #durations = new IntColumn();
   /** The times of completions whose duration is `other`. */
   readonly #otherEnds = new Map<number, number>();
@@ -56,15 +59,15 @@ export class PackedOperations {
   readonly #others: Value[] = [null, ...resultsOfCas];
   readonly #keepsEvents: boolean;
 
-  /** `keepsEvents`: whether the events are wanted again, for which errors and the values of failures are stored, too. */
+  /** With `keepsEvents`, errors and the values of failed operations are stored too, so that events can be rebuilt. */
   constructor(keepsEvents: boolean = false) {
     this.#keepsEvents = keepsEvents;
   }
 
-  /** Adds the next operation. `isHeld`: its values are stored elsewhere. */
-  invoked(event: HistoryEvent, process: number, place: number, isHeld: boolean): void {
+  /** Adds the next operation. `isHeld` is true if its values are stored elsewhere. */
+  invoked(event: HistoryEvent, process: number, position: number, isHeld: boolean): void {
     const { index, node } = event;
-    if (index - place !== this.#offset) this.#shift(index, place);
+    if (index - position !== this.#offset) this.#recordOffset(index, position);
     if ((process | 0) !== process) this.#largeProcesses.set(this.#types.length, process);
     this.#processes.push(process | 0);
     this.#types.push(this.#kinds.numberOf(event.f, undefined, node) * 4);
@@ -74,11 +77,11 @@ export class PackedOperations {
     this.#durations.push(0);
   }
 
-  completed(operation: number, event: HistoryEvent, place: number, isHeld: boolean): void {
+  completed(operation: number, event: HistoryEvent, position: number, isHeld: boolean): void {
     const { index, type, value, time, f, node } = event;
-    if (index - place !== this.#offset) this.#shift(index, place);
-    const { asked } = this.#kindOf(operation);
-    const kind = this.#kinds.numberOf(f, node, asked, this.#keepsEvents ? event.error : undefined);
+    if (index - position !== this.#offset) this.#recordOffset(index, position);
+    const { invocationNode } = this.#kindOf(operation);
+    const kind = this.#kinds.numberOf(f, node, invocationNode, this.#keepsEvents ? event.error : undefined);
     this.#types.set(operation, kind * 4 + (type === 'ok' ? 1 : types.indexOf(type)));
     if ((type === 'ok' || this.#keepsEvents) && !isHeld) this.#outputs.set(operation, this.#codeOf(value));
     this.#complete(operation, time);
@@ -90,32 +93,32 @@ export class PackedOperations {
   }
 
   /** The index of the event at a position. */
-  indexAt(place: number): number {
-    if (this.#offsets.length === 0) return place;
+  indexAt(position: number): number {
+    if (this.#offsets.length === 0) return position;
     let [low, high] = [0, this.#offsets.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#offsets[middle]?.from ?? 0) <= place) low = middle + 1;
+      if ((this.#offsets[middle]?.from ?? 0) <= position) low = middle + 1;
       else high = middle;
     }
-    return place + (this.#offsets[low - 1]?.offset ?? 0);
+    return position + (this.#offsets[low - 1]?.offset ?? 0);
   }
 
   hasFunction(f: string): boolean {
     return this.#kinds.hasFunction(f);
   }
 
-  /** `held`: its values, if they are stored elsewhere. */
+  /** Builds an operation object. `held` supplies its values if they are stored elsewhere. */
   operation(
     number: number,
     key: Value,
     { called, returned }: { readonly called: number; readonly returned: number },
     held?: OperationValues,
   ): Operation {
-    const { f, node, asked } = this.#kindOf(number);
+    const { f, node, invocationNode } = this.#kindOf(number);
     const recorded = this.#typeOf(number);
     const type = recorded === 'invoke' ? 'info' : recorded;
-    return withNode(node ?? asked, {
+    return withNode(node ?? invocationNode, {
       id: this.indexAt(called),
       process: this.#processOf(number),
       f,
@@ -130,20 +133,20 @@ export class PackedOperations {
     });
   }
 
-  /** The event that invoked an operation, at this position. */
-  invocation(number: number, key: Value, place: number): HistoryEvent {
-    const { f, asked } = this.#kindOf(number);
-    const [index, process] = [this.indexAt(place), this.#processOf(number)];
+  /** Rebuilds the invocation of an operation, given its position. */
+  invocation(number: number, key: Value, position: number): HistoryEvent {
+    const { f, invocationNode } = this.#kindOf(number);
+    const [index, process] = [this.indexAt(position), this.#processOf(number)];
     const time = this.#invokedAt.cells[number] as number;
     const value = this.#valueOf(this.#inputs.get(number));
     const event: HistoryEvent = { index, time, process, type: 'invoke', f, key, value };
-    return asked === undefined ? event : { ...event, node: asked };
+    return invocationNode === undefined ? event : { ...event, node: invocationNode };
   }
 
-  /** The event that completed an operation, at this position. Only if events are kept. */
-  completion(number: number, key: Value, place: number): HistoryEvent {
+  /** Rebuilds the completion of an operation, given its position. Requires `keepsEvents`. */
+  completion(number: number, key: Value, position: number): HistoryEvent {
     const { f, node, error } = this.#kindOf(number);
-    const [index, process, type] = [this.indexAt(place), this.#processOf(number), this.#typeOf(number)];
+    const [index, process, type] = [this.indexAt(position), this.#processOf(number), this.#typeOf(number)];
     const time = this.#endOf(number);
     const value = this.#outputOf(number);
     // Spreading the common fields would take five times as long.
@@ -161,9 +164,9 @@ export class PackedOperations {
   }
 
   #complete(operation: number, time: number): void {
-    const begun = this.#invokedAt.cells[operation] as number;
-    const duration = time - begun;
-    const isExact = duration >= 0 && duration < 2 ** 32 - 1 && begun + (duration >>> 0) === time;
+    const start = this.#invokedAt.cells[operation] as number;
+    const duration = time - start;
+    const isExact = duration >= 0 && duration < 2 ** 32 - 1 && start + (duration >>> 0) === time;
     this.#durations.cells[operation] = isExact ? duration : other;
     if (!isExact) this.#otherEnds.set(operation, time);
   }
@@ -174,9 +177,9 @@ export class PackedOperations {
     return (this.#invokedAt.cells[operation] as number) + (duration >>> 0);
   }
 
-  #shift(index: number, place: number): void {
-    this.#offset = index - place;
-    this.#offsets.push({ from: place, offset: this.#offset });
+  #recordOffset(index: number, position: number): void {
+    this.#offset = index - position;
+    this.#offsets.push({ from: position, offset: this.#offset });
   }
 
   #kindOf(operation: number): Kind {
@@ -199,8 +202,8 @@ export class PackedOperations {
       return -this.#pairs.length;
     }
     const result = swappedIn(value);
-    const place = value === null ? 0 : result === undefined ? this.#others.push(value) - 1 : result ? 1 : 2;
-    return -1 - 2 * place;
+    const index = value === null ? 0 : result === undefined ? this.#others.push(value) - 1 : result ? 1 : 2;
+    return -1 - 2 * index;
   }
 
   #valueOf(code: number): Value {
@@ -213,7 +216,7 @@ export class PackedOperations {
 const isSmall = (value: Value | undefined): value is number =>
   typeof value === 'number' && (value | 0) === value && value < limit && value >= 0 && !Object.is(value, -0);
 
-/** Undefined unless the value is exactly `{swapped: true}` or `{swapped: false}`. */
+/** Returns the flag of exactly `{swapped: true}` or `{swapped: false}`, and undefined for any other value. */
 function swappedIn(value: Value): boolean | undefined {
   if (typeof value !== 'object' || value === null || isList(value)) return undefined;
   for (const name in value) if (name !== 'swapped') return undefined;

@@ -1,13 +1,15 @@
 /**
- * Handles events with the same time. Their order is unknown, so they count as concurrent. An operation returns at the
- * end of the tie that contains its completion, so it precedes another operation only if that one was called after the
- * tie. In other words, calls come before returns within a tie (as in Porcupine). A tie is a run of events with the same
- * time, ignoring nemesis events. If time goes back, the order of events decides.
+ * Handles events with the same time. Their order is unknown, so they count as concurrent. A tie is a run of consecutive
+ * events with the same time, ignoring nemesis events. An operation returns at the end of the tie that contains its
+ * completion, so within a tie calls come before returns, as in Porcupine. If time goes backward, the order of events
+ * decides.
  */
 import { cellsOf } from './cells.ts';
 import { IntColumn } from './int-column.ts';
 
-/** The order of two events with the same time. `concurrent`: unknown. `ordered`: the order in which they are listed. */
+/**
+ * How to order events with the same time. `concurrent` treats their order as unknown; `ordered` uses the listed order.
+ */
 export type TieRule = 'concurrent' | 'ordered';
 
 export class TimeTies {
@@ -16,25 +18,20 @@ export class TimeTies {
   /** Number of events that share their time with another. */
   events = 0;
 
-  /**
-   * Records that the event at `place` has the same time as the one at `previous`, the last relevant event before it.
-   */
-  add(previous: number, place: number): void {
+  /** Records that the event at `position` has the same time as the preceding client event, at `previous`. */
+  add(previous: number, position: number): void {
     const { cells, length } = this.#bounds;
     if (length > 0 && cells[length - 1] === previous) {
-      cells[length - 1] = place;
+      cells[length - 1] = position;
       this.events++;
       return;
     }
     this.#bounds.push(previous);
-    this.#bounds.push(place);
+    this.#bounds.push(position);
     this.events += 2;
   }
 
-  /**
-   * Returns the position at which each operation returns, moved to the end of its tie. `events`: total number of
-   * events.
-   */
+  /** Moves each return position to the end of its tie. `events` is the total number of events. */
   widened(returned: Int32Array, events: number): Int32Array {
     const bounds = this.#bounds.all;
     if (bounds.length === 0) return returned;
@@ -44,9 +41,9 @@ export class TimeTies {
     }
     const widened = cellsOf(returned.length);
     for (let operation = 0; operation < returned.length; operation++) {
-      const place = returned[operation] as number;
-      // No tie ends at place 0.
-      widened[operation] = place < 0 ? place : (ends[place] as number) || place;
+      const position = returned[operation] as number;
+      // No tie ends at position 0, so 0 means that the event is not in a tie.
+      widened[operation] = position < 0 ? position : (ends[position] as number) || position;
     }
     return widened;
   }

@@ -1,6 +1,6 @@
 /**
- * Encodes values as 32-bit integers, so that they fit into columns. Most values in a test are small whole numbers,
- * which are their own codes. All others are numbered from 2^30 in the order in which they occur.
+ * Encodes values as 32-bit integers, so that they fit in columns. Most values in a test are small integers, which are
+ * their own codes. All others are numbered from 2^30 in order of first occurrence.
  */
 import type { Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
@@ -15,7 +15,7 @@ export class ValueCodes {
   readonly #others = new Map<ValueKey, number>();
   #next = limit;
 
-  /** Returns equal codes for equal values only. */
+  /** Returns a code that is equal for two values exactly if they are equal. */
   codeOf(value: Value): number {
     if (typeof value === 'number' && (value | 0) === value && value < limit && value >= -limit) return value;
     return typeof value === 'string' ? this.#number(this.#texts, value) : this.#codeOfKey(valueKey(value));

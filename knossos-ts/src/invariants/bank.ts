@@ -7,7 +7,7 @@ import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { count } from '../text/format.ts';
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
@@ -57,7 +57,7 @@ class Bank implements KeyChecker {
     const { f, type, output, called, returned } = operation;
     if (type !== 'ok') return;
     if (f === 'transfer') {
-      if (!saysUndone(output)) this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
+      if (!reportsNoEffect(output)) this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
       return;
     }
     const balances = balancesIn(output ?? []);

@@ -6,7 +6,7 @@
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
 import { vocabularies } from '../data-types/usual-name.ts';
 import { describeLocation } from '../explain/phrases.ts';
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
@@ -80,7 +80,7 @@ class EventualCounter implements KeyChecker {
     let bounds: Bounds = [this.#initial, this.#initial];
     let acknowledged: Operation | undefined;
     for (const { operation: add, value: amount } of adds) {
-      if (add.type === 'ok' && !saysUndone(add.output) && this.#precedes(add, read)) {
+      if (add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read)) {
         bounds = [sum(bounds[0], amount), sum(bounds[1], amount)];
         acknowledged = add;
       } else if (!this.#precedes(read, add)) bounds = widened(bounds, amount);

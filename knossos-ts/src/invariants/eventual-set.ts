@@ -7,7 +7,7 @@ import { membersSeen, missingElement, set } from '../data-types/set.ts';
 import { growOnlySet } from '../data-types/usual-name.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { counted } from '../text/format.ts';
-import { saysUndone } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/answers.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
@@ -89,7 +89,9 @@ class EventualSet implements KeyChecker {
 
   /** An operation that shows that the element was in the set before `read` started. */
   #proof({ adds, firstRead }: Element, read: Operation): Operation | undefined {
-    const acknowledged = adds.find((add) => add.type === 'ok' && !saysUndone(add.output) && this.#precedes(add, read));
+    const acknowledged = adds.find(
+      (add) => add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read),
+    );
     return acknowledged ?? (firstRead !== undefined && this.#precedes(firstRead, read) ? firstRead : undefined);
   }
 }

@@ -5,7 +5,7 @@ import { renamer } from '../data-types/usual-name.ts';
 import { listed } from '../text/format.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
-import { operationOf } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/operation-of.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { Analysis } from '../verdict.ts';
 import { invariants, type InvariantName } from './catalogue.ts';
@@ -50,13 +50,13 @@ export class InvariantCheck {
     const begun = this.#open.get(process);
     this.#open.delete(process);
     if (begun !== undefined)
-      this.#take(operationOf(begun.invocation, event, { called: begun.called, returned: position }));
+      this.#take(createOperation(begun.invocation, event, { called: begun.called, returned: position }));
   }
 
   /** Call it after the last event. */
   judge(): Analysis {
     for (const { invocation, called } of this.#open.values())
-      this.#take(operationOf(invocation, undefined, { called, returned: Infinity }));
+      this.#take(createOperation(invocation, undefined, { called, returned: Infinity }));
     this.#open.clear();
     const keys = [...this.#keys.values()].map(({ key, operations, checker }) => ({
       key,

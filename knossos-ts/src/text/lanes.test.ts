@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { joined, pairOperations } from '../history/pair-operations.ts';
+import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
 import { Script } from '../testing/script.ts';
 import { drawLanes, operationLabel } from './lanes.ts';
 
@@ -32,7 +32,7 @@ test('a drawing that is wider than the screen uses numbers and a legend', () => 
 test('operations of one process that touch in time are drawn in separate rows', () => {
   const { events } = new Script().does(1, 'write', 1, null).does(1, 'read', null, null).does(2, 'read', null, null);
   const tied = events.map((event) => (event.index === 2 ? { ...event, time: 2e6 } : event));
-  const { operations } = joined(tied, 'concurrent');
+  const { operations } = pairWithTies(tied, 'concurrent');
   expect(drawLanes(operations, 4)).toEqual([
     'process 1  ├ write 1 ──┤',
     'process 1              ├ read → null ┤',

@@ -8,7 +8,7 @@
 import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import { marksNoRealTime } from '../history/no-real-time.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { joined } from '../history/pair-operations.ts';
+import { pairWithTies } from '../history/pair-operations.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from './analysis.ts';
 import type { TransactionCounterexample } from './anomalies.ts';
 import { componentsOf, successorsOf } from './components.ts';
@@ -25,7 +25,7 @@ import { withoutRealTime } from './without-real-time.ts';
 /** @throws HistoryError when the history is malformed, or contains functions other than `read` and `txn`. */
 export function checkVersioned(history: Iterable<HistoryEvent>, options: TransactionOptions): TransactionAnalysis {
   const begun = performance.now();
-  const { events, operations } = joined(history, options.ties ?? 'concurrent');
+  const { events, operations } = pairWithTies(history, options.ties ?? 'concurrent');
   const deadline = begun + (options.milliseconds ?? 60_000);
   const initial = options.initial ?? null;
   const { verdicts, transactions } = judgeTransactions(operations, {

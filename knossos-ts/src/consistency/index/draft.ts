@@ -2,7 +2,7 @@
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
-import { renaming } from '../../data-types/usual-name.ts';
+import { renameHint } from '../../data-types/usual-name.ts';
 import type { Impossible, Indexed } from './history-index.ts';
 
 export interface Draft {
@@ -60,7 +60,7 @@ export function draftOf(operation: Operation, keys: KeyNumbers, isOfLists: boole
   }
   if (f === 'cas') return compared(operation, key);
   const known = 'read, write, cas or append';
-  throw new Error(`Expected ${known}, found ${f} in operation ${operation.id}${renaming(f, known)}`);
+  throw new Error(`Expected ${known}, found ${f} in operation ${operation.id}${renameHint(f, known)}`);
 }
 
 function compared(operation: Operation, key: number): Draft {

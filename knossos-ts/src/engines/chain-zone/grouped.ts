@@ -21,7 +21,7 @@ export interface Grouped {
 export function grouped(
   columns: RegisterColumns,
   positions: Pick<Grouped, 'called' | 'returned'>,
-  { members, places }: Partition,
+  { members, indices: places }: Partition,
 ): Grouped {
   const { observed, produced, kind } = columns;
   const { called, returned } = positions;

@@ -2,7 +2,7 @@
  * The operations of registers as numbers: the value that each must have observed, and the value that it writes. Filled
  * one operation at a time, by invocation, for all keys together.
  */
-import { saysNothing, saysUndone } from '../../history/answers.ts';
+import { reportsNotFound, reportsNoEffect } from '../../history/answers.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
 import { ByteColumn } from '../../intake/byte-column.ts';
@@ -81,7 +81,7 @@ export class RegisterColumns {
     if (type === 'info') return;
     if (type === 'fail') kind[operation] = Kind.dropped;
     else if (kind[operation] === Kind.foreign) return;
-    else if (f === 'read' && saysNothing(output)) kind[operation] = Kind.foreign;
+    else if (f === 'read' && reportsNotFound(output)) kind[operation] = Kind.foreign;
     else if (f === 'read') {
       this.observed.cells[operation] = this.codes.codeOf(output);
       kind[operation] = Kind.observer;
@@ -94,7 +94,7 @@ export class RegisterColumns {
   #blindKind(operation: number, f: string, output: Value): number {
     const isRecord = typeof output === 'object' && output !== null && !isList(output);
     if (!isRecord || output[f === 'write' ? 'written' : 'deleted'] !== false) {
-      return saysUndone(output) ? Kind.foreign : Kind.mutator;
+      return reportsNoEffect(output) ? Kind.foreign : Kind.mutator;
     }
     const { current } = output;
     if (current === undefined) return Kind.dropped;

@@ -5,7 +5,7 @@
  * latest call to the earliest return, and the block fits anywhere in it.
  */
 import type { Break } from './break.ts';
-import { cellsOf, floatsOf, grown, larger } from '../../intake/cells.ts';
+import { cellsOf, floatsOf, nextCapacity, larger } from '../../intake/cells.ts';
 
 const perPiece = 2 ** 16;
 const nothing = new Int32Array(0);
@@ -28,9 +28,9 @@ export class Zones {
   /** Adds a block with its earliest return and its latest call. */
   add(head: number, firstReturn: number, latestCall: number): void {
     if (this.size === this.heads.length) {
-      this.heads = larger(this.heads, grown(this.size));
-      this.first = larger(this.first, grown(this.size));
-      this.last = larger(this.last, grown(this.size));
+      this.heads = larger(this.heads, nextCapacity(this.size));
+      this.first = larger(this.first, nextCapacity(this.size));
+      this.last = larger(this.last, nextCapacity(this.size));
     }
     this.heads[this.size] = head;
     this.first[this.size] = firstReturn;

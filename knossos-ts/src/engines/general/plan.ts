@@ -5,13 +5,13 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../history/value.ts';
-import type { DataType, Outlook } from '../../data-types/data-type.ts';
+import type { DataType, Lookahead } from '../../data-types/data-type.ts';
 
 export interface Plan {
   /** Without `fail` operations, and without read-only `info` operations, because they constrain nothing. */
   readonly operations: readonly Operation[];
   /** What the operations reveal about the possible states. */
-  readonly outlook: Outlook<unknown> | undefined;
+  readonly outlook: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
   /** Operations with the same effect do the same in every state, or their difference is never observed. */
   readonly effectOf: Int32Array;
@@ -110,7 +110,7 @@ export function* planOf(history: readonly Operation[], dataType: DataType<unknow
 function effectsOf(
   operations: readonly Operation[],
   dataType: DataType<unknown>,
-  outlook: Outlook<unknown> | undefined,
+  outlook: Lookahead<unknown> | undefined,
 ): { readonly effectOf: Int32Array; readonly effects: Operation[] } {
   const effectOf = new Int32Array(operations.length);
   const effects: Operation[] = [];

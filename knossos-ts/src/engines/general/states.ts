@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ValueKey } from '../../history/value.ts';
-import { Rejection, type DataType, type Outlook } from '../../data-types/data-type.ts';
+import { Rejection, type DataType, type Lookahead } from '../../data-types/data-type.ts';
 import type { Meter } from './configurations.ts';
 import { PairMap } from './pair-map.ts';
 
@@ -12,7 +12,7 @@ export class States {
   readonly #dataType: DataType<unknown>;
   /** By effect: an operation that has it. */
   readonly #examples: readonly Operation[];
-  readonly #outlook: Outlook<unknown> | undefined;
+  readonly #outlook: Lookahead<unknown> | undefined;
   /** Where calls of the data type are charged. The caller sets it. */
   meter: Meter = { work: 0 };
   readonly #states: unknown[] = [];
@@ -25,7 +25,7 @@ export class States {
   readonly initial: number;
 
   /** States that the outlook rules out are never reached, and states that it considers equivalent are merged. */
-  constructor(dataType: DataType<unknown>, examples: readonly Operation[], outlook?: Outlook<unknown>) {
+  constructor(dataType: DataType<unknown>, examples: readonly Operation[], outlook?: Lookahead<unknown>) {
     this.#outlook = outlook;
     this.#dataType = dataType;
     this.#examples = examples;

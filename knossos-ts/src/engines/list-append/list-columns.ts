@@ -1,5 +1,5 @@
 /** The operations of append-only lists that are read as a whole, as columns, for all keys together. */
-import { saysUndone } from '../../history/answers.ts';
+import { reportsNoEffect } from '../../history/answers.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
 import { ByteColumn } from '../../intake/byte-column.ts';
@@ -44,7 +44,7 @@ export class ListColumns {
     const kind = this.kind.cells;
     if (type === 'info') return;
     if (type === 'fail') kind[operation] = ListKind.dropped;
-    else if (f === 'append') kind[operation] = saysUndone(output) ? ListKind.foreign : ListKind.append;
+    else if (f === 'append') kind[operation] = reportsNoEffect(output) ? ListKind.foreign : ListKind.append;
     else if (f === 'read') {
       // Null ("not found") is the empty list.
       const list = output ?? nothing;

@@ -3,7 +3,7 @@
  * that do not match, and an owned lock with two owners at once.
  */
 import type { Words } from '../../data-types/data-type.ts';
-import { wasTurnedAway, type Lock } from '../../data-types/mutex.ts';
+import { isRefusedAcquire, type Lock } from '../../data-types/mutex.ts';
 import { wasRefused } from '../../data-types/owned-lock.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type ValueKey, valueKey } from '../../history/value.ts';
@@ -17,7 +17,7 @@ export function findMutexViolation(
   words: Words,
   suspected: Suspected,
 ): DirectViolation | undefined {
-  const acquires = history.filter((one) => one.f === 'acquire' && mayHaveHappened(one) && !wasTurnedAway(one));
+  const acquires = history.filter((one) => one.f === 'acquire' && mayHaveHappened(one) && !isRefusedAcquire(one));
   const releases = history.filter((one) => one.f === 'release' && mayHaveHappened(one));
   return (
     findPremature(
@@ -88,12 +88,12 @@ function findSurplus(
   suspected: Suspected,
 ): DirectViolation | undefined {
   const done = history
-    .filter((one) => one.f === f && isOk(one) && !wasTurnedAway(one))
+    .filter((one) => one.f === f && isOk(one) && !isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
   const others = history.filter((one) => one.f !== f).toSorted((one, other) => one.called - other.called);
   // An operation without effect still counts while it is pending.
   const idle = others
-    .filter((one) => !mayHaveHappened(one) || wasTurnedAway(one))
+    .filter((one) => !mayHaveHappened(one) || isRefusedAcquire(one))
     .toSorted((one, other) => one.returned - other.returned);
   let [invoked, dropped] = [0, 0];
   for (const [index, subject] of done.entries()) {

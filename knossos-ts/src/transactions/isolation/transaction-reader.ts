@@ -2,7 +2,7 @@
  * Reads transactions into columns as their events come. What they read is left to a subclass for each kind of object.
  * Single operations are transactions with one part.
  */
-import { partsIn, saysUndone } from '../../history/answers.ts';
+import { partsIn, reportsNoEffect } from '../../history/answers.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
 import { isList, showValue } from '../../history/value.ts';
 import type { OperationReader } from '../../intake/event-columns.ts';
@@ -92,7 +92,7 @@ export abstract class TransactionReader implements OperationReader {
   completed(transaction: number, f: string, type: Operation['type'], output: Value): void {
     const { outcome, begin } = this.columns;
     if (type === 'info') return;
-    const isUndone = f === this.#names.single ? saysUndone(output) : f === 'txn' && isRefusal(output);
+    const isUndone = f === this.#names.single ? reportsNoEffect(output) : f === 'txn' && isRefusal(output);
     outcome.cells[transaction] = type === 'fail' || isUndone ? Outcome.failed : Outcome.ok;
     const isRestored = outcome.cells[transaction] === Outcome.ok && this.#complete(transaction, f, output);
     if (f === 'txn' && type === 'ok' && !isRestored) this.#outputs.set(transaction, output);

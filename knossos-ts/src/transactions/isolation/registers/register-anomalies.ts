@@ -1,5 +1,5 @@
 /** Puts what was found in transactions over registers into words, and confirms it. */
-import { deedsOf } from '../../../data-types/cells.ts';
+import { describeTransaction } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import { isCycle, nameOfCycle } from '../../cycle-name.ts';
@@ -127,6 +127,6 @@ export class RegisterAnomalies {
 /** `process 3's transaction #12 read 3 from x and wrote 4 to y` */
 function told(operation: Operation): string {
   const [part] = partsOf(operation);
-  if (operation.f === 'txn') return `${nameOf(operation)} ${deedsOf(operation)}`;
+  if (operation.f === 'txn') return `${nameOf(operation)} ${describeTransaction(operation)}`;
   return `${nameOf(operation)} ${part?.f === 'r' ? 'read' : 'wrote'} ${showValue(part?.value ?? null)} (${showKey(operation.key)})`;
 }
