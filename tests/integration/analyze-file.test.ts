@@ -33,7 +33,7 @@ const kv = [
 
 it('in the notation of Porcupine, which is found out', async () => {
   const { code, out } = await analyze('c1.txt', kv, '--model', 'append-string');
-  expect(out).toMatch(/^linearizable as append-string: false \(0 of 1 key proven; key 0 violated\)\n/);
+  expect(out).toMatch(/^linearizable as append-string: false \(0 of 1 key passed; violated on key 0\)\n/);
   expect(out).toContain('├ append "x" ┤\n');
   expect(out).toContain('├ get → "" ┤  ✗\n');
   expect(code).toBe(1);
@@ -119,7 +119,7 @@ it('refuses a process that acts after its info, naming the line', async () => {
 });
 
 describe('wherever the history comes from', () => {
-  const judged = 'linearizable as append-string: false (0 of 1 key proven; key 0 violated)';
+  const judged = 'linearizable as append-string: false (0 of 1 key passed; violated on key 0)';
 
   it.each([
     ['standard input', 'analyze - < kv.edn'],

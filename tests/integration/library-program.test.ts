@@ -37,7 +37,7 @@ const stale = [
 
 it('passes its exit codes on, and shows nobody a stack trace', async () => {
   const bad = await run(['check', '-', '--model', 'register'], [], stale);
-  expect(bad.stdout).toMatch(/^linearizable as register: false \(0 of 1 key proven; key 5 violated\)\n/);
+  expect(bad.stdout).toMatch(/^linearizable as register: false \(0 of 1 key passed; violated on key 5\)\n/);
   expect([bad.exitCode, bad.stderr]).toEqual([1, '']);
   const broken = await run(['check', '-', '--model', 'register'], [], `${stale}{}\n`);
   expect([broken.exitCode, broken.stdout, broken.stderr]).toMatchInlineSnapshot(`
@@ -123,7 +123,7 @@ it('judges a file that is larger than the memory it may use, and leaves nothing 
   );
 
   expect(stderr).toBe('');
-  expect(stdout).toMatch(/^linearizable as cas-register: false \(99 of 100 keys proven; key 7 violated\)\n/);
+  expect(stdout).toMatch(/^linearizable as cas-register: false \(99 of 100 keys passed; violated on key 7\)\n/);
   expect(stdout).toMatch(/300,000 operations \(jsonl\) read in .* and checked in \d+ parts in /);
   expect(exitCode).toBe(1);
   expect(readdirSync(place.folder).filter((name) => name.startsWith('knossos-'))).toEqual([]);

@@ -2,7 +2,10 @@ import type { Value } from '../history/operation.ts';
 import type { IsolationAnomaly } from '../transactions/isolation/isolation-analysis.ts';
 import type { Counterexample } from '../verdict.ts';
 
-/** Tells an anomaly of transactions as a violation of linearizability. `impossible`: the id of one of its operations. */
+/**
+ * Converts a transaction anomaly to a linearizability counterexample. `impossible` is the id of the offending
+ * operation.
+ */
 export const counterexampleOf = (
   key: Value,
   { anomaly, level, sentence, operations, cycle, verified }: IsolationAnomaly,
@@ -17,14 +20,14 @@ export const counterexampleOf = (
     operation: impossible,
     why:
       cycle.length > 0
-        ? 'each of these transactions would have to come before itself'
-        : 'no order explains what was read',
+        ? 'the dependencies between these transactions form a cycle'
+        : 'no order explains the values read',
   },
   forced: cycle.map(({ from, to, rule, why }) => ({
     before: from,
     after: to,
     rule: rule === 'realtime' ? 'real-time' : 'reads-from',
-    why: `Transaction #${from} comes before #${to}: ${why}.`,
+    why: `Transaction #${from} must precede #${to}: ${why}.`,
   })),
   alternatives: [],
   verified,

@@ -24,8 +24,8 @@ const reasonOf = ({ verdicts }: ModelsAnalysis): string =>
   [...new Set([...verdicts.values()].map(reasonIn))].join(' and ');
 
 /**
- * Overlapping writes that take turns with the values, and then reads of 3, 5 and 3. If every write has a unique value,
- * that is impossible.
+ * Builds overlapping writes that cycle through the values, and reads of 3, 5 and 3. The reads are illegal if every
+ * write has a unique value.
  */
 function overlapping(writes: number, values = writes): HistoryEvent[] {
   const script = new Script();
@@ -41,7 +41,7 @@ function oneAfterTheOther(writes: number): Script {
   return script;
 }
 
-/** Each operation would need a value that the one before it may have left. */
+/** Builds a chain of indeterminate cas operations, each of which expects the value that the previous one writes. */
 function chainOfUnknown(length: number): HistoryEvent[] {
   const script = new Script().does(0, 'write', 1, null);
   for (let process = 1; process < length; process++) {
@@ -59,7 +59,7 @@ const histories: readonly (readonly [string, readonly HistoryEvent[], number, is
   ['a chain of 20,000 unknown cas', chainOfUnknown(20_000), 500, true],
 ];
 
-test.each(histories)('%s end soon after their time is up', async (...history) => {
+test.each(histories)('the check of %s ends soon after its deadline', async (...history) => {
   const [, events, milliseconds, isLegal] = history;
   const budget = { milliseconds };
   const sync = checkSync(events, { model, budget });
@@ -93,7 +93,7 @@ test('an abort stops the search of 1,600 overlapping cas', async () => {
   expect(performance.now() - aborted).toBeLessThan(overrun);
 });
 
-test('a history that was not read to its end is undecided, even if its beginning is violated', () => {
+test('a partially read history is undecided, even if the part read has a violation', () => {
   const { events } = new Script().does(1, 'read', null, 'from nowhere');
   const more = oneAfterTheOther(10_000).events.map((event) => ({ ...event, index: event.index + events.length }));
 
@@ -115,20 +115,17 @@ function* withoutEnd(read: { events: number }): Generator<HistoryEvent> {
 
 test.each<[string, (history: Iterable<HistoryEvent>) => string | undefined]>([
   [
-    'the models',
+    'consistency models',
     (history) => reasonOf(checkModelsSync(history, { models: ['causal', 'linearizable'], budget: short })),
   ],
-  [
-    'a data type of the caller',
-    (history) => reasonIn(checkDataType(history, casRegister(null), { budget: short }).verdict),
-  ],
+  ['a custom data type', (history) => reasonIn(checkDataType(history, casRegister(null), { budget: short }).verdict)],
   ['linearizability', (history) => reasonIn(checkSync(history, { model, budget: short }).verdict)],
-])('reading an endless history stops when the time of a check of %s is up', (_, reason) => {
+])('a check of %s stops reading an endless history at its deadline', (_, reason) => {
   const read = { events: 0 };
   expect([reason(withoutEnd(read)), read.events < 2_000_000]).toEqual(['time', true]);
 });
 
-test('a violation through 1,600 cas with unknown outcomes is reported when its time is up', () => {
+test('a violation through 1,600 indeterminate cas operations is reported by the deadline', () => {
   const script = new Script().does(0, 'write', 1, null);
   for (let process = 1; process < 1_600; process++) {
     script.invoke(process, 'cas', [process, process + 1]).info(process, 'cas');
@@ -160,11 +157,11 @@ test('a stale read after 50,000 writes is explained with the operations near it'
 });
 
 test.each([
-  // A register has a short proof at once. Without the knowledge that it is one, the history shrinks step by step.
+  // A register gets a short proof at once. For an unknown data type, the history shrinks step by step.
   ['a register', casRegister(null), 2_000, 0],
   ['another object', { ...casRegister(null), isRegister: false }, 20, 10_000],
 ] as const)(
-  'the key of %s stays violated whenever its explanation is given up, and its operations have no legal order',
+  'an interrupted explanation for %s still yields a violation whose operations have no legal order',
   (_, dataType, writes, reads) => {
     const script = oneAfterTheOther(writes);
     for (let read = 0; read < reads; read++) script.does(8, 'read', null, writes - 1);
@@ -179,7 +176,7 @@ test.each([
       }
       verdict ??= task.giveUp('time');
       if (verdict.valid === 'unknown' && sizes.length === 0) continue;
-      if (verdict.valid !== false) throw new Error(`After ${looks} looks it is ${verdict.valid}`);
+      if (verdict.valid !== false) throw new Error(`After ${looks} steps the verdict is ${verdict.valid}`);
       const { counterexample } = verdict;
       expect(searchFor(casRegister(null), counterexample.operations).advance(Infinity)?.legal).toBe(false);
       expect(counterexample.operations.map(({ id }) => id)).toContain(counterexample.impossible);

@@ -1,4 +1,4 @@
-/** A long history, which is checked some keys at a time, has the same verdicts as an array of its events. */
+/** Checking a long history in batches of keys yields the same verdicts as checking an array of its events. */
 import { expect, test } from 'vitest';
 import { check } from '../check-history.ts';
 import { dataTypeNames } from '../data-types/catalogue.ts';

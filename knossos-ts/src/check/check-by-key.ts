@@ -1,4 +1,4 @@
-/** Checks a long history some keys at a time, so that only their operations become objects or additional columns. */
+/** Checks a long history in batches of keys, so that only one batch at a time is materialized. */
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { dataTypeNamed } from '../data-types/catalogue.ts';
 import type { GroupedOperations } from '../intake/grouped-operations.ts';
@@ -9,10 +9,10 @@ import { defaultBudget, type CheckOptions } from './options.ts';
 import { notBegun } from './rounds.ts';
 import { analysisOf } from './summary.ts';
 
-/** So few that their objects are collected while they are young. A single key may have more. */
+/** The batch size, small enough for its objects to be collected in the young generation. A single key may exceed it. */
 const mostOperations = 5_000;
 
-/** Returns the stored history if its keys can be judged one by one: no operation is about several keys or an unknown one. */
+/** Returns the stored history if its keys can be checked separately: no operation spans several keys or lacks a key. */
 export function separableHistory(
   history: Iterable<HistoryEvent>,
   { model, initial = null, ties }: CheckOptions,
@@ -23,7 +23,7 @@ export function separableHistory(
   return hasSeveralKeys ? undefined : long;
 }
 
-/** Does the same as `check`. The keys share the time, in the order of their first operations. */
+/** Like `check`, for a stored history. The keys share the time budget in order of first use. */
 export async function checkByKey(history: LongHistory, options: CheckOptions): Promise<Analysis> {
   const begun = performance.now();
   const budget = { ...defaultBudget, ...options.budget };
@@ -35,7 +35,7 @@ export async function checkByKey(history: LongHistory, options: CheckOptions): P
       milliseconds > 0
         ? await check(groups.eventsOf(from, to), { ...options, budget: { ...budget, milliseconds } })
         : undefined;
-    // If the time ran out while the events were read, not every key is there.
+    // Keys are missing if the time ran out while the events were being read.
     if (found?.keys.length === to - from) for (const key of found.keys) keys.push(placed(key, groups));
     else
       for (let key = from; key < to; key++)
@@ -58,7 +58,7 @@ function* batchesOf(groups: GroupedOperations): Generator<Batch> {
   }
 }
 
-/** The positions in a counterexample are those among the events that were checked. */
+/** Translates the event positions in a counterexample from the batch to the whole history. */
 function placed(found: KeyVerdict, groups: GroupedOperations): KeyVerdict {
   if (found.verdict.valid !== false) return found;
   const { counterexample } = found.verdict;

@@ -29,7 +29,7 @@ test('a custom data type is checked, with a witness on request', () => {
   expect(keys[0]?.verdict).toEqual({ valid: true, witness: [0, 2, 4] });
 });
 
-test('a violation of a custom data type is explained in its own words', () => {
+test('a violation of a custom data type is explained with its own messages', () => {
   const { verdict } = checkDataType(drawn(1, 2, 2), tickets);
 
   if (verdict.valid !== false) throw new Error(`It is ${verdict.valid}`);

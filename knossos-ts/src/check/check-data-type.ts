@@ -1,6 +1,6 @@
 /**
- * Checks a history against a data type that is not in the catalogue. It runs in the calling thread, because the data
- * type is code and cannot be sent to a worker.
+ * Checks a history against a custom data type. It runs in the calling thread, because the data type is code and cannot
+ * be sent to a worker.
  */
 import type { HistoryEvent } from '../history/operation.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
@@ -30,7 +30,7 @@ export function checkDataType(
   const watch = watchOf(() => clock() >= limits.deadline);
   const read = unlessTimeUp(() => pairWithTies(history, options.ties ?? 'concurrent', watch));
   if (read === undefined) {
-    const summary = 'undecided: stopped while the history was read';
+    const summary = 'undecided: stopped while reading the history';
     return { verdict: unknown('time', summary), keys: [], summary, tied: 0, milliseconds: clock() - begun };
   }
   const { operations: all, tied } = read;

@@ -85,7 +85,7 @@ test('events with the same time are concurrent unless ties are ordered', () => {
   expect(judged([1, 2, 3, 4, 4, 6])).toEqual([true, 2]);
   expect(judged([7, 7, 7, 7, 7, 7])).toEqual([true, 6]);
   expect(judged([7, 7, 7, 7, 7, 7], 'ordered')).toEqual([false, 6]);
-  // A tie within an operation, or across a step back in time, says nothing about the order of two operations.
+  // A tie within one operation, or across a backward time step, does not affect the order of two operations.
   expect(judged([1, 1, 2, 2, 3, 3])).toEqual([false, 6]);
   expect(judged([3, 2, 3, 2, 3, 2])).toEqual([false, 0]);
 });
@@ -126,31 +126,31 @@ test('a transaction joins its keys, even if it shares its time with another even
   expect(checkSync(history, { model: 'key-value' }).verdict.valid).toBe(true);
 });
 
-test('each key has its verdict, and the worst one wins', () => {
+test('each key has its own verdict, and the worst one wins', () => {
   const events = eventsOf(spoil(manyKeys(20, 50), 7));
 
   const analysis = checkSync(events, { model });
 
   expect(analysis.verdict.valid).toBe(false);
-  expect(analysis.summary).toBe('19 of 20 keys proven; key 7 violated');
+  expect(analysis.summary).toBe('19 of 20 keys passed; violated on key 7');
   expect(analysis.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid])).toEqual(
     Array.from({ length: 20 }, (_, key) => [key, 50, key !== 7]),
   );
 });
 
-test('a key that is not decided in time is unknown and says how far it got; the others are proven', async () => {
+test('a key that times out is unknown and reports its progress, while the other keys pass', async () => {
   const hard = hardKey('hard');
   const easy = new Script('easy').does(200, 'write', 1, null).does(200, 'read', null, 1);
   const events = [...hard, ...easy.events.map((event) => ({ ...event, index: event.index + hard.length }))];
 
   const analysis = await check(events, { model, budget: { milliseconds: 300 } });
 
-  expect(analysis.summary).toBe('1 of 2 keys proven; key hard undecided');
+  expect(analysis.summary).toBe('1 of 2 keys passed; undecided on key hard');
   expect(analysis.verdict).toEqual({
     valid: 'unknown',
     reason: 'time',
     detail: expect.stringMatching(
-      /^1 of 2 keys proven; key hard undecided \(key hard: stopped after \d+ ms and \d+ MiB: an order was found for the first \d+ of 45 returns, where operation \d+ \(cas by process \d+\) returns; more time, values that are written only once, or fewer clients per key would help\)$/,
+      /^1 of 2 keys passed; undecided on key hard \(key hard: stopped after \d+ ms and \d+ MiB, with an order for the first \d+ of 45 returns, at operation \d+ \(cas by process \d+\); allow more time, write unique values or use fewer clients per key\)$/,
     ) as string,
   });
   expect(analysis.milliseconds).toBeLessThan(2_000);
@@ -177,7 +177,7 @@ test('an error of the data type makes the verdict unknown, with the reason', () 
 
   expect(checkSync(events, { model }).verdict).toMatchInlineSnapshot(`
     {
-      "detail": "0 of 1 key proven; key 17 undecided (key 17: A cas-register has read, write, delete and cas; operation 0 is increment)",
+      "detail": "0 of 1 key passed; undecided on key 17 (key 17: A cas-register has read, write, delete and cas; operation 0 is increment)",
       "reason": "error",
       "valid": "unknown",
     }
@@ -201,11 +201,11 @@ test('worker threads return the same verdicts as the calling thread', async () =
   const threaded = await check(events, { model, workers: 2 });
   const inline = await check(events, { model, workers: 0 });
 
-  expect(threaded.summary).toBe('249 of 250 keys proven; key 99 violated');
+  expect(threaded.summary).toBe('249 of 250 keys passed; violated on key 99');
   expect({ ...threaded, milliseconds: 0 }).toEqual({ ...inline, milliseconds: 0 });
 });
 
-test('worker threads respect the budget and aborts, and keep what they have proven', async () => {
+test('worker threads respect the budget and aborts, and keep the verdicts that they reached', async () => {
   const easy = eventsOf(manyKeys(250, 100));
   const hard = hardKey('hard').map((event) => ({
     ...event,
@@ -217,7 +217,7 @@ test('worker threads respect the budget and aborts, and keep what they have prov
 
   // On a busy machine, threads need more time for the keys that can be decided.
   let [milliseconds, summary] = [500, ''];
-  while (summary !== '250 of 251 keys proven; key hard undecided') {
+  while (summary !== '250 of 251 keys passed; undecided on key hard') {
     milliseconds *= 2;
     const timed = await check(events, { model, workers: 2, budget: { milliseconds } });
     expect(timed.verdict).toMatchObject({ valid: 'unknown', reason: 'time' });

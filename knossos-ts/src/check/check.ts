@@ -26,13 +26,14 @@ import { analysisOf } from './summary.ts';
 import { interpretOperations, type Interpretation } from './interpret-operations.ts';
 import { WrongType } from './wrong-type.ts';
 
-/** Below this many operations, starting threads costs more than it saves. */
+/** The minimum number of operations for which starting threads pays off. */
 const threadsPayFrom = 20_000;
 
 const clock = (): number => performance.now();
 
 /**
- * Never blocks the event loop for long: work is done in short slices, and long searches run in worker threads.
+ * Checks a history without blocking the event loop for long. Work is done in short slices, and long searches run in
+ * worker threads.
  * @throws HistoryError when the history is malformed, as far as it was read within the budget. Any later error makes
  * the verdict `unknown`.
  */
@@ -49,8 +50,8 @@ export class StreamCheck {
   readonly #router: Router;
 
   /**
-   * `breaks`: positions of events whose time cannot be compared with that of the event before. The list may grow while
-   * events are added.
+   * `breaks` lists the positions of events whose time is not comparable with that of the previous event. The list may
+   * grow while events are added.
    */
   constructor(options: SyncCheckOptions, breaks?: readonly number[]) {
     this.#router = new Router(undefined, routerOptions(options, breaks));
@@ -61,13 +62,13 @@ export class StreamCheck {
     this.#router.reading.columns.add(event);
   }
 
-  /** Call it after the last event. A time budget counts from this call. */
+  /** Checks the history after its last event was added. The time budget counts from this call. */
   async judge(options: CheckOptions): Promise<Analysis> {
     const begun = this.#finish();
     return judged(this.#router, options, limitsOf(options, begun), begun);
   }
 
-  /** Does the same, but returns undefined if more than `most` operations would become objects. */
+  /** Like `judge`, but returns undefined if more than `maxObjects` operations would have to be materialized. */
   async judgeWithin(options: CheckOptions, most: number): Promise<Analysis | undefined> {
     const begun = this.#finish();
     const router = this.#router;
@@ -88,7 +89,7 @@ async function judged(router: Router, options: CheckOptions, limits: Limits, beg
   return searched(router, await structurallyJudged(router, options, limits), options, limits, begun);
 }
 
-/** Returns what the structural engines leave to the search. */
+/** Runs the structural engines, and returns the keys that they leave to the search. */
 const structurallyJudged = async (
   router: Router,
   options: CheckOptions,
@@ -123,7 +124,7 @@ const stopOf =
   () =>
     abortOf(options) ?? overdue(limits);
 
-/** The same without promises and threads, for callers that check thousands of small histories. */
+/** Like `check`, but without promises and threads. It suits callers that check thousands of small histories. */
 export function checkSync(history: Iterable<HistoryEvent>, options: SyncCheckOptions): Analysis {
   const begun = clock();
   const limits = limitsOf(options, begun);
@@ -153,13 +154,13 @@ const routerOptions = (
 interface Rest {
   /** The keys to search. */
   readonly keys: readonly KeyHistory[];
-  /** Number of their operations. */
+  /** The total number of operations on these keys. */
   readonly operations: number;
-  /** `verdicts`: in the order of `keys`. */
+  /** Records the verdicts, which must be in the order of `keys`. */
   decide(verdicts: readonly (Verdict | undefined)[]): void;
 }
 
-/** The keys that still need a search: none if the structural engines were `stopped` before they finished. */
+/** Returns the keys that still need a search. If the check was `stopped`, marks them unknown and returns none. */
 function restOf({ keys, decisions }: Router, stopped: UnknownReason | undefined): Rest {
   const open = [...keys.keys()].filter((number) => decisions[number] === undefined);
   const decide = (verdicts: readonly (Verdict | undefined)[]): void => {
@@ -183,9 +184,7 @@ function limitsOf(options: SyncCheckOptions, begun: number): Limits {
 
 const overdue = (limits: Limits): UnknownReason | undefined => (clock() >= limits.deadline ? 'time' : undefined);
 
-/**
- * Runs all pieces and lets the event loop run in between. Returns why it stopped early, or undefined when all are done.
- */
+/** Runs a generator to its end, yielding to the event loop regularly. Returns the reason if it stopped early. */
 async function breathing(
   pieces: Generator<void>,
   stop: () => UnknownReason | undefined,
@@ -207,7 +206,7 @@ async function breathing(
 interface Work {
   readonly rounds: Rounds;
   readonly pieces: Generator<void>;
-  /** In the order of the keys. */
+  /** The verdicts, in the order of the keys. */
   readonly verdicts: readonly (Verdict | undefined)[];
 }
 
@@ -221,7 +220,7 @@ function roundsOver(
   const rounds = new Rounds(limits, (number, verdict) => (verdicts[number] = verdict));
   function* tasks(): Generator<NumberedTask> {
     for (const [number, history] of keys.entries()) {
-      // Once the time is up, the task is given up at once and needs no operations.
+      // After the deadline the task is abandoned at once, so its operations are not needed.
       const operations = limits.clock() < limits.deadline ? operationsOf(history) : [];
       yield { number, task: new KeyTask(dataType, history.key, operations, witness) };
     }
@@ -248,7 +247,7 @@ function analyse({ keys, decisions, reading, dataType, initial }: Router, begun:
   return analysisOf(keysJudged, reading.columns.tied, clock() - begun);
 }
 
-/** Without real time, a legal order does not prove linearizability. */
+/** Downgrades a valid key to unknown, because a legal order without real time does not prove linearizability. */
 const unproven = (key: KeyVerdict): KeyVerdict =>
   key.verdict.valid === true ? { ...key, verdict: unknown('error', needsRealTime) } : key;
 
@@ -261,17 +260,17 @@ function explained(verdict: Verdict, dataType: DataType<unknown>, given: Value, 
   const named = dataType.name === 'key-value' ? withAnomaly(verdict.counterexample, given, on) : verdict.counterexample;
   const counterexample = withRecordingHint(named, given, (key) => on([key]).operations);
   const { initial } = counterexample;
-  // The initial value may have been inferred from what was seen, as for accounts. A data type that cannot read the rest
-  // of the history is then probably the wrong one. Sets, queues and lists begin empty.
+  // The counterexample may suggest an initial value, such as a map of accounts. If the data type also cannot interpret
+  // the rest of the history, it is probably the wrong type. Sets, queues and lists are exempt, since they start empty.
   const isCollection = dataType.isRegister !== true && dataType.name !== 'key-value' && isList(initial ?? null);
   const doubt = initial === undefined || isCollection ? undefined : reading().doubt;
   return doubt === undefined ? { valid: false, counterexample } : unknown('error', doubt.why);
 }
 
-/** A history that was not read to its end may hold anything. */
+/** Returns the analysis of a partially read history, in which every key is unknown. */
 function unread(reading: Reading, reason: UnknownReason, begun: number): Analysis {
   const keys = reading.keys.map(({ key, size }) => ({ key, operations: size, verdict: notBegun(reason) }));
-  const summary = `undecided: stopped while the history was read, after ${count(reading.events)} events`;
+  const summary = `undecided: stopped while reading the history, after ${count(reading.events)} events`;
   return {
     verdict: unknown(reason, summary),
     keys,

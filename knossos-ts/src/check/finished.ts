@@ -1,4 +1,4 @@
-/** Does all the work at once, and returns its result. */
+/** Runs a generator to completion, and returns its result. */
 export function finished<T>(pieces: Generator<void, T>): T {
   for (;;) {
     const step = pieces.next();

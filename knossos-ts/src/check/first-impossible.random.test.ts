@@ -1,4 +1,4 @@
-/** The whole check accuses the first impossible operation of each key, whichever engine found the violation. */
+/** The check reports the first offending operation of each key, whichever engine found the violation. */
 import { expect, test } from 'vitest';
 import { dataTypeNames, dataTypes } from '../data-types/catalogue.ts';
 import { partition } from '../data-types/parts.ts';
@@ -17,7 +17,7 @@ const runs = sampleSize(200, 300, 5_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test.each(dataTypeNames)(
-  `%s: the accused operation completes the shortest violated prefix, in ${runs} small histories (seed ${seed})`,
+  `%s: the offending operation completes the shortest violated prefix, in ${runs} small histories (seed ${seed})`,
   (model) => {
     let violated = 0;
     for (let run = 0; run < runs; run++) {

@@ -14,19 +14,19 @@ test('every stale read is found, and no other operation', () => {
   expect(impossibleOperations(pairOperations(script.events), { model })).toEqual([4, 8, 10]);
 });
 
-test('a refused cas that somebody saw is impossible, and not who saw it', () => {
+test('a rejected cas whose write was observed is blamed, and its observer is not', () => {
   const script = new Script().does(1, 'write', 1, null).invoke(2, 'cas', [1, 5]).does(3, 'read', null, 5);
   const { events } = script.does(1, 'write', 9, null).ok(2, 'cas', { swapped: false }).does(3, 'read', null, 5);
 
   expect(impossibleOperations(pairOperations(events), { model })).toEqual([2, 8]);
 });
 
-test('a legal history has none', () => {
+test('a legal history has no impossible operations', () => {
   const operations = busyHistory({ operations: 300, clients: 6, info: 0.1 });
   expect(impossibleOperations(operations, { model })).toEqual([]);
 });
 
-/** Reads that fall back to the value that the first of them saw. */
+/** Builds a history in which `count` reads return the stale value that the first read saw. */
 function stale(count: number): { readonly operations: readonly Operation[]; readonly spoilt: readonly number[] } {
   const history = busyHistory({ operations: 2_000, clients: 6, seed: 5 });
   const reads = history.filter(({ f, output }) => f === 'read' && output !== null);
@@ -38,7 +38,7 @@ function stale(count: number): { readonly operations: readonly Operation[]; read
   };
 }
 
-test('of many impossible operations, the first ones are returned', () => {
+test('the earliest impossible operations are returned, up to the limit', () => {
   const { operations, spoilt } = stale(40);
 
   expect(impossibleOperations(operations, { model, milliseconds: 60_000 })).toEqual(spoilt);

@@ -1,7 +1,6 @@
 /**
- * Finds every operation that no legal order explains, for example to mark them in a drawing. A check accuses the first
- * one. Its result is then set aside, so that it may have had any effect or none, and the next check accuses the next
- * one.
+ * Finds every operation that no legal order explains, for example to mark them in a drawing. Each check reports the
+ * first offending operation. That operation is then treated as indeterminate, and the history is checked again.
  */
 import type { DataTypeName } from '../data-types/catalogue.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
@@ -9,7 +8,7 @@ import { checkSync } from './check.ts';
 
 export interface ImpossibleOptions {
   readonly model: DataTypeName;
-  /** As for `check`. */
+  /** The initial value of every key, as in `check`. */
   readonly initial?: Value;
   /** The maximum number of operations to find. Default 100. */
   readonly most?: number;
@@ -18,8 +17,8 @@ export interface ImpossibleOptions {
 }
 
 /**
- * `operations`: those of one key, or of keys that transactions connect, as `pairOperations` returns them. Returns the
- * ids of the impossible ones, in the order of their returns; fewer if a limit is reached.
+ * Returns the ids of the impossible operations in return order, or only the first ones if a limit is reached.
+ * `operations` must come from `pairOperations` and belong to one key, or to keys that transactions connect.
  */
 export function impossibleOperations(
   operations: readonly Operation[],
@@ -34,7 +33,7 @@ export function impossibleOperations(
     if (budget.milliseconds <= 0) break;
     const { verdict } = checkSync(events, { model, initial, ties: 'ordered', budget });
     if (verdict.valid !== false) break;
-    // The dequeues of a drain have fractions in their ids.
+    // The dequeues of a drain have fractional ids.
     const operation = invoked.get(Math.floor(verdict.counterexample.impossible));
     if (operation === undefined || found.has(operation)) break;
     found.add(operation);
@@ -42,7 +41,7 @@ export function impossibleOperations(
   return [...found].toSorted((one, other) => one.returned - other.returned).map(({ id }) => id);
 }
 
-/** Every operation has its own process, because one whose result is set aside may overlap the next one of its process. */
+/** Converts operations to events. Each gets its own process, because an indeterminate one may overlap its successor. */
 function eventsOf(
   operations: readonly Operation[],
   setAside: ReadonlySet<Operation>,

@@ -1,7 +1,4 @@
-/**
- * Histories from other recorders: with functions that a data type does not know, and with results that say more or less
- * than ours do.
- */
+/** Histories from other recorders, which may use unknown functions and unfamiliar result formats. */
 import { expect, test } from 'vitest';
 import type { Value } from '../history/operation.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
@@ -124,12 +121,12 @@ test.each<[DataTypeName, string, readonly Call[]]>([
       ['read', null, []],
     ],
   ],
-])('%s: nothing is proven after an unknown function (%s)', (dataType, said, calls) => {
+])('%s: an unknown function makes the verdict unknown (%s)', (dataType, said, calls) => {
   expect(verdictOf(dataType, calls)).toEqual({ valid: 'unknown', said: expect.stringContaining(said) });
-  // With an unknown outcome it may have happened, and may explain what follows.
+  // An indeterminate call may have taken effect, which could explain the later results.
   const unsure = calls.map((call, place) => (place === 1 ? ([call[0], call[1], null, 'info'] as const) : call));
   expect(verdictOf(dataType, unsure).valid).toBe('unknown');
-  // But it need not have happened.
+  // It may also have had no effect.
   expect(verdictOf(dataType, unsure.slice(0, 2)).valid).toBe(true);
   // A failed operation had no effect.
   expect(

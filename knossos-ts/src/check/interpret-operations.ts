@@ -1,8 +1,8 @@
 /**
- * Determines which operations of a recorded history a data type can judge. If it cannot read the function or the result
- * of an operation, the effect of that operation is unknown, so nothing after it proves anything. What was complete
- * before it began can still be judged: every legal order of the whole history starts with a legal order of that part.
- * An unreadable operation with an unknown outcome need not have happened.
+ * Determines which operations of a history a data type can check. An operation with an uninterpretable function or
+ * result has an unknown effect, so nothing after it is evidence. The prefix before its invocation can still be checked,
+ * because every legal order of the whole history starts with a legal order of that prefix. An uninterpretable operation
+ * that is indeterminate may also have had no effect.
  */
 import type { Operation } from '../history/operation.ts';
 import { pending } from '../history/prefix.ts';
@@ -10,22 +10,24 @@ import type { DataType } from '../data-types/data-type.ts';
 import { partition, partsOf, type Part } from '../data-types/parts.ts';
 
 export interface Interpretation {
-  /** With results in the form that the data type expects; without operations that it cannot read. */
+  /** The operations that the data type can interpret, with their results normalized. */
   readonly operations: readonly Operation[];
-  /** Undefined if the data type can read all operations. */
+  /** Undefined if the data type can interpret all operations. */
   readonly doubt?: Doubt;
 }
 
 export interface Doubt {
-  /** A sentence that names the function or result that cannot be read. */
+  /** A sentence that names the uninterpretable function or result. */
   readonly why: string;
-  /** The first operation that cannot be read. */
+  /** The first uninterpretable operation. */
   readonly since: Operation;
-  /** Whether one of them certainly happened. If not, the history is legal if it is legal without them. */
+  /**
+   * Whether an uninterpretable operation was acknowledged. If not, the history is legal if it is legal without them.
+   */
   readonly isSure: boolean;
 }
 
-/** `history`: ordered by invocation. */
+/** `history` must be ordered by invocation. */
 export function interpretOperations(dataType: DataType<unknown>, history: readonly Operation[]): Interpretation {
   const read = dataType.reader?.(history);
   if (read === undefined) return { operations: history };
@@ -44,7 +46,7 @@ export function interpretOperations(dataType: DataType<unknown>, history: readon
   return doubt === undefined ? { operations } : { operations, doubt };
 }
 
-/** The operations called before `since`. A result counts only if it was returned by then. */
+/** Returns the operations invoked before `since`. Operations that had not returned by then become indeterminate. */
 export function before(since: Operation, history: readonly Operation[]): readonly Operation[] {
   return history
     .filter(({ called }) => called < since.called)
@@ -54,8 +56,8 @@ export function before(since: Operation, history: readonly Operation[]): readonl
 }
 
 /**
- * Operations without a key that the data type cannot read, such as a transfer or a flush. In a history with keys, each
- * of them may have changed any object.
+ * Returns the keyless operations that the data type cannot interpret, such as a transfer or a flush. Each of them may
+ * have changed any key.
  */
 export function unreadableWithoutKey(
   dataType: DataType<unknown>,
@@ -74,7 +76,7 @@ export function unreadableWithoutKey(
   });
 }
 
-/** The parts that are judged separately. Each includes the operations that may have changed any object. */
+/** Partitions the operations, and adds the uninterpretable keyless operations to every part. */
 export function partsWithUnreadable(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Part[] {
   const parts = partition(dataType, operations);
   const strangers = parts.length < 2 ? [] : unreadableWithoutKey(dataType, operations);

@@ -1,4 +1,6 @@
-/** Judges transactions over lists that begin empty, in linear time. */
+/**
+ * Checks list-append transactions for linearizability in linear time, and explains violations. Lists must start empty.
+ */
 import type { DataType } from '../data-types/data-type.ts';
 import type { Judgement } from '../engines/judgement.ts';
 import type { Value } from '../history/operation.ts';
@@ -9,7 +11,7 @@ import { type ListHistory, listsOf, partOfLists } from '../transactions/isolatio
 import type { TransactionPart } from '../transactions/isolation/transaction-parts.ts';
 import { ListViolation } from './list-violation.ts';
 
-/** `key`: the keys of the history. Undecided if something is no transaction over lists, or an element is not unique. */
+/** `key` names the keys of the history. The result is undecided for unsupported operations and duplicate elements. */
 export function* judgeListTransactions(
   dataType: DataType<unknown>,
   key: Value,
@@ -23,7 +25,10 @@ export function* judgeListTransactions(
   return proof === undefined ? { kind: 'undecided' } : new ListViolation(dataType, key, history, judged, proof);
 }
 
-/** A large part is judged in the columns of the whole, unless equal elements in any part leave that undecided. */
+/**
+ * Checks one group of keys. A large group reuses the columns of the whole history, unless duplicate elements leave it
+ * undecided there.
+ */
 export function* judgeListPart(
   dataType: DataType<unknown>,
   { key, transactions }: TransactionPart,

@@ -1,4 +1,3 @@
-/** Judges transactions over registers all together, from their columns. */
 import type { Judgement } from '../engines/judgement.ts';
 import { streamedRegisters } from '../transactions/isolation/registers/register-history.ts';
 import { inParts, partsOfTransactions, type TransactionPart } from '../transactions/isolation/transaction-parts.ts';
@@ -6,12 +5,15 @@ import { orderRegisters } from './judge-register-transactions.ts';
 import { violationOf, type Maps } from './map-violation.ts';
 
 export interface JudgedMaps {
-  /** The units that share no key. */
+  /** The groups of transactions that share no key. */
   readonly parts: readonly TransactionPart[];
   readonly judgementOf: (part: number) => Judgement;
 }
 
-/** Undefined if undecided, or if only some of several parts are legal. */
+/**
+ * Checks all register transactions at once, from columns. Returns undefined if undecided, or if one of several groups
+ * is violated.
+ */
 export function* judgeMaps(maps: Maps): Generator<void, JudgedMaps | undefined> {
   const { registers, columns } = maps;
   const found = yield* orderRegisters(streamedRegisters(registers, columns));

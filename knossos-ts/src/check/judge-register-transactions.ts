@@ -1,4 +1,7 @@
-/** Judges transactions over registers with unique values, where a search would take too long. */
+/**
+ * Checks register transactions with unique values for linearizability, and explains violations. The general search
+ * would take too long for them.
+ */
 import type { DataType } from '../data-types/data-type.ts';
 import { isPlainWrite } from '../data-types/register-step.ts';
 import type { Part } from '../data-types/parts.ts';
@@ -15,12 +18,12 @@ import { RegisterSources } from '../transactions/isolation/registers/register-so
 import { interpretOperations } from './interpret-operations.ts';
 import { RegisterViolation } from './register-violation.ts';
 
-/** Either a legal order, or what was tried although there is none. Its sources may have findings of their own. */
+/** A legal order, or the state of the failed search. In that case, `tried.sources` may also hold direct anomalies. */
 export type Ordered = { readonly order: readonly number[] } | { readonly tried: RegisterOrders };
 
 /**
- * Undefined if undecided: also if a value is not unique. `last`: the transaction whose return ends the history. Default:
- * nothing is left out.
+ * Searches for a strictly serializable order of the prefix that ends with the return of `last`, or by default of the
+ * whole history. Returns undefined if undecided, for example because of duplicate values.
  */
 export function* orderRegisters(history: RegisterHistory, last?: number): Generator<void, Ordered | undefined> {
   const { registers, positions } = history;
@@ -41,10 +44,13 @@ export function* orderRegisters(history: RegisterHistory, last?: number): Genera
   return isLegalOrder(history, known, order) ? { order } : undefined;
 }
 
-/** Whether it is the initial value of every key, and does not name those of some keys. */
+/** Whether the initial value applies to every key, as opposed to specifying values per key. */
 export const isForAllKeys = (initial: Value): boolean => typeof initial !== 'object' || initial === null;
 
-/** `initial`: the value of every key. Undecided if an operation cannot be read, or if a refused write saw a value. */
+/**
+ * Checks one group of keys. The result is undecided if an operation is uninterpretable, or if a rejected write observed
+ * a value.
+ */
 export function* judgeRegisterTransactions(
   dataType: DataType<unknown>,
   initial: Value,
@@ -56,7 +62,7 @@ export function* judgeRegisterTransactions(
   if (found === undefined) return { kind: 'undecided' };
   if ('order' in found) return { kind: 'legal', witness: () => found.order };
   const { tried } = found;
-  // Where a single key is wrong, other engines explain it better.
+  // Other engines explain the anomalies of a single key better.
   if (tried.sources.findings.all.length > 0) return { kind: 'undecided' };
   const some = smallestContradiction(tried, tried.contradiction, strictestOf(tried.known));
   const operationsAt = (all: readonly number[]): readonly Operation[] => all.map((one) => operations[one] as Operation);
@@ -65,10 +71,13 @@ export function* judgeRegisterTransactions(
   return new RegisterViolation(dataType, { key, operations }, { operations: contradiction, until });
 }
 
-/** A refused write that shows a value is also a read. */
+/**
+ * Whether the register checker supports the operation. A rejected write that reports a value is also a read, and is
+ * unsupported.
+ */
 export const isUnderstood = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
 
-/** Transactions without a result happened only because somebody read what they wrote. */
+/** Returns the first reader of each write by an indeterminate transaction, as evidence that it committed. */
 export const firstReaders = (sources: RegisterSources, transactions: readonly number[]): readonly number[] =>
   transactions.flatMap((one) =>
     sources.isOk(one) ? [] : sources.writesOf(one).flatMap((write) => sources.readersOf(write).slice(0, 1)),

@@ -1,4 +1,4 @@
-/** KNOSSOS_SEED repeats a run. */
+/** Set KNOSSOS_SEED to reproduce a run. */
 import { expect, test } from 'vitest';
 import { dataTypes } from '../data-types/catalogue.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
@@ -11,7 +11,7 @@ import { checkSync } from './check.ts';
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 const clients = 10;
 
-/** A store that executes each transaction at one moment between its call and its return. */
+/** Simulates a store that executes each transaction atomically between its invocation and its return. */
 function serialStore(random: Random, count: number, isList: boolean): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [];
   const state = new Map<number, Value>();
@@ -53,7 +53,7 @@ function serialStore(random: Random, count: number, isList: boolean): readonly H
 const models = ['list-append', 'key-value'] as const;
 
 test.each(models.flatMap((model) => [false, true].map((isStreamed) => ({ model, isStreamed }))))(
-  `$model: transactions of ${clients} clients are proved by a legal order, without a search (streamed: $isStreamed, seed ${seed})`,
+  `$model: transactions of ${clients} clients get a legal order without a search (streamed: $isStreamed, seed ${seed})`,
   ({ model, isStreamed }) => {
     for (let run = 0; run < sampleSize(10, 60, 100); run++) {
       const events = serialStore(seeded(seed + run), 300, model === 'list-append');

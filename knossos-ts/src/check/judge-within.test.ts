@@ -3,7 +3,7 @@ import { Script } from '../testing/script.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
 import { StreamCheck } from './check.ts';
 
-/** Returns the verdict if no more than one operation may become an object. */
+/** Returns the verdict, or undefined if more than one operation would have to be materialized. */
 async function judged(script: Script, model: DataTypeName): Promise<unknown> {
   const check = new StreamCheck({ model });
   for (const event of script.events) check.add(event);
@@ -23,13 +23,13 @@ function writes(name: 'w' | 'append'): Script {
   return script;
 }
 
-test('and so are transactions', async () => {
+test('transactions are judged from columns', async () => {
   expect(await judged(writes('w'), 'key-value')).toBe(true);
   expect(await judged(writes('w').does(1, 'txn', [['r', 1, null]], [['r', 1, 0]]), 'key-value')).toBe(false);
   expect(await judged(writes('append'), 'list-append')).toBe(true);
 });
 
-test('a history is not judged if too many of its operations would become objects', async () => {
+test('a history is not judged if too many of its operations would be materialized', async () => {
   const repeated = writes('w').does(1, 'txn', [['w', 1, 0]], [['w', 1, 0]]);
   const set = new Script(1).does(1, 'add', 1, null).does(1, 'add', 2, null);
 

@@ -1,4 +1,7 @@
-/** The operations of one key. They are created on demand, since most keys are judged from columns alone. */
+/**
+ * Access to the operations of each key. They are materialized on demand, since most keys are checked from columns
+ * alone.
+ */
 import type { Operation, Value } from '../history/operation.ts';
 import { valueKey } from '../history/value.ts';
 import type { EventColumns } from '../intake/event-columns.ts';
@@ -11,7 +14,10 @@ export interface KeyHistory {
   readonly size: number;
   /** The operations from position `from` up to but not including `to`, ordered by invocation. */
   slice(from: number, to: number): readonly Operation[];
-  /** For transactions that tie many keys together: at least those on these keys. Default: all. */
+  /**
+   * Returns at least the operations on the given keys, for a group of keys. If it is absent, callers use all
+   * operations.
+   */
   on?(keys: readonly Value[]): readonly Operation[];
 }
 
@@ -23,7 +29,7 @@ export const ready = (key: Value, operations: readonly Operation[]): KeyHistory 
   slice: (from, to) => operations.slice(from, to),
 });
 
-/** `columns` and `parts`: of the whole history. */
+/** Returns the history of a group of keys. `columns` and `parts` cover the whole history. */
 export const inColumns = (
   columns: EventColumns,
   parts: TransactionColumns,

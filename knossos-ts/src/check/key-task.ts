@@ -1,6 +1,6 @@
 /**
- * Checks one key in slices: first the search, then, if no legal order exists, the explanation, which accuses the first
- * impossible operation. The caller decides how long each slice runs and may give up between slices.
+ * Checks one key in time slices: first the search, and then, if no legal order exists, the explanation, which names the
+ * first offending operation. The caller decides how long each slice runs and may give up between slices.
  */
 import { TooLarge, type DataType } from '../data-types/data-type.ts';
 import { inSteps, type Steps } from '../data-types/in-steps.ts';
@@ -17,21 +17,21 @@ import { before, interpretOperations, type Doubt } from './interpret-operations.
 
 export type Clock = () => number;
 
-/** Work between two looks at the clock: a few tenths of a millisecond, however concurrent the key is. */
+/** The work between two clock checks. It takes a few tenths of a millisecond, however concurrent the key is. */
 const workPerLook = 4_000;
 
-/** Search budget for an order once the time is up. Without an order the explanation is shorter. */
+/** The work limit for recovering a partial order after the deadline. Without an order the explanation is shorter. */
 const workOfOrder = 100_000;
 
 export class KeyTask {
   readonly #dataType: DataType<unknown>;
   readonly #key: Value;
-  /** The operations to judge, as recorded; fewer than given if some cannot be read. */
+  /** The operations to check. The list is truncated if some operations are uninterpretable. */
   #operations: readonly Operation[];
   readonly #wantsWitness: boolean;
-  /** What the search judges; undefined until the operations have been read. */
+  /** The input of the search. Undefined until the operations have been interpreted. */
   #steps: Steps | undefined;
-  /** Set when there are operations that the data type cannot read. */
+  /** Set if the data type cannot interpret some operations. */
   #doubt: Doubt | undefined;
   #search: Search | undefined;
   /** The history is known to be violated when this operation has returned. */
@@ -55,7 +55,7 @@ export class KeyTask {
     return this.#search?.bytes ?? 0;
   }
 
-  /** Works until the clock (milliseconds) shows `until`. Returns undefined if the key is not decided by then. */
+  /** Works until the clock reaches `until`, in milliseconds. Returns undefined if the key is still undecided. */
   advance(until: number, clock: Clock): Verdict | undefined {
     const begun = clock();
     try {
@@ -74,16 +74,15 @@ export class KeyTask {
   /** Ends the check early. A key that is known to be violated stays violated, with a less readable explanation. */
   giveUp(reason: UnknownReason): Verdict {
     if (this.#explanation !== undefined) return { valid: false, counterexample: this.#known() };
-    if (this.#search === undefined) return unknown(reason, 'not begun');
+    if (this.#search === undefined) return unknown(reason, 'not started');
     const spent = duration(this.#spent * 1e6);
     const { reached } = this.#search;
-    if (reached === undefined) return unknown(reason, `stopped after ${spent}, before the search began`);
+    if (reached === undefined) return unknown(reason, `stopped after ${spent}, before the search started`);
     const { events, of, next } = reached;
-    const where =
-      next === undefined ? '' : `, where operation ${next.id} (${next.f} by process ${next.process}) returns`;
+    const where = next === undefined ? '' : `, at operation ${next.id} (${next.f} by process ${next.process})`;
     return unknown(
       reason,
-      `stopped after ${spent} and ${count(Math.round(this.bytes / 2 ** 20))} MiB: an order was found for the first ${count(events)} of ${counted(of, 'return')}${where}; ${advice[reason]}`,
+      `stopped after ${spent} and ${count(Math.round(this.bytes / 2 ** 20))} MiB, with an order for the first ${count(events)} of ${counted(of, 'return')}${where}; ${advice[reason]}`,
     );
   }
 
@@ -96,8 +95,8 @@ export class KeyTask {
   }
 
   /**
-   * Called when no order is legal without the operations that need not have happened. Then only what came before them
-   * can still be judged.
+   * Handles a violation that an uninterpretable, indeterminate operation might explain, by restarting on the prefix
+   * before that operation. Returns false if there is no such operation.
    */
   #retreats(): boolean {
     if (this.#doubt === undefined || this.#doubt.isSure) return false;
@@ -153,7 +152,7 @@ export class KeyTask {
     return unknown(thrown instanceof TooLarge ? 'memory' : 'error', detail);
   }
 
-  /** What is known about the violation so far. */
+  /** Returns the best counterexample found so far. */
   #known(): Counterexample {
     const { dataType, operations } = this.#steps as Steps;
     const last = this.#at;
@@ -168,18 +167,18 @@ export class KeyTask {
     try {
       return bareCounterexample(dataType, this.#key, operations, at, this.#search?.order(workOfOrder));
     } catch {
-      // The first attempt may have failed on a state of that order.
+      // The data type may have thrown on one of the states in that order.
       return bareCounterexample(dataType, this.#key, operations, at, undefined);
     }
   }
 }
 
-/** What the reader can do about an undecided key. */
+/** Advice for the user about an undecided key. */
 const advice: { readonly [name in UnknownReason]: string } = {
-  time: 'more time, values that are written only once, or fewer clients per key would help',
-  memory: 'more memory, values that are written only once, or fewer clients per key would help',
-  aborted: 'nothing else was wrong',
-  error: 'the model or the history is at fault',
+  time: 'allow more time, write unique values or use fewer clients per key',
+  memory: 'allow more memory, write unique values or use fewer clients per key',
+  aborted: 'no violation was found up to that point',
+  error: 'check the model and the history for errors',
 };
 
 export const unknown = (reason: UnknownReason, detail: string): Verdict => ({ valid: 'unknown', reason, detail });

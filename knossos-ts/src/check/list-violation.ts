@@ -1,4 +1,3 @@
-/** Explains why transactions over lists have no legal order. */
 import type { DataType } from '../data-types/data-type.ts';
 import { readTxn } from '../data-types/cells.ts';
 import { refuteByKey } from '../engines/projection/judge.ts';
@@ -23,10 +22,10 @@ export class ListViolation implements Violation {
   readonly #history: ListHistory;
   readonly #accusing: Accusing;
   readonly #isUnclear: boolean;
-  /** An earlier violation, or the same one on a single key, which is easier to read. */
+  /** An earlier violation, or a simpler explanation of the same violation on a single key. */
   #other: Counterexample | undefined;
 
-  /** `key`: the keys of the history. `judged`: it is not strictly serializable. `proof`: shows that. */
+  /** `proof` must show that the history is not strictly serializable. `key` names the keys of the history. */
   constructor(dataType: DataType<unknown>, key: Value, history: ListHistory, judged: JudgedLists, proof: Proof) {
     this.#dataType = dataType;
     this.#key = key;
@@ -52,7 +51,7 @@ export class ListViolation implements Violation {
     if (found.impossible === impossible) this.#other = found;
   }
 
-  /** Lists with equal elements were not judged, and may have been violated before. */
+  /** Searches for an earlier violation in the lists that were skipped because of duplicate elements. */
   *#searchEarlier(impossible: number): Generator<void> {
     const { lists, positions, operation } = this.#history;
     const numbers = Array.from({ length: lists.columns.size }, (_, number) => number);

@@ -5,7 +5,7 @@ import { checkSync } from './check.ts';
 
 type Part = readonly [f: 'r' | 'w', key: string, value: Value];
 
-/** Transactions of one process each, one after the other. */
+/** Builds a history of sequential transactions, each with its own process. */
 function history(...transactions: readonly (readonly Part[])[]): Script {
   const script = new Script(null);
   for (const [process, parts] of transactions.entries()) {
@@ -15,7 +15,7 @@ function history(...transactions: readonly (readonly Part[])[]): Script {
   return script;
 }
 
-/** The process that is accused, and what the counterexample shows. */
+/** Returns the offending process and the results in the counterexample. */
 function accused(script: Script): unknown {
   const { verdict } = checkSync(script.events.values(), { model: 'key-value' });
   if (verdict.valid !== false) return verdict.valid;
@@ -24,7 +24,7 @@ function accused(script: Script): unknown {
   return { process, verified, shown: operations.map(({ output }) => output) };
 }
 
-test('of violations on several keys, the first one is explained, without the parts on other keys', () => {
+test('the earliest violation is explained, without the parts on other keys', () => {
   const script = history(
     [
       ['r', 'x', null],
@@ -48,9 +48,9 @@ test('of violations on several keys, the first one is explained, without the par
   });
 });
 
-test('transactions that contradict each other only across keys are shown with all these keys', () => {
+test('a violation that spans keys is shown with all of those keys', () => {
   const script = new Script(null);
-  // Each misses what the other wrote, so neither can be first.
+  // Each transaction misses the other's write, so neither can come first.
   const skewed = (process: number, read: string, write: string) =>
     [
       process,

@@ -1,6 +1,6 @@
 /**
- * Explains why transactions over registers have no legal order, without objects for all of them. A legal order of the
- * whole history is also one for some of its keys, so the explanation is looked for on the few keys that are wrong.
+ * Checks register transactions directly from columns, without materializing all of them. A legal order of the whole
+ * history is also legal for any subset of its keys, so a violation is explained using only the keys involved.
  */
 import type { DataType } from '../data-types/data-type.ts';
 import { readTxn } from '../data-types/cells.ts';
@@ -17,12 +17,13 @@ import { streamedRegisters } from '../transactions/isolation/registers/register-
 import type { RegisterOrders } from '../transactions/isolation/registers/register-orders.ts';
 import { smallestContradiction } from '../transactions/isolation/registers/register-shrink.ts';
 import type { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
-import { missing, Outcome } from '../transactions/isolation/transaction-columns.ts';
+import { missing } from '../transactions/isolation/dependency-graph.ts';
+import { Outcome } from '../transactions/isolation/transaction-columns.ts';
 import type { Counterexample } from '../verdict.ts';
 import { firstReaders, judgeRegisterTransactions, orderRegisters } from './judge-register-transactions.ts';
 import { unexplained } from './register-violation.ts';
 
-/** How often an earlier violation is looked for. Each time takes as long as the verdict. */
+/** The maximum number of searches for an earlier violation. Each takes as long as the original check. */
 const mostRounds = 4;
 
 export interface Maps {
@@ -32,17 +33,20 @@ export interface Maps {
   readonly columns: EventColumns;
 }
 
-/** Why transactions have no order. */
+/** Evidence that some transactions have no legal order. */
 interface Proof {
-  /** They contradict each other. */
+  /** The transactions that contradict each other. */
   readonly transactions: readonly number[];
-  /** The last of them to return, or of those that show that the others happened. */
+  /** The last to return among these transactions and the readers that show that they committed. */
   readonly last: number;
-  /** By number: the keys that matter. */
+  /** The indices of the keys involved. */
   readonly keys: ReadonlySet<number>;
 }
 
-/** `tried`: found no order. Undefined if something is wrong with single keys, but these do not show it. */
+/**
+ * Builds the violation for a failed search. Returns undefined if a direct anomaly cannot be reproduced on its key
+ * alone.
+ */
 export function* violationOf(maps: Maps, tried: RegisterOrders): Generator<void, Violation | undefined> {
   const proof = proofIn(maps, tried);
   const found = tried.sources.findings.all.length > 0 ? yield* explained(maps, proof) : undefined;
@@ -92,7 +96,7 @@ class MapViolation implements Violation {
   }
 }
 
-/** Judges what was known of the keys when the proof was complete. */
+/** Explains a proof by checking only its keys, up to the return of its last transaction. */
 function* explained(maps: Maps, { keys, last }: Proof): Generator<void, Counterexample | undefined> {
   const { dataType, initial, columns } = maps;
   const { key, operations } = partOn(keys, maps);
@@ -131,7 +135,7 @@ const keyOf = ({ registers }: Maps, keys: ReadonlySet<number>): Value => {
   return values.length === 1 ? (values[0] as Value) : values;
 };
 
-/** The transactions on these keys, without their other parts. */
+/** Returns the transactions on these keys, without their parts on other keys. */
 function partOn(keys: ReadonlySet<number>, maps: Maps): Part {
   const { registers, columns } = maps;
   const { key, owner, keys: names } = registers.columns;
@@ -144,7 +148,7 @@ function partOn(keys: ReadonlySet<number>, maps: Maps): Part {
   };
 }
 
-/** The transaction that returned last before this one; `missing` if there is none. */
+/** Returns the acknowledged transaction that returned last before `end`, or `missing`. */
 function lastBefore({ registers, columns }: Maps, end: number): number {
   const { returned, size } = columns;
   const { outcome } = registers.columns;

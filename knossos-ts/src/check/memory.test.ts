@@ -1,4 +1,4 @@
-/** Memory that many checks leave behind in one process. A separate process runs the compiled library. */
+/** Tests for memory leaks by running many checks with the compiled library in a separate process. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';

@@ -4,7 +4,7 @@ import { Script } from '../testing/script.ts';
 import { analysisText } from '../text/analysis-text.ts';
 import { checkSync } from './check.ts';
 
-/** Each of two transactions misses what the other writes. */
+/** Builds two transactions that each miss the other's write. */
 function writeSkew(write: 'append' | 'w', empty: Value): Script {
   const script = new Script(null);
   const keys = [
@@ -32,7 +32,7 @@ const anomalyOf = (script: Script, model: 'list-append' | 'key-value'): unknown 
 test.each([
   ['list-append', 'append', []],
   ['key-value', 'w', null],
-] as const)('%s names an anomaly of transactions, also beside transactions on other keys', (model, write, empty) => {
+] as const)('%s names a transaction anomaly, with or without transactions on other keys', (model, write, empty) => {
   const beside = writeSkew(write, empty);
   beside.does(5, 'txn', [[write, 'z', 1]], [[write, 'z', 1]]);
 
@@ -40,7 +40,7 @@ test.each([
   expect([anomalyOf(writeSkew(write, empty), model), anomalyOf(beside, model)]).toEqual([expected, expected]);
 });
 
-test('a violation among equal values has no name, since it is not known which write was read', () => {
+test('a violation with duplicate values has no name, because the writer is ambiguous', () => {
   const script = new Script(null);
   for (const value of [1, 1, 2]) script.does(0, 'txn', [['w', 'x', value]], [['w', 'x', value]]);
   script.does(1, 'txn', [['r', 'x', null]], [['r', 'x', 1]]);
@@ -48,7 +48,7 @@ test('a violation among equal values has no name, since it is not known which wr
   expect(anomalyOf(script, 'key-value')).toBeUndefined();
 });
 
-test('the text names it below the sentence', () => {
+test('the text output names the anomaly below the sentence', () => {
   const analysis = checkSync(writeSkew('append', []).events, { model: 'list-append' });
 
   expect(analysisText(analysis, { model: 'list-append' }).split('\n')[2]).toMatchInlineSnapshot(
@@ -72,7 +72,7 @@ test.each([
       .does(1, 'txn', [['r', 'x', null]], [['r', 'x', 1]]),
     { anomaly: { name: 'G1a' }, operations: [{ process: 0 }, { process: 1 }], failed: 0 },
   ],
-  ['a cycle over two keys has its steps', writeSkew('w', null), { forced: [{ before: 0 }, { before: 1 }] }],
+  ['a cycle over two keys lists its edges', writeSkew('w', null), { forced: [{ before: 0 }, { before: 1 }] }],
 ])('registers: %s', (_, { events }, counterexample) => {
   expect(checkSync(events, { model: 'key-value' }).verdict).toMatchObject({ valid: false, counterexample });
 });

@@ -15,7 +15,8 @@ export interface CheckOptions {
   readonly ties?: TieRule;
   readonly budget?: Partial<Budget>;
   /**
-   * Number of worker threads; 0 means none. Default: one per processor. Small histories never leave the calling thread.
+   * The number of worker threads, or 0 for none. Default: one per CPU. Small histories always stay in the calling
+   * thread.
    */
   readonly workers?: number;
   readonly signal?: AbortSignal;
@@ -25,7 +26,7 @@ export interface CheckOptions {
 
 /** Limits for the whole check. A key that is not decided within them is `unknown`. */
 export interface Budget {
-  /** Default 60,000. */
+  /** The time limit. Default: 60,000. */
   readonly milliseconds: number;
   /** Limit for the estimated memory of the searches, over all threads. Default 1 GiB. */
   readonly bytes: number;

@@ -1,7 +1,3 @@
-/**
- * One thread of the pool and the keys assigned to it. Histories are sent in parts that take a few milliseconds, because
- * copying a long history at once would block the event loop.
- */
 import { setImmediate as breathe } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { UnknownReason, Verdict } from '../verdict.ts';
@@ -23,13 +19,17 @@ export const workerFile: URL = new URL(
 
 const operationsPerMessage = 4_000;
 
+/**
+ * A worker thread and the keys assigned to it. Histories are sent in small chunks, because copying a long history at
+ * once would block the event loop.
+ */
 export class PoolWorker {
   readonly #worker: Worker;
   readonly #nextBatch: () => readonly NumberedHistory[] | undefined;
   readonly #verdicts: (Verdict | undefined)[];
   readonly #deadline: number;
   readonly #given: number[] = [];
-  #ending: readonly [UnknownReason, string] = ['error', 'its thread ended'];
+  #ending: readonly [UnknownReason, string] = ['error', 'the worker thread exited'];
   #isOver = false;
 
   constructor(
@@ -46,11 +46,11 @@ export class PoolWorker {
     });
   }
 
-  /** Resolves when the thread has ended for any reason. By then each key that it was given has a verdict. */
+  /** Resolves when the thread has exited for any reason. By then every key assigned to it has a verdict. */
   async run(timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
     const exited = new Promise<void>((resolve) => void this.#worker.once('exit', () => resolve()));
     const abort = (): void => this.#end('aborted', 'stopped by the caller');
-    const overdue = setTimeout(() => this.#end('time', 'its thread did not stop in time'), timeoutMs);
+    const overdue = setTimeout(() => this.#end('time', 'the worker thread missed its deadline'), timeoutMs);
     signal?.addEventListener('abort', abort, { once: true });
     this.#worker.on('message', (message: FromWorker) => {
       if (message.kind === 'ready') void this.#feed();
@@ -84,7 +84,7 @@ export class PoolWorker {
         if (this.#isOver) return;
         if (sharedClock() < this.#deadline) continue;
         // An incomplete batch is useless. Keys that were started earlier still get their verdicts.
-        this.#ending = ['time', 'not begun'];
+        this.#ending = ['time', 'not started'];
         this.#say({ kind: 'finish' });
         return;
       }

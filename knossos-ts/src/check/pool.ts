@@ -11,10 +11,12 @@ import { sharedClock, type NumberedHistory } from './worker-protocol.ts';
 
 const operationsPerBatch = 4_000;
 
-/** How long after its deadline a thread may still return verdicts, in milliseconds. Then it is terminated. */
+/** Returns the grace period in milliseconds between a thread's deadline and its termination. */
 const grace = (milliseconds: number): number => Math.max(400, milliseconds * 0.06);
 
-/** Verdicts in the order of `keys`; undefined for keys that no thread started before an abort. */
+/**
+ * Returns the verdicts in the order of `keys`. A verdict is undefined if the check was aborted before its key started.
+ */
 export async function checkInPool(
   keys: readonly KeyHistory[],
   options: CheckOptions,
@@ -41,13 +43,13 @@ export async function checkInPool(
   };
   const isOver = (): boolean => batches.length === 0 || options.signal?.aborted === true || left() === 0;
   if (!isOver()) await Promise.all(Array.from({ length: workers }, hire));
-  // Batches that a dead thread did not fetch go to a new one, which fetches at least one.
+  // If threads died with batches left, start replacements. Each takes at least one batch, so the loop ends.
   while (!isOver()) await hire();
   if (options.signal?.aborted !== true) for (const { number } of batches.flat()) verdicts[number] = notBegun('time');
   return verdicts;
 }
 
-/** Long histories first, so that no thread is left with a long one at the end; short ones share a batch. */
+/** Batches the keys, longest history first, so that no thread is left with a long history at the end. */
 function inBatches(keys: readonly KeyHistory[]): NumberedHistory[][] {
   const numbered = keys.map((history, number) => ({ number, history }));
   const batches: NumberedHistory[][] = [];

@@ -1,12 +1,12 @@
-/** Reads a history in pieces: joins its events into operations, stored in columns, and groups them by key. */
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { EventColumns, type OperationReader, type Timing } from '../intake/event-columns.ts';
 import type { Partition } from '../intake/key-column.ts';
 import type { KeyHistory } from './key-history.ts';
 
-/** Events per piece; they take well below a millisecond. */
+/** The number of events read per step, which takes well under a millisecond. */
 const perPiece = 2_000;
 
+/** Reads a history in small steps. It pairs the events into operations, stores them in columns and groups them by key. */
 export class Reading {
   readonly columns: EventColumns;
   /** Undefined if the history is an array. */
@@ -14,7 +14,9 @@ export class Reading {
   #partition: Partition | undefined;
   #keys: readonly KeyHistory[] | undefined;
 
-  /** `history`: undefined if the caller adds the events to the columns. `reader`: sees each operation as it is read. */
+  /**
+   * `history` is undefined if the caller adds events to the columns itself. `reader` sees each operation as it is read.
+   */
   constructor(history: Iterable<HistoryEvent> | undefined, timing: Timing, reader?: OperationReader) {
     const events = Array.isArray(history) ? (history as readonly HistoryEvent[]) : undefined;
     this.#stream = events === undefined ? history : undefined;
@@ -22,7 +24,7 @@ export class Reading {
   }
 
   /**
-   * Yields between pieces; a short history has only one.
+   * Reads the history, and yields after each step.
    * @throws HistoryError as `pairOperations` does.
    */
   *pieces(): Generator<void> {
@@ -45,7 +47,7 @@ export class Reading {
     return this.#partition;
   }
 
-  /** Ordered by first invocation. */
+  /** The history of each key, ordered by first invocation. */
   get keys(): readonly KeyHistory[] {
     this.#keys ??= this.columns.keys.keys.map((key, number) => {
       const { starts, members } = this.partition;

@@ -1,4 +1,4 @@
-/** Names the anomaly in a counterexample of transactions over registers. */
+/** Names the anomaly in a counterexample of register transactions. */
 import { keysOf } from '../data-types/cells.ts';
 import { narrowedToAll } from '../engines/projection/projections.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -12,15 +12,18 @@ import { counterexampleOf } from './anomaly-counterexample.ts';
 import type { Interpretation } from './interpret-operations.ts';
 import { isForAllKeys, isUnderstood } from './judge-register-transactions.ts';
 
-/** A limit of work and not of time, so that a history always gets the same answer. */
+/** A size limit instead of a time limit, so that the result is deterministic. */
 const mostOperations = 20_000;
 
-/** The explanation of a single key does not see the parts of a transaction, nor those that failed. */
+/**
+ * Anomalies that a single-key explanation misses, because it sees neither the parts of a transaction nor failed ones.
+ */
 const hidden: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
 
 /**
- * Judges what was known of the keys of the counterexample when its impossible operation returned. Whatever is wrong with
- * some keys is wrong with all. `on`: returns at least all operations on some keys.
+ * Adds the anomaly to a counterexample by checking its keys up to the return of the offending operation. An anomaly on
+ * a subset of the keys is also an anomaly of the whole history. `on` must return at least all operations on the given
+ * keys.
  */
 export function withAnomaly(
   found: Counterexample,

@@ -1,4 +1,3 @@
-/** Gives the chain-zone engine access to the operations of one key. */
 import type { DataType } from '../data-types/data-type.ts';
 import type { Grouped } from '../engines/chain-zone/grouped.ts';
 import type { Place } from '../engines/chain-zone/place.ts';
@@ -8,12 +7,12 @@ import type { EventColumns } from '../intake/event-columns.ts';
 
 export interface RegisterKey {
   readonly key: Value;
-  /** The place of its first operation among the grouped ones, and their number. */
+  /** The index of the key's first operation among the grouped operations. */
   readonly from: number;
   readonly size: number;
 }
 
-/** Undefined if the key is not a register. */
+/** Gives the chain-zone engine access to the operations of one key. Returns undefined if the key is not a register. */
 export function registerPlace(
   ofHistory: DataType<unknown>,
   events: EventColumns,
@@ -24,7 +23,7 @@ export function registerPlace(
   const first = operations.source?.[from] ?? from;
   const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
   if (dataType?.isRegister !== true) return undefined;
-  // The functions that the engines know can be read without the rest of the history.
+  // The functions that the engine supports can be interpreted without the rest of the history.
   const read = dataType.reader?.([]);
   const operation = (number: number): Operation => {
     const recorded = events.operation(number);

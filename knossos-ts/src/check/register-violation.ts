@@ -1,4 +1,3 @@
-/** Explains why no order of transactions over registers fits. */
 import type { DataType } from '../data-types/data-type.ts';
 import type { Part } from '../data-types/parts.ts';
 import type { Violation } from '../engines/judgement.ts';
@@ -8,9 +7,9 @@ import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample } from '../verdict.ts';
 
 export interface Contradiction {
-  /** No order of these fits. */
+  /** Operations that have no legal order. */
   readonly operations: readonly Operation[];
-  /** The history is violated when these have returned. */
+  /** The violation is complete once these operations have returned. */
   readonly until: readonly Operation[];
 }
 
@@ -39,22 +38,22 @@ export class RegisterViolation implements Violation {
   }
 }
 
-/** No order of these operations fits. */
+/** Returns a generic counterexample for operations that have no legal order. */
 export function unexplained(key: Value, operations: readonly Operation[]): Counterexample {
   const { id, process } = lastOf(operations);
   return {
     key,
-    sentence: `No order of these ${operations.length} transactions explains what process ${process}'s transaction #${id} and the others read.`,
+    sentence: `No order of these ${operations.length} transactions, the last of which is process ${process}'s transaction #${id}, explains their reads.`,
     operations,
     impossible: id,
     order: [],
-    rejected: { operation: id, why: 'every order of the writes contradicts a read' },
+    rejected: { operation: id, why: 'every version order contradicts a read' },
     forced: [],
     alternatives: [],
     verified: false,
   };
 }
 
-/** The last one to return. */
+/** Returns the acknowledged operation that returned last. */
 const lastOf = (operations: readonly Operation[]): Operation =>
   operations.filter(({ type }) => type === 'ok').reduce((last, one) => (one.returned > last.returned ? one : last));

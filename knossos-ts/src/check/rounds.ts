@@ -1,13 +1,13 @@
 /**
- * Shares one budget between keys. Every key first gets a short slice, so that one hard key does not starve the easy
- * ones behind it. The hard keys then take turns with longer and longer slices until the time is up.
+ * Divides one budget among keys. Every key first gets a short time slice, so that a hard key does not starve the easy
+ * keys behind it. The hard keys then take turns with growing slices until the deadline.
  */
 import type { UnknownReason, Verdict } from '../verdict.ts';
 import type { Clock, KeyTask } from './key-task.ts';
 import { unknown } from './key-task.ts';
 
 export interface Limits {
-  /** On `clock`, in milliseconds. */
+  /** The deadline on `clock`, in milliseconds. */
   readonly deadline: number;
   readonly bytes: number;
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export class Rounds {
   readonly #limits: Limits;
   readonly #decided: (number: number, verdict: Verdict) => void;
   readonly #open: NumberedTask[] = [];
-  /** Memory of the tasks that wait for their turn, in bytes. */
+  /** The memory held by waiting tasks, in bytes. */
   #held = 0;
   #slice = firstSlice;
 
@@ -56,7 +56,7 @@ export class Rounds {
     }
   }
 
-  /** Gives up all tasks that were started and not finished. */
+  /** Abandons all tasks that were started but not finished. */
   giveUp(reason: UnknownReason): void {
     for (const { number, task } of this.#open.splice(0)) this.#decided(number, task.giveUp(reason));
   }
@@ -84,4 +84,4 @@ export class Rounds {
   }
 }
 
-export const notBegun = (reason: UnknownReason): Verdict => unknown(reason, 'not begun');
+export const notBegun = (reason: UnknownReason): Verdict => unknown(reason, 'not started');

@@ -1,9 +1,8 @@
 /**
- * Selects the engine for each key. Registers go to the chain-zone engine and lists to the list-append engine, both of
- * which take hardly longer than reading the history. The search decides everything else: all other data types, and keys
- * that those engines leave undecided because values are not unique or because operations saw only that a value was
- * absent. The structural engines run in the calling thread, since sending them the data would cost more than the work
- * itself.
+ * Selects the engine for each key. Registers go to the chain-zone engine and lists to the list-append engine; both take
+ * little longer than reading the history. The search handles all other data types, and the keys that those engines
+ * leave undecided because values are not unique or because an operation only observed that a value was absent. The
+ * structural engines run in the calling thread, since sending the data to a worker would cost more than the check.
  */
 import { grouped } from '../engines/chain-zone/grouped.ts';
 import { RegisterJudge } from '../engines/chain-zone/judge.ts';
@@ -46,24 +45,26 @@ export interface RouterOptions {
   readonly timing: Timing;
 }
 
-/** Whether the history of a data type is judged from columns, unless it has transactions or repeated values. */
+/**
+ * Whether a data type can be checked from columns, provided that its history has no transactions or repeated values.
+ */
 export const hasColumns = (model: DataTypeName): boolean =>
   model === 'list-append' || registerFunctions[model] !== undefined;
 
-/** A key with so few operations takes less than a millisecond, and is judged without a break. */
+/** A key with at most this many operations takes under a millisecond, and is checked without yielding. */
 const smallKey = 500;
-/** What a key costs besides its operations, and the work after which the caller regains control, in operations. */
+/** The fixed overhead per key, and the work between two yields, both measured in operations. */
 const workPerKey = 50;
 const workPerYield = 2_000;
 
 export class Router {
   readonly reading: Reading;
   readonly dataType: DataType<unknown>;
-  /** In the order of the keys; undefined for keys that still need a search or were not reached. */
+  /** The decision for each key. Undefined if the key still needs a search or was not reached. */
   readonly decisions: (Decision | undefined)[] = [];
   readonly #options: RouterOptions;
   readonly #registers: RegisterColumns | undefined;
-  /** For data types with transactions. */
+  /** The readers of the data types that support transactions. */
   readonly #lists: TransactionIntake<ListColumns, ListTransactions> | undefined;
   readonly #maps: TransactionIntake<RegisterColumns, RegisterTransactions> | undefined;
   #keys: readonly KeyHistory[] | undefined;
@@ -94,7 +95,7 @@ export class Router {
     return this.#options.initial;
   }
 
-  /** Whether judging takes an object for each operation from the beginning. Known after reading. */
+  /** Whether the check has to materialize every operation up front. Valid after the history was read. */
   get needsOperations(): boolean {
     const { keys } = this.reading;
     const hasKeyless = keys.length > 1 && keys.some(({ key }) => key === null);
@@ -103,7 +104,10 @@ export class Router {
     return hasKeyless || columns === undefined;
   }
 
-  /** Call it after reading. Yields after each piece of work. `most`: how many operations may become objects. */
+  /**
+   * Runs the structural engines after the history was read, yielding regularly. `maxObjects` limits how many operations
+   * may be materialized.
+   */
   *judge(most: number = Infinity): Generator<void> {
     this.#most = most;
     if (yield* this.#hasStrangers()) return;
@@ -115,7 +119,7 @@ export class Router {
     else if (this.#lists !== undefined) yield* this.#judgeLists(this.#lists.single);
   }
 
-  /** If some operations may have changed any object, all keys are searched. */
+  /** Whether an uninterpretable keyless operation may have changed any key. If so, all keys are left to the search. */
   *#hasStrangers(): Generator<void, boolean> {
     const { keys, columns } = this.reading;
     const keyless = keys.length < 2 ? undefined : keys.find(({ key }) => key === null);
@@ -132,8 +136,8 @@ export class Router {
   }
 
   /**
-   * Judges transactions over lists, first all together. Returns false if they cannot be read as such. Parts that remain
-   * undecided may still be refuted by a single key, and are searched otherwise.
+   * Checks list-append transactions, first all at once. Returns false if the history has unsupported operations. A
+   * group that remains undecided may still be refuted on a single key, and is searched otherwise.
    */
   *#judgeTransactions({ transactions }: TransactionIntake<ListColumns, ListTransactions>): Generator<void, boolean> {
     const { initial, wantsWitness } = this.#options;
@@ -145,7 +149,7 @@ export class Router {
     const parts = partsOfTransactions(history.lists.columns);
     const [only] = parts;
     const largest = parts.reduce((most, { transactions: { length } }) => Math.max(most, length), 0);
-    // Judging the whole first pays only if that may spare much work on small parts.
+    // Checking the whole history first pays off only if it can save much work on small groups.
     const isApart = parts.length > 1 && largest > 0.99 * columns.size;
     const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
     this.#keys = parts.map((part) => inColumns(columns, history.lists.columns, part));
@@ -158,7 +162,7 @@ export class Router {
     return true;
   }
 
-  /** Judges transactions over registers, all together. Returns false if that does not decide them. */
+  /** Checks all register transactions at once. Returns false if that does not decide them. */
   *#judgeMaps(): Generator<void, boolean> {
     const { columns } = this.reading;
     const { initial } = this.#options;
@@ -171,7 +175,10 @@ export class Router {
     return true;
   }
 
-  /** Keys that share transactions are judged as one. A single key can refute such a group; otherwise it is searched. */
+  /**
+   * Checks each group of keys that transactions connect. A group that cannot be decided or refuted on one key is
+   * searched.
+   */
   *#tie(): Generator<void> {
     const parts = partition(this.dataType, yield* this.#operations());
     this.#keys = parts.map((part) => ready(part.key, part.operations));
@@ -209,7 +216,7 @@ export class Router {
 
   *#refutePart(number: number, part: Part): Generator<void> {
     const { operations: read, doubt } = interpretOperations(this.dataType, part.operations);
-    // If some operations cannot be read, single keys may still be refuted by the others.
+    // If some operations are uninterpretable, the others may still refute a single key.
     const refutation = yield* this.#refute(doubt === undefined ? { ...part, operations: read } : part);
     if (refutation !== undefined) yield* this.#explain(number, refutation.engine, refutation);
   }
@@ -218,7 +225,7 @@ export class Router {
     try {
       return yield* refuteByKey(this.dataType, this.#options.initial, part);
     } catch {
-      // The search reports what is wrong with an operation.
+      // The search reports malformed operations.
       return undefined;
     }
   }
@@ -266,7 +273,7 @@ export class Router {
       if (found.kind === 'violated') yield* this.#explain(number, engine, found);
       else if (found.kind === 'legal') this.decisions[number] = { verdict: this.#legal(found), engine };
     } catch {
-      // The search takes over, and reports what is wrong with the operations.
+      // The search takes over, and reports malformed operations.
     }
     this.#unseen += size + workPerKey;
     if (this.#unseen < workPerYield) return;
@@ -274,12 +281,14 @@ export class Router {
     yield;
   }
 
-  /** A key that is violated stays so if the time runs out while the first impossible operation is looked for. */
+  /**
+   * Explains a violation. The key stays violated even if the search for the first offending operation is interrupted.
+   */
   *#explain(number: number, engine: EngineName, violation: Violation): Generator<void> {
     try {
       yield* violation.search();
     } catch {
-      // What is known remains: an operation that cannot be read may end the search.
+      // An uninterpretable operation can end the search early. Keep the result so far.
     } finally {
       this.decisions[number] = { verdict: { valid: false, counterexample: violation.explain() }, engine };
     }

@@ -1,10 +1,10 @@
 /** Merges the verdicts of the keys: false wins over unknown, and unknown over true. */
-import { count, listed } from '../text/format.ts';
+import { count, counted, listed } from '../text/format.ts';
 import { showKey } from '../history/value.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Analysis, Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
 
-/** `tied`: number of events that share their time with another. */
+/** Merges the key verdicts into an analysis. `tied` is the number of events that share their time with another. */
 export const analysisOf = (keys: readonly KeyVerdict[], tied: number, milliseconds: number): Analysis => {
   const summary = summaryOf(keys);
   return { verdict: merge(keys, summary), keys, summary, tied, milliseconds };
@@ -29,8 +29,8 @@ function merge(keys: readonly KeyVerdict[], summary: string): Verdict {
 }
 
 /**
- * The whole history is violated as soon as one key is. Times decide before positions, because a large file is judged in
- * parts, each with its own positions.
+ * Returns the counterexample whose offending operation completed first. Times take precedence over positions, because a
+ * large file is checked in parts that each have their own positions.
  */
 function earlier(one: Counterexample | undefined, other: Counterexample): Counterexample {
   if (one === undefined) return other;
@@ -49,13 +49,13 @@ function summaryOf(keys: readonly KeyVerdict[]): string {
   const violated = named(false);
   const undecided = named('unknown');
   if (keys.length === 1 && keys[0]?.key === null) {
-    return violated.length > 0 ? 'violated' : undecided.length > 0 ? 'undecided' : 'proven';
+    return violated.length > 0 ? 'violated' : undecided.length > 0 ? 'undecided' : 'passed';
   }
-  const proven = keys.length - violated.length - undecided.length;
+  const passed = keys.length - violated.length - undecided.length;
   return [
-    `${count(proven)} of ${count(keys.length)} ${keys.length === 1 ? 'key' : 'keys'} proven`,
-    ...(violated.length > 0 ? [`${some(violated)} violated`] : []),
-    ...(undecided.length > 0 ? [`${some(undecided)} undecided`] : []),
+    `${count(passed)} of ${counted(keys.length, 'key')} passed`,
+    ...(violated.length > 0 ? [`violated on ${some(violated)}`] : []),
+    ...(undecided.length > 0 ? [`undecided on ${some(undecided)}`] : []),
   ].join('; ');
 }
 

@@ -1,18 +1,15 @@
-/**
- * Reads operations into the columns that suit them. A history that begins with a transaction is read as transactions;
- * single operations have simpler columns.
- */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import type { OperationReader } from '../intake/event-columns.ts';
 import type { OperationValues } from '../intake/packed-operations.ts';
 import type { TransactionReader } from '../transactions/isolation/transaction-reader.ts';
 
+/** Reads a history into transaction columns if it starts with a transaction, and into simpler columns otherwise. */
 export class TransactionIntake<
   Single extends OperationReader,
   Transactions extends TransactionReader,
 > implements OperationReader {
   readonly single: Single;
-  /** Undefined if the first operation was no transaction. */
+  /** Undefined unless the first operation was a transaction. */
   transactions: Transactions | undefined;
   /** Whether single operations follow a transaction. */
   isMixed = false;

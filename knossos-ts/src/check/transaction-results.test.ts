@@ -1,11 +1,11 @@
-/** What clients record as the result of a transaction. Nothing is guessed: what is missing leaves the history undecided. */
+/** The result formats that clients record for transactions. An incomplete result leaves the history undecided. */
 import { expect, test } from 'vitest';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { checkSync } from './check.ts';
 
 type Model = 'key-value' | 'list-append';
 
-/** Transactions one after the other, each with its input and its result. */
+/** Checks sequential transactions, each given by its input and its result. */
 const validity = (model: Model, ...transactions: readonly (readonly [input: Value, output: Value])[]) => {
   const events = transactions.flatMap(([input, output], process): HistoryEvent[] => [
     { index: 2 * process, time: 2 * process, process, type: 'invoke', f: 'txn', key: null, value: input },

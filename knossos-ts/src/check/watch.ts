@@ -1,12 +1,12 @@
 /**
- * The time limit of a check. Long loops call it once for each operation, edge or session. It throws, so that no
- * half-finished result is left behind.
+ * Enforces the time limit of a check. Long loops call a `Watch` once per operation, edge or session. It throws, so that
+ * no half-finished result is left behind.
  */
 
-/** Thrown when the time is up before anything was decided. */
+/** Thrown when the deadline passes before a verdict is reached. */
 export class TimeUp extends Error {
   constructor() {
-    super('not decided before the time was up');
+    super('the time limit was reached before a verdict');
   }
 }
 
@@ -29,5 +29,5 @@ export function unlessTimeUp<Result>(act: () => Result): Result | undefined {
   }
 }
 
-/** For checks without a time limit. */
+/** A `Watch` for checks without a time limit. */
 export const unwatched: Watch = () => undefined;

@@ -7,23 +7,23 @@ import type { KeyHistory } from './key-history.ts';
 export interface WorkerSetup {
   readonly model: DataTypeName;
   readonly initial: Value;
-  /** On `sharedClock`, in milliseconds. */
+  /** The deadline on `sharedClock`, in milliseconds. */
   readonly deadline: number;
-  /** This thread's share of the memory budget. */
+  /** This thread's portion of the memory budget. */
   readonly bytes: number;
   readonly witness: boolean;
 }
 
-/** Milliseconds. Unlike `performance.now`, it shows the same time in every thread. */
+/** Returns the time in milliseconds. Unlike `performance.now`, it is the same in every thread. */
 export const sharedClock = (): number => Number(process.hrtime.bigint() / 1_000n) / 1_000;
 
-/** A key's history with its position among all keys. */
+/** A key's history with its index among all keys. */
 export interface NumberedHistory {
   readonly number: number;
   readonly history: KeyHistory;
 }
 
-/** Some of the operations of a key. */
+/** A chunk of a key's operations. */
 export interface NumberedPart {
   readonly number: number;
   readonly key: Value;
@@ -31,14 +31,14 @@ export interface NumberedPart {
 }
 
 export type ToWorker =
-  /** Part of a batch. A key with many operations comes in several parts, one after the other. */
+  /** A chunk of a batch. A key with many operations spans several consecutive chunks. */
   | { readonly kind: 'part'; readonly keys: readonly NumberedPart[] }
   /** The batch is complete. */
   | { readonly kind: 'begin' }
-  /** After the last batch: nothing more will come. */
+  /** No more batches will follow. */
   | { readonly kind: 'finish' };
 
 export type FromWorker =
   | { readonly kind: 'decided'; readonly number: number; readonly verdict: Verdict }
-  /** Every key of a batch has had its first slice; hard ones may still be undecided. */
+  /** Every key of the batch has had its first time slice. Hard keys may still be undecided. */
   | { readonly kind: 'ready' };

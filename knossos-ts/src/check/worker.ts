@@ -1,4 +1,4 @@
-/** A thread of the pool. It exits once it has received `finish` and has decided every key that it was given. */
+/** Entry point of a worker thread. It exits once it has received `finish` and decided all of its keys. */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Operation, Value } from '../history/operation.ts';
 import { dataTypeNamed } from '../data-types/catalogue.ts';

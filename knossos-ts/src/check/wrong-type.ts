@@ -1,15 +1,15 @@
-/**
- * Decides whether a violation only shows that a history was checked against the wrong data type. A set that is read
- * before its first add looks like a register that returns `[]`, which nothing wrote.
- */
 import type { DataType } from '../data-types/data-type.ts';
 import type { Operation } from '../history/operation.ts';
 import { pending } from '../history/prefix.ts';
 import type { KeyHistory } from './key-history.ts';
 
-/** A history of another data type shows it early, so only this many operations are examined. */
+/** The number of operations to examine. A mismatched data type shows early in a history. */
 const maxOperations = 100_000;
 
+/**
+ * Detects violations that only result from checking a history against the wrong data type. For example, a set that is
+ * read before its first add looks like a register that returns `[]`, a value that was never written.
+ */
 export class WrongType {
   readonly #dataType: DataType<unknown>;
   readonly #keys: readonly KeyHistory[];
@@ -21,8 +21,8 @@ export class WrongType {
   }
 
   /**
-   * Names an operation that the data type does not have, if the history contains one and the violated key has no update
-   * that the data type knows.
+   * Returns a message that names an unsupported operation, if the history has one and the violated key has no supported
+   * update.
    */
   reasonFor(violated: KeyHistory): string | undefined {
     const isUpdate = (one: Operation): boolean =>

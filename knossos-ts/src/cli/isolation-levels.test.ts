@@ -112,7 +112,7 @@ test('undecided levels are listed', async () => {
   expect((await check(events, 'all')).out.split('\n').slice(0, 2)).toMatchInlineSnapshot(`
     [
       "Isolation: no level is known to hold. Weakest levels ruled out: strong-snapshot-isolation.",
-      "- Undecided: strong-read-committed, strong-read-uncommitted, strong-session-serializable, strong-session-snapshot-isolation, strong-session-read-committed, strong-session-read-uncommitted, serializable, snapshot-isolation, read-committed and read-uncommitted (a value was written twice to the same key, so it is not known which write was read).",
+      "- Undecided: strong-read-committed, strong-read-uncommitted, strong-session-serializable, strong-session-snapshot-isolation, strong-session-read-committed, strong-session-read-uncommitted, serializable, snapshot-isolation, read-committed and read-uncommitted (a value was written twice to the same key, so its writer is ambiguous).",
     ]
   `);
   expect(await check(events, 'serializable')).toMatchInlineSnapshot(`
@@ -120,7 +120,7 @@ test('undecided levels are listed', async () => {
       "code": 2,
       "err": "",
       "out": "Isolation: serializable is undecided.
-    - serializable is undecided: a value was written twice to the same key, so it is not known which write was read.
+    - serializable is undecided: a value was written twice to the same key, so its writer is ambiguous.
 
     3 operations (jsonl) read in N ms and checked in N ms.
     ",
@@ -160,11 +160,11 @@ test('a read skew is explained for both orders of the writers', async () => {
   expect((await check(events, 'snapshot-isolation')).out).toMatchInlineSnapshot(`
     "Isolation: snapshot-isolation is ruled out.
     - G-single rules out snapshot-isolation. Whichever of two writers comes first, these transactions (numbered by invocation index) form a cycle:
-      - #2 comes before #3: the first read 10 from x, written by process 0's transaction #0 (assuming that #0 wrote before #3), and missed 12, which the second wrote there.
-      - #3 comes before #2: the second read 18 from y, which the first had written.
+      - #2 comes before #3: the first read 10 from x, written by process 0's transaction #0 (assuming that #0 wrote before #3), and missed the second's write of 12.
+      - #3 comes before #2: the second read 18 from y, which the first wrote.
       In the other order:
-      - #0 comes before #2: the second read 10 from x, which the first had written.
-      - #2 comes before #0: the first read 18 from y, written by process 2's transaction #3 (assuming that #3 wrote before #0), and missed 20, which the second wrote there.
+      - #0 comes before #2: the second read 10 from x, which the first wrote.
+      - #2 comes before #0: the first read 18 from y, written by process 2's transaction #3 (assuming that #3 wrote before #0), and missed the second's write of 20.
 
     3 operations (jsonl) read in N ms and checked in N ms.
     "

@@ -61,7 +61,7 @@ test.each<FormatName>(['jsonl', 'edn', 'json'])(
 
     expect(whole.parts).toBe(1);
     expect(parted.parts).toBeGreaterThan(5);
-    expect(parted.summary).toBe('39 of 40 keys proven; key 17 violated');
+    expect(parted.summary).toBe('39 of 40 keys passed; violated on key 17');
     expect(parted.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid])).toEqual(
       whole.keys.map(({ key, operations, verdict }) => [key, operations, verdict.valid]),
     );
@@ -92,7 +92,7 @@ test('a key that does not fit in memory is unknown, and the other keys are check
 
   const { verdict, summary, keys } = await checkFile(fileOf(events), { model, bytesAtOnce: 5_000 });
 
-  expect(summary).toBe('1 of 2 keys proven; key 0 undecided');
+  expect(summary).toBe('1 of 2 keys passed; undecided on key 0');
   expect(keys.map((one) => one.verdict.valid)).toEqual(['unknown', true]);
   expect(verdict).toMatchObject({ valid: 'unknown', reason: 'memory' });
   expect(verdict.valid === 'unknown' && verdict.detail).toContain(
@@ -124,7 +124,7 @@ test('large keys in the same temporary file are checked one after the other', as
   });
 
   expect(parts).toBe(buckets - 1 + 4);
-  expect(summary).toBe('31 of 32 keys proven; key 16 violated');
+  expect(summary).toBe('31 of 32 keys passed; violated on key 16');
   expect(keys.map(({ key, operations }) => [key, operations])).toEqual(
     Array.from({ length: 32 }, (_, key) => [key, key % buckets > 0 ? 1 : key === 16 ? 202 : 201]),
   );

@@ -13,7 +13,7 @@ import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
-/** `initial`: null, the total, or the balances. */
+/** The initial value may be null, the total or the balances. */
 export const bank: Invariant = {
   vocabulary: { read: ['get'], transfer: [] },
   rule: 'every read must show the same total, and may be stale',
@@ -31,7 +31,7 @@ class Bank implements KeyChecker {
   readonly #allowsNegative: boolean;
   readonly #accounts: ReadonlySet<string> | undefined;
   #total: Count | undefined;
-  /** The read that the total is taken from, if none was given. */
+  /** The read that determined the total, if no total was given. */
   #firstRead: Operation | undefined;
   #wrong: WrongTotal | undefined;
   #wrongReads = 0;
@@ -39,7 +39,7 @@ class Bank implements KeyChecker {
   #hasBalances = false;
   #lastReadReturned = -1;
   #firstTransferCalled = Infinity;
-  /** The first read with a balance that is wrong whatever the total is. */
+  /** The first read with an invalid balance, regardless of its total. */
   #badBalance: { readonly read: Operation; readonly what: string } | undefined;
 
   constructor({ initial, allowNegativeBalances }: InvariantOptions) {
@@ -95,23 +95,23 @@ class Bank implements KeyChecker {
     if (wrong !== undefined) return this.#wrongTotal(wrong);
     if (!this.#hasBalances) return undecided('no read returned a balance, so no total was checked');
     if (this.#firstTransferCalled === Infinity)
-      return undecided('no transfer succeeded, so the total was never at risk');
+      return undecided('no transfer succeeded, so the invariant was not tested');
     if (this.#lastReadReturned < this.#firstTransferCalled) return undecided('no read succeeded after a transfer');
     if (this.#firstRead !== undefined && this.#reads === 1)
-      return undecided('only one read succeeded, and the total is unknown; give it with --init');
+      return undecided('only one read succeeded, and the total is unknown; specify it with --init');
     return { valid: true };
   }
 
   #wrongTotal({ read, total }: WrongTotal): Verdict {
     const first = this.#firstRead;
     if (first !== undefined && [first, read].some(namesAccounts) && !sameValue(first.input, read.input))
-      return undecided('the reads ask for different accounts, so their totals cannot be compared; read all accounts');
+      return undecided('the reads cover different accounts, so their totals cannot be compared; read all accounts');
     const instead =
       first === undefined
         ? `the accounts started with ${this.#total}`
         : `process ${first.process}'s first read showed a total of ${this.#total}`;
     const others =
-      this.#wrongReads > 1 ? ` ${count(this.#wrongReads)} of ${count(this.#reads)} reads show another total.` : '';
+      this.#wrongReads > 1 ? ` ${count(this.#wrongReads)} of ${count(this.#reads)} reads show a different total.` : '';
     const sentence = `${shown(read)}, a total of ${total}, but ${instead}, and transfers do not change the total.${others}`;
     return violation(sentence, read, first === undefined ? [] : [first]);
   }
@@ -122,7 +122,10 @@ const namesAccounts = ({ input, output }: Operation): boolean => isList(input) &
 const shown = (read: Operation): string =>
   `Process ${read.process} read ${showValue(read.output)}${describeLocation(read)}`;
 
-/** Reads a map by account, a list of `[account, balance]`, or a list of balances. Undefined for other values. */
+/**
+ * Parses a map by account, a list of `[account, balance]` pairs or a list of balances. Returns undefined for other
+ * values.
+ */
 function balancesIn(value: Value): Balances | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const balances: [string, Count | null][] = [];

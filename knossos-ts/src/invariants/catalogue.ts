@@ -1,4 +1,4 @@
-/** All invariants by name, and with the data types, everything that a file can be checked against. */
+/** The registry of invariants, and the list of all models that a file can be checked against. */
 import { dataTypeNamed, dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
 import { vocabularies, type Vocabulary } from '../data-types/usual-name.ts';
 import type { Value } from '../history/operation.ts';
@@ -27,7 +27,7 @@ export const fileModels: readonly FileModel[] = [...dataTypeNames, ...invariantN
 export const vocabularyOf = (model: FileModel): Vocabulary =>
   isInvariant(model) ? invariants[model].vocabulary : vocabularies[model];
 
-/** A sentence that says why the model cannot start with this value; undefined if it can. */
+/** Returns an error message if the model cannot start with this value. */
 export function initialProblem(model: FileModel, initial: Value): string | undefined {
   try {
     if (isInvariant(model)) invariants[model].checker({ initial, allowNegativeBalances: true, precedes: () => false });

@@ -11,7 +11,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
-/** `initial`: null for 0, or a whole number. */
+/** The initial value may be an integer, or null for 0. */
 export const eventualCounter: Invariant = {
   vocabulary: vocabularies.counter,
   rule: 'no add may be lost or invented, and reads before the final one may be stale',
@@ -26,7 +26,7 @@ interface Counted {
 
 type Bounds = readonly [min: Count, max: Count];
 
-/** The bounds after an add that may or may not be included. */
+/** Widens the bounds by an add that may or may not be included. */
 const widened = ([min, max]: Bounds, amount: Count): Bounds =>
   amount < 0 ? [sum(min, amount), max] : [min, sum(max, amount)];
 
@@ -58,7 +58,7 @@ class EventualCounter implements KeyChecker {
     return this.#invented(adds) ?? this.#lost(adds);
   }
 
-  /** `adds`: ordered by invocation. */
+  /** Finds a read that the adds invoked so far cannot explain. `adds` must be ordered by invocation. */
   #invented(adds: readonly Counted[]): Verdict | undefined {
     let bounds: Bounds = [this.#initial, this.#initial];
     let invoked = 0;
@@ -66,7 +66,7 @@ class EventualCounter implements KeyChecker {
       for (let add = adds[invoked]; add !== undefined && !this.#precedes(read, add.operation); add = adds[++invoked])
         bounds = widened(bounds, add.value);
       if (isWithin(value, bounds)) continue;
-      const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds that had been invoked and did not fail allow only ${showBounds(bounds)}.`;
+      const sentence = `Process ${read.process} read ${value}${describeLocation(read)}, but the adds up to that point allow only ${showBounds(bounds)}.`;
       const isFirst = invoked === 0 && read === this.#reads[0]?.operation;
       return violation(sentence, read, [], isFirst ? { initial: value } : {});
     }
@@ -89,7 +89,7 @@ class EventualCounter implements KeyChecker {
     if (isWithin(value, bounds)) return { valid: true };
     if (adds.some(({ operation }) => operation.called > read.called))
       return undecided(
-        'the last read misses adds, which may be late or lost; end the history with a read after all adds',
+        'the last read misses adds, which may be delayed or lost; end the history with a read after all adds',
       );
     const sentence = `Process ${read.process}'s final read${describeLocation(read)} returned ${value}, but with all acknowledged adds the count is ${showBounds(bounds)}, so an add was lost.`;
     return violation(sentence, read, [acknowledged]);

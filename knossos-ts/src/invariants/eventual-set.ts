@@ -13,7 +13,7 @@ import { showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';
 
-/** `initial`: null, or a list of members. */
+/** The initial value may be null or a list of members. */
 export const eventualSet: Invariant = {
   vocabulary: growOnlySet,
   rule: 'no element may be lost or invented, and reads before the final one may be stale',
@@ -23,7 +23,7 @@ export const eventualSet: Invariant = {
 interface Element {
   readonly value: Value;
   readonly adds: Operation[];
-  /** The first read to return it, without its result, which may be large. */
+  /** The first read that returned the element. Its result, which may be large, is reduced to this element. */
   firstRead?: Operation;
 }
 
@@ -78,7 +78,7 @@ class EventualSet implements KeyChecker {
     }
     if (last.called > this.#lastAddCalled) return lostText(lost, last, this.#proof(lost, last), missing.length);
     return undecided(
-      `the last read misses ${counted(missing.length, 'element')}, which may be late or lost; end the history with a read after all adds`,
+      `the last read misses ${counted(missing.length, 'element')}, which may be delayed or lost; end the history with a read after all adds`,
     );
   }
 
@@ -87,7 +87,7 @@ class EventualSet implements KeyChecker {
     return adds.every((add) => add.type === 'fail' || this.#precedes(firstRead, add));
   }
 
-  /** An operation that shows that the element was in the set before `read` started. */
+  /** Returns an operation that shows that the element was in the set before `read` started. */
   #proof({ adds, firstRead }: Element, read: Operation): Operation | undefined {
     const acknowledged = adds.find(
       (add) => add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read),

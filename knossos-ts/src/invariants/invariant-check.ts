@@ -23,7 +23,9 @@ export class InvariantCheck {
   readonly #rename: (event: HistoryEvent) => HistoryEvent;
   readonly #open = new Map<number, { readonly invocation: HistoryEvent; readonly called: number }>();
   readonly #keys = new Map<ValueKey, { readonly key: Value; checker?: KeyChecker; operations: number }>();
-  /** Set at the first operation that is not understood. It may have changed any key, so nothing is judged then. */
+  /**
+   * The error of the first uninterpretable operation. That operation may have changed any key, so all keys are unknown.
+   */
   #problem: string | undefined;
   #position = 0;
 
@@ -35,7 +37,7 @@ export class InvariantCheck {
     this.#options = { initial, allowNegativeBalances, precedes };
   }
 
-  /** The events must be well formed, as those of `readHistory` are. */
+  /** Adds an event. Events must be well formed, as `readHistory` guarantees. */
   add(event: HistoryEvent): void {
     const { process, type, key } = event;
     const position = this.#position++;
@@ -53,7 +55,7 @@ export class InvariantCheck {
       this.#take(createOperation(begun.invocation, event, { called: begun.called, returned: position }));
   }
 
-  /** Call it after the last event. */
+  /** Returns the analysis. Call it after the last event. */
   judge(): Analysis {
     for (const { invocation, called } of this.#open.values())
       this.#take(createOperation(invocation, undefined, { called, returned: Infinity }));

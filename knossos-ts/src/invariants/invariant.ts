@@ -8,9 +8,9 @@ import type { Counterexample, Verdict } from '../verdict.ts';
 
 export interface Invariant {
   readonly vocabulary: Vocabulary;
-  /** What a history must satisfy, as a clause for people. */
+  /** A human-readable clause that states the invariant. */
   readonly rule: string;
-  /** Creates the checker of one key. @throws Error when the initial value does not fit. */
+  /** Creates the checker of one key. @throws Error when the initial value is invalid. */
   readonly checker: (options: InvariantOptions) => KeyChecker;
 }
 
@@ -23,14 +23,16 @@ export interface InvariantOptions {
 
 export interface KeyChecker {
   /**
-   * Takes operations in the order of their completions; those that never completed come last.
-   * @throws Error when the input or the result is not understood.
+   * Adds an operation. Operations arrive in completion order, followed by those that never completed.
+   * @throws Error when the input or the result cannot be interpreted.
    */
   add(operation: Operation): void;
   verdict(): Verdict;
 }
 
-/** `others`: the operations that `offending` contradicts. `hints`: recording errors that would explain it. */
+/**
+ * Builds a violation. `others` are the operations that `offending` contradicts, and `hints` suggest recording errors.
+ */
 export function violation(
   sentence: string,
   offending: Operation,

@@ -6,7 +6,7 @@ import { InvariantCheck } from './invariant-check.ts';
 
 type Options = ConstructorParameters<typeof InvariantCheck>[1];
 
-/** `true`, the sentence of a violation, or why the history is undecided. */
+/** Returns `true`, the sentence of a violation, or the reason why the history is undecided. */
 function outcome(name: InvariantName, line: string, options: Options = {}): true | string | undefined {
   const check = new InvariantCheck(name, options);
   for (const event of readHistory(sequentialEdn(line))) check.add(event);
@@ -23,7 +23,7 @@ test.each<[string, Options, true | string]>([
   [
     'read -> [5 5]; transfer {}; read -> [2 5]; read -> [2 5]',
     {},
-    "Process 2 read [2, 5], a total of 7, but process 0's first read showed a total of 10, and transfers do not change the total. 2 of 3 reads show another total.",
+    "Process 2 read [2, 5], a total of 7, but process 0's first read showed a total of 10, and transfers do not change the total. 2 of 3 reads show a different total.",
   ],
   [
     'read -> [5 5]',
@@ -51,21 +51,25 @@ test.each<[string, Options, true | string]>([
   [
     'read [0 1 2] -> {0 5, 1 5, 2 5}; transfer {}; read [1 2 3] -> {1 5, 2 5, 3 7}',
     {},
-    'unknown: the reads ask for different accounts, so their totals cannot be compared; read all accounts',
+    'unknown: the reads cover different accounts, so their totals cannot be compared; read all accounts',
   ],
   [
     'read -> [5 5]; transfer {} -> false; read -> [5 5]',
     {},
-    'unknown: no transfer succeeded, so the total was never at risk',
+    'unknown: no transfer succeeded, so the invariant was not tested',
   ],
   ['transfer {}; fail read', {}, 'unknown: no read returned a balance, so no total was checked'],
   [
     'read -> [5 5]; fail transfer {}; read -> [5 5]',
     {},
-    'unknown: no transfer succeeded, so the total was never at risk',
+    'unknown: no transfer succeeded, so the invariant was not tested',
   ],
   ['read -> [5 5]; read -> [5 5]; transfer {}', {}, 'unknown: no read succeeded after a transfer'],
-  ['transfer {}; read -> [5 5]', {}, 'unknown: only one read succeeded, and the total is unknown; give it with --init'],
+  [
+    'transfer {}; read -> [5 5]',
+    {},
+    'unknown: only one read succeeded, and the total is unknown; specify it with --init',
+  ],
   ['read -> [5]; deposit 1; read -> [6]', {}, 'unknown: The model bank has read and transfer; operation 2 is deposit'],
   [
     'read -> [0.1 0.2]',
@@ -90,7 +94,7 @@ test.each<[string, true | string]>([
   ['fail add 1; read -> [1]', "Process 1 read a set with 1, but process 0's add of it failed."],
   [
     'add 1; read -> []; add 2',
-    'unknown: the last read misses 1 element, which may be late or lost; end the history with a read after all adds',
+    'unknown: the last read misses 1 element, which may be delayed or lost; end the history with a read after all adds',
   ],
 ])('eventual-set: %s', (line, expected) => {
   expect(outcome('eventual-set', line)).toBe(expected);
@@ -98,7 +102,7 @@ test.each<[string, true | string]>([
 
 test.each<[string, true | string]>([
   ['add 2; info add 3; add -1; read -> 0; read -> 4', true],
-  ['add 2; read -> 3', 'Process 1 read 3, but the adds that had been invoked and did not fail allow only 0 to 2.'],
+  ['add 2; read -> 3', 'Process 1 read 3, but the adds up to that point allow only 0 to 2.'],
   [
     'add 2; add 3; read -> 2',
     "Process 2's final read returned 2, but with all acknowledged adds the count is 5, so an add was lost.",

@@ -1,4 +1,4 @@
-/** Options and results of a check of transactions. */
+/** Options and results of a transaction check. */
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionCounterexample } from './anomalies.ts';
@@ -7,11 +7,11 @@ import type { IsolationLevel } from './isolation/levels.ts';
 import type { TransactionModel } from './models.ts';
 
 export interface TransactionOptions {
-  /** The initial value of every key. Default: null. Lists must begin empty. */
+  /** The initial value of every key. Default: null. Lists must start empty. */
   readonly initial?: Value;
-  /** As for `check`, but the transactions of one process keep their order. Default: `concurrent`. */
+  /** How events with equal times are ordered; see `check`. Process order always holds. Default: `concurrent`. */
   readonly ties?: TieRule;
-  /** The levels that are worth a search for an order of the writes. The others may stay `unknown`. Default: all. */
+  /** The levels for which the checker searches for a version order. Others may stay `unknown`. Default: all. */
   readonly levels?: readonly IsolationLevel[];
   /** The time limit. Default: 60,000. */
   readonly milliseconds?: number;
@@ -20,16 +20,28 @@ export interface TransactionOptions {
 export type TransactionVerdict =
   | { readonly valid: true }
   | { readonly valid: false; readonly counterexample: TransactionCounterexample }
-  /** `ambiguous`: several writes may have produced something that was observed, and no anomaly was found. */
+  /** `ambiguous` means that no anomaly was found, but the writer of some observed value could not be identified. */
   | { readonly valid: 'unknown'; readonly reason: 'time' | 'ambiguous'; readonly detail: string };
 
 export interface TransactionAnalysis {
   readonly verdicts: ReadonlyMap<TransactionModel, TransactionVerdict>;
-  /** The number of transactions that certainly happened. */
+  /** The number of transactions that are known to have committed. */
   readonly transactions: number;
   readonly milliseconds: number;
-  /** False if the history has no real time, so that the levels that use it cannot hold. */
+  /** False if the history has no real-time order, so that the levels that depend on it cannot be confirmed. */
   readonly realTime?: false;
-  /** All isolation levels, if the transactions append to lists. */
+  /** The verdicts of all isolation levels. Absent for transactions over versioned registers. */
   readonly isolation?: IsolationAnalysis;
+}
+
+export const timeLimitReached = 'the time limit was reached';
+
+/** The minimum time allowed for finding the first offending transaction. */
+const minOffenderSearchMs = 1_000;
+
+/** Returns a timeout test that lets the search for the first offending transaction take as long as the check took. */
+export function offenderSearchTimeout(started: number, deadline: number): () => boolean {
+  const now = performance.now();
+  const until = Math.min(deadline, now + Math.max(now - started, minOffenderSearchMs));
+  return () => performance.now() > until;
 }

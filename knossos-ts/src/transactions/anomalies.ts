@@ -1,62 +1,62 @@
 /**
- * Transaction anomalies by their names in the literature (Adya, "Weak Consistency", MIT 1999; Elle, VLDB 2020), and the
- * counterexample that shows one.
+ * Transaction anomalies, named as in Adya ("Weak Consistency", MIT 1999) and Elle (VLDB 2020), and their
+ * counterexamples.
  */
 import type { Operation } from '../history/operation.ts';
 import type { TransactionModel } from './models.ts';
 
 export type DirectAnomaly =
-  /** Aborted read: it saw a write of a transaction that certainly did not happen. */
+  /** Aborted read: a transaction observed a write of a transaction that did not commit. */
   | 'G1a'
-  /** Intermediate read: it saw a write that the same transaction overwrote later. */
+  /** Intermediate read: a transaction observed a value that its writer later overwrote in the same transaction. */
   | 'G1b'
-  /** It saw a value that was never written. */
+  /** A transaction observed a value that was never written. */
   | 'garbage'
-  /** It saw a value with another version than the write of that value created. */
+  /** A transaction observed a value under a different version number than its write created. */
   | 'incompatible-version'
-  /** Two acknowledged transactions replaced the same version, so one of the writes is lost. */
+  /** Two acknowledged transactions overwrote the same version, so one of the writes is lost. */
   | 'lost-update'
-  /** The same as a lost update, except that one of the transactions was only observed, not acknowledged. */
+  /** A lost update in which one of the transactions was observed but never acknowledged. */
   | 'duplicate-version'
-  /** A transaction that contradicts itself. */
+  /** The reads of a transaction are inconsistent with its own earlier reads or writes. */
   | 'internal'
-  /** It read an element of a list twice that was appended once. */
+  /** A list contains an element twice that was appended only once. */
   | 'duplicate'
-  /** It read two appends of one transaction to a list in the wrong order, or only the later one. */
+  /** A list contains two appends of one transaction in the wrong order, or only the later append. */
   | 'reordered'
-  /** It read its own append before it made it. */
+  /** A transaction observed its own write before making it. */
   | 'future-read'
-  /** Two reads of a list of which neither continues the other. */
+  /** Two reads of a list diverge: neither is a prefix of the other. */
   | 'incompatible-order'
-  /** Each order of the writes leads to a cycle, but not to the same one. */
+  /** Every version order leads to a cycle, but no single cycle is common to all of them. */
   | 'no-order';
 
 /**
- * Cycles of writes that replace each other (G0), of writes and reads of them (G1c), with one read that missed a write
- * (G-single), and with several such reads: never two in a row (G-nonadjacent), or otherwise (G2-item).
+ * Dependency cycles by their edges: only ww (G0), ww and wr (G1c), exactly one rw (G-single), several rw of which no
+ * two are adjacent (G-nonadjacent), and adjacent rw edges (G2-item).
  */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 
 export type Anomaly = DirectAnomaly | CycleName | `${CycleName}-process` | `${CycleName}-realtime`;
 
 export type TransactionEdgeRule =
-  /** The second replaced what the first had written. */
+  /** Write dependency: the second transaction overwrote a version that the first wrote. */
   | 'ww'
-  /** The second saw what the first had written. */
+  /** Read dependency: the second transaction read a version that the first wrote. */
   | 'wr'
-  /** The first saw what the second replaced. */
+  /** Anti-dependency: the first transaction read a version that the second overwrote. */
   | 'rw'
-  /** One process executed them in this order. */
+  /** One process ran the two transactions in this order. */
   | 'process'
-  /** The first returned before the second was invoked. */
+  /** The first transaction returned before the second was invoked. */
   | 'realtime';
 
 export interface TransactionEdge {
-  /** Operation ids; the operation `from` comes before the operation `to`. */
+  /** Operation ids. Operation `from` must precede operation `to`. */
   readonly from: number;
   readonly to: number;
   readonly rule: TransactionEdgeRule;
-  /** The reason for people: a clause without a full stop. */
+  /** A human-readable reason, as a clause without a final period. */
   readonly why: string;
 }
 
@@ -65,11 +65,11 @@ export interface TransactionCounterexample {
   readonly anomaly: Anomaly;
   /** One English sentence. */
   readonly sentence: string;
-  /** The operations that show the anomaly, by invocation. */
+  /** The operations involved in the anomaly, ordered by invocation. */
   readonly operations: readonly Operation[];
   /**
-   * The id of the first impossible operation, which is one of `operations`: the history violates the model from its
-   * return on, whatever else may have happened. If the time was up before it was found, it is a later one.
+   * The id of the first offending operation, which is among `operations`. Once it has returned, the history violates
+   * the model whatever the pending operations do. If the search for it timed out, this is a later operation.
    */
   readonly impossible?: number;
   /**
@@ -77,6 +77,6 @@ export interface TransactionCounterexample {
    * no cycle.
    */
   readonly cycle: readonly TransactionEdge[];
-  /** Confirmed from the operations alone, by code that shares nothing with the check. */
+  /** Whether an independent verifier confirmed the counterexample from the operations alone. */
   readonly verified: boolean;
 }

@@ -1,4 +1,4 @@
-/** Checks transactions, by the method that fits what they do: append to lists, or write registers with or without versions. */
+/** Entry point for transaction checks. Selects the checker for lists, plain registers or versioned registers. */
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions } from './analysis.ts';
 import { checkVersioned } from './check-versioned.ts';
@@ -7,8 +7,9 @@ import { checkRegisterTransactions } from './isolation/registers/check-register-
 import { peek } from './kind-of-history.ts';
 
 /**
- * @throws HistoryError when the history is malformed, or contains functions other than `read` and `txn`, or those of a
- * list.
+ * Checks a history of transactions for serializability and, where possible, all isolation levels.
+ * @throws HistoryError when the history is malformed, or contains functions other than `read`, `txn` and the list
+ * functions.
  */
 export function checkTransactions(
   history: Iterable<HistoryEvent>,

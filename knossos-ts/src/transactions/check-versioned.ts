@@ -1,23 +1,33 @@
 /**
- * Checks whether transactions are strictly serializable, and which weaker models they satisfy otherwise. Every write
- * names the version that it replaces, so searching for cycles is enough (Adya 1999; Elle, VLDB 2020). Serializability
- * requires that the dependencies between versions have no cycle; session serializability adds the order of each
- * process, and strict serializability adds real time. Without a cycle, every order that follows the edges is legal, so
- * the verdict is exact.
+ * Checks transactions over versioned registers for the three forms of serializability. Every write names the version
+ * that it overwrites, so the version order is known and a cycle search is exact (Adya 1999; Elle, VLDB 2020).
+ *
+ * The cycle search and the wording of cycles are shared with the isolation checkers. Only the inference of dependencies
+ * is specific to this folder: versioned transactions compare version numbers, can be rejected with the current
+ * versions, and read the state before their own writes. The columns of the isolation checkers can represent none of
+ * that.
  */
 import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import { marksNoRealTime } from '../history/no-real-time.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
-import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from './analysis.ts';
+import {
+  offenderSearchTimeout,
+  timeLimitReached,
+  type TransactionAnalysis,
+  type TransactionOptions,
+  type TransactionVerdict,
+} from './analysis.ts';
 import type { TransactionCounterexample } from './anomalies.ts';
-import { componentsOf, successorsOf } from './components.ts';
 import { directAnomaly } from './direct.ts';
-import { dependenciesOf, passage, type DependencyGraph } from './graph.ts';
-import { transactionModels, type TransactionModel } from './models.ts';
-import { shortestCycle } from './shortest-cycle.ts';
-import { sourcesOf, type Sources } from './sources.ts';
 import { explainCycle } from './explain-cycle.ts';
+import { VersionedGraph } from './graph.ts';
+import { closestCycle, type Step } from './isolation/closest-cycle.ts';
+import { suspects } from './isolation/suspects.ts';
+import { isAcyclic } from './isolation/topological-pass.ts';
+import { data, Dependency } from './isolation/dependency-graph.ts';
+import { transactionModels, type TransactionModel } from './models.ts';
+import { sourcesOf, type Sources } from './sources.ts';
 import { transactionOf } from './transaction.ts';
 import { verifyAlone, verifyCycle } from './verify.ts';
 import { withoutRealTime } from './without-real-time.ts';
@@ -32,26 +42,21 @@ export function checkVersioned(history: Iterable<HistoryEvent>, options: Transac
     initial,
     isLate: () => performance.now() > deadline,
   });
-  // The first impossible transaction is looked for as long again as the check has taken.
-  const now = performance.now();
-  const until = Math.min(deadline, now + Math.max(now - begun, leastForAccusing));
-  const accused = accusing(verdicts, operations, { initial, isLate: () => performance.now() > until });
-  const analysis = { verdicts: accused, transactions, milliseconds: performance.now() - begun };
+  const isLate = offenderSearchTimeout(begun, deadline);
+  const marked = accusing(verdicts, operations, { initial, isLate });
+  const analysis = { verdicts: marked, transactions, milliseconds: performance.now() - begun };
   return events.some(marksNoRealTime) ? withoutRealTime(analysis) : analysis;
 }
 
-/** In milliseconds. */
-const leastForAccusing = 1_000;
-
 export interface Judging {
   readonly initial: Value;
-  /** Called between the passes. Each pass takes time linear in the history. */
+  /** Polled between passes over the history. */
   readonly isLate: () => boolean;
 }
 
 type Verdicts = ReadonlyMap<TransactionModel, TransactionVerdict>;
 
-/** Like `checkVersioned`, for operations instead of events. */
+/** Like `checkVersioned`, but takes operations ordered by invocation and does not look for the offending one. */
 export function judgeTransactions(
   operations: readonly Operation[],
   { initial, isLate }: Judging,
@@ -65,10 +70,10 @@ export function judgeTransactions(
     return answer(all((model) => ({ valid: false, counterexample: { model, ...direct, cycle: [], verified } })));
   }
   if (isLate()) return answer(all(() => late));
-  return answer(judgeCycles(dependenciesOf(sources), sources, operations, { initial, isLate }));
+  return answer(judgeCycles(new VersionedGraph(sources), sources, operations, { initial, isLate }));
 }
 
-/** Accuses the first impossible transaction in each counterexample. */
+/** Replaces each counterexample with that of the shortest violated prefix, and marks its offending transaction. */
 export function accusing(verdicts: Verdicts, operations: readonly Operation[], judging: Judging): Verdicts {
   const known = new Map<number, Verdicts>();
   const verdictsAt = (last: Operation, prefix: readonly Operation[]): Verdicts => {
@@ -97,68 +102,58 @@ export function accusing(verdicts: Verdicts, operations: readonly Operation[], j
   );
 }
 
-const late: TransactionVerdict = { valid: 'unknown', reason: 'time', detail: 'the time for checking was over' };
+const late: TransactionVerdict = { valid: 'unknown', reason: 'time', detail: timeLimitReached };
 
 const all = (verdict: (model: TransactionModel) => TransactionVerdict): Verdicts =>
   new Map(transactionModels.map((model) => [model, verdict(model)]));
 
-/** The rules that each model adds to the dependencies, as indices into `rules`: process order, real time. */
-const orders: { readonly [model in TransactionModel]: readonly number[] } = {
-  serializable: [],
-  'session-serializable': [3],
-  'strict-serializable': [3, 4, passage],
+/** The kinds of `Dependency` that each model adds to the data dependencies. */
+const orders: { readonly [model in TransactionModel]: number } = {
+  serializable: 0,
+  'session-serializable': Dependency.process,
+  'strict-serializable': Dependency.process | Dependency.realtime,
 };
 
-/**
- * Writes only, then with reads of them, then with reads that missed them: the most severe anomaly is reported first.
- */
-const dependencies: readonly (readonly number[])[] = [[0], [0, 1], [0, 1, 2]];
+/** Growing sets of data dependencies, so that G0 is reported before G1c, and G1c before a cycle with rw edges. */
+const bySeverity: readonly number[] = [Dependency.ww, Dependency.ww | Dependency.wr, data];
 
 function judgeCycles(
-  graph: DependencyGraph,
+  graph: VersionedGraph,
   sources: Sources,
   operations: readonly Operation[],
-  judging: Judging,
+  { initial, isLate }: Judging,
 ): Verdicts {
   const [doubt] = sources.doubts;
-  const sound: TransactionVerdict =
+  const acyclic: TransactionVerdict =
     doubt === undefined ? { valid: true } : { valid: 'unknown', reason: 'ambiguous', detail: doubt };
-  if (isAcyclic(graph)) return all(() => sound);
+  if (isAcyclic(graph, { kinds: data | orders['strict-serializable'], isSnapshot: false })) return all(() => acyclic);
   const verdicts = new Map<TransactionModel, TransactionVerdict>();
-  let broken: TransactionCounterexample | null = null;
+  let shortest: Omit<TransactionCounterexample, 'model'> | undefined;
   for (const model of transactionModels.toReversed()) {
-    if (judging.isLate()) return all((one) => verdicts.get(one) ?? late);
+    if (isLate()) break;
     // A cycle that violates one model also violates the stronger ones, but those may have a shorter cycle.
-    if (broken === null || broken.cycle.length > 2) {
-      const own = cycleAgainst(model, graph, sources, operations, judging.initial);
-      if (own !== null && (broken === null || own.cycle.length < broken.cycle.length)) broken = own;
+    const steps = shortest?.cycle.length === 2 ? undefined : findCycle(graph, orders[model]);
+    if (steps !== undefined && steps.length < (shortest?.cycle.length ?? Infinity)) {
+      const explanation = explainCycle(steps, graph, sources);
+      shortest = { ...explanation, verified: verifyCycle(model, explanation.cycle, operations, initial) };
     }
-    verdicts.set(model, broken === null ? sound : { valid: false, counterexample: { ...broken, model } });
+    verdicts.set(model, shortest === undefined ? acyclic : { valid: false, counterexample: { model, ...shortest } });
   }
   return all((model) => verdicts.get(model) ?? late);
 }
 
-/** One pass that settles all models in the usual case, which is that there is no cycle. */
-function isAcyclic(graph: DependencyGraph): boolean {
-  const successors = successorsOf(graph.vertices, graph, () => true);
-  return componentsOf(graph.vertices, successors).sizes.length === graph.vertices;
-}
-
-function cycleAgainst(
-  model: TransactionModel,
-  graph: DependencyGraph,
-  sources: Sources,
-  operations: readonly Operation[],
-  initial: Value,
-): TransactionCounterexample | null {
-  const inTime = orders[model];
-  for (const kinds of dependencies) {
-    const wanted = new Set([...kinds, ...inTime]);
-    const successors = successorsOf(graph.vertices, graph, (edge) => wanted.has(graph.rule[edge]!));
-    const cycle = shortestCycle(graph, successors, sources.transactions, inTime.includes(4));
-    if (cycle === null) continue;
-    const explanation = explainCycle(cycle, graph, sources);
-    return { model, ...explanation, verified: verifyCycle(model, explanation.cycle, operations, initial) };
+/** Returns a short cycle of the most severe kind, or undefined if the graph is acyclic. */
+function findCycle(graph: VersionedGraph, order: number): readonly Step[] | undefined {
+  for (const kinds of bySeverity) {
+    const rules = { kinds: kinds | order, isSnapshot: false };
+    const among = suspects(graph, rules.kinds);
+    if (among.vertices.length === 0) continue;
+    // The search can exhaust its budget in a large component. A single search from the last suspect takes linear time
+    // and always succeeds, because that suspect either lies on a cycle or reaches a transaction that returned before it.
+    const last = { ...among, vertices: among.vertices.slice(-1) };
+    const steps = closestCycle(graph, rules, among, 24 * graph.edges) ?? closestCycle(graph, rules, last, Infinity);
+    if (steps === undefined) throw new Error(`No cycle was found through transaction ${last.vertices[0]}`);
+    return steps;
   }
-  return null;
+  return undefined;
 }

@@ -1,16 +1,16 @@
 /**
- * Strongly connected components in linear time (Tarjan 1972), without recursion, because a history may be one long
- * path.
+ * Finds strongly connected components in linear time (Tarjan 1972). The search is iterative, because a history can form
+ * one long path.
  */
 
-/** The successors of all vertices in one array; `edge` is the index of each edge in the columns. */
+/** Adjacency lists in compressed sparse row form. `edge` maps each entry to its index in the edge columns. */
 export interface Successors {
   readonly start: Int32Array;
   readonly to: Int32Array;
   readonly edge: Int32Array;
 }
 
-/** Uses only the selected edges. */
+/** Builds the adjacency lists of the edges that `wanted` accepts. */
 export function successorsOf(
   vertices: number,
   columns: { readonly from: readonly number[]; readonly to: readonly number[] },
@@ -36,18 +36,18 @@ export function successorsOf(
   return { start, to: targets, edge: edges };
 }
 
-/** The component of each vertex, and the number of vertices per component. No edge may lead from a vertex to itself. */
+/** Returns the component of each vertex and the size of each component. The graph must have no self-loops. */
 export function componentsOf(vertices: number, { start, to }: Successors): { of: Int32Array; sizes: Int32Array } {
   const of = new Int32Array(vertices).fill(-1);
-  /** The number of each vertex in the order of the visits, from 1. */
+  /** The visit number of each vertex, starting at 1. */
   const order = new Int32Array(vertices);
   const low = new Int32Array(vertices);
   const next = start.slice(0, vertices);
-  /** Two stacks: the vertices without a component, and the path from the root. */
+  /** Two stacks: the vertices that have no component yet, and the path from the root. */
   const [open, path] = [new Int32Array(vertices), new Int32Array(vertices)];
   const sizes = new Int32Array(vertices);
   let [visited, opened, depth, components] = [0, 0, 0, 0];
-  // Edges mostly lead to later vertices. From the last one backwards, paths stay short.
+  // Most edges lead to later vertices, so starting from the last vertex keeps the paths short.
   for (let root = vertices - 1; root >= 0; root--) {
     if (order[root] === 0) path[depth++] = root;
     while (depth > 0) {

@@ -1,9 +1,8 @@
-/** Names a cycle by the kinds of its edges, as Adya and Elle do. */
 import type { Anomaly, CycleName, TransactionEdge, TransactionEdgeRule } from './anomalies.ts';
 
 /**
- * `rules`: one per edge, in the order of the cycle. `premises`: the rules that the cycle depends on, which determine
- * the suffix.
+ * Names a cycle by the kinds of its edges, as Adya and Elle do. `rules` lists the edges in cycle order. `premises` are
+ * the orders that the cycle relies on, and determine the suffix.
  */
 export function nameOfCycle(
   rules: readonly TransactionEdgeRule[],
@@ -14,7 +13,7 @@ export function nameOfCycle(
   return premises.includes('process') ? `${name}-process` : name;
 }
 
-/** The name without a suffix. */
+/** Returns the name of a cycle without the `-process` or `-realtime` suffix. */
 export function kindOfCycle(rules: readonly TransactionEdgeRule[]): CycleName {
   const missed = rules.filter((rule) => rule === 'rw').length;
   if (missed === 0) return rules.includes('wr') ? 'G1c' : 'G0';
@@ -23,6 +22,6 @@ export function kindOfCycle(rules: readonly TransactionEdgeRule[]): CycleName {
   return isAdjacent ? 'G2-item' : 'G-nonadjacent';
 }
 
-/** Whether each edge starts where the one before ends. */
+/** Whether the edges form a closed path of at least two edges. */
 export const isCycle = (cycle: readonly TransactionEdge[]): boolean =>
   cycle.length > 1 && cycle.every(({ to }, place) => to === cycle[(place + 1) % cycle.length]?.from);

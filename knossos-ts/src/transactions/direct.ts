@@ -1,10 +1,11 @@
-/** Anomalies that one or two transactions show without a cycle. */
+/** Explains anomalies of versioned transactions: direct anomalies, which need no cycle, and dependency cycles. */
 import type { Operation } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
 import type { DirectAnomaly } from './anomalies.ts';
 import { type Sources, type Unexplained, type Version } from './sources.ts';
 import type { Transaction, Write } from './transaction.ts';
-import { called, nameOf, sentence, sight } from './words.ts';
+import { sentence } from './isolation/cycle-sentence.ts';
+import { called, nameOf, sight } from './words.ts';
 
 export interface Direct {
   readonly anomaly: DirectAnomaly;
@@ -12,21 +13,21 @@ export interface Direct {
   readonly operations: readonly Operation[];
 }
 
-/** The first anomaly, or null. */
+/** Returns the first direct anomaly, or null. */
 export function directAnomaly(sources: Sources): Direct | null {
   const { transactions, happened } = sources;
   const flawed = transactions.find(({ flaw }, number) => happened[number] === 1 && flaw !== undefined);
   if (flawed !== undefined)
     return {
       anomaly: 'internal',
-      sentence: sentence(`${nameOf(flawed)} contradicts itself: ${flawed.flaw}`),
+      sentence: sentence(`${nameOf(flawed)} is internally inconsistent: ${flawed.flaw}`),
       operations: [flawed.operation],
     };
   const [first] = sources.unexplained;
   return first === undefined ? doubleOf(sources) : explained(first, sources);
 }
 
-/** Two transactions that certainly happened and replaced the same version. */
+/** Finds two committed transactions that overwrote the same version. */
 function doubleOf({ transactions, seen, happened }: Sources): Direct | null {
   for (const [number, sights] of seen.entries()) {
     if (happened[number] === 0) continue;
@@ -42,12 +43,11 @@ function doubleOf({ transactions, seen, happened }: Sources): Direct | null {
 function lostUpdate(version: Version, one: Transaction, other: Transaction, all: readonly Transaction[]): Direct {
   const made = version.maker < 0 ? [] : [all[version.maker]!.operation];
   const open = [one, other].find((candidate) => candidate.open);
-  const verb = open === undefined ? 'were both told that they' : 'both';
-  const seen = open === undefined ? '' : ` (nobody answered ${nameOf(open)}, but its writes were seen)`;
+  const seen = open === undefined ? '' : ` (#${open.operation.id} was not acknowledged, but its writes were observed)`;
   return {
     anomaly: open === undefined ? 'lost-update' : 'duplicate-version',
     sentence: sentence(
-      `${nameOf(one)} and ${nameOf(other)} ${verb} replaced ${called(version)}${seen}: one of the two writes is lost`,
+      `${nameOf(one)} and ${nameOf(other)} both overwrote ${called(version)}${seen}, so one of the writes was lost`,
     ),
     operations: [...made, one.operation, other.operation],
   };
@@ -63,7 +63,7 @@ function explained({ transaction, observation }: Unexplained, { transactions, in
     operations: [...others, observer].map(({ operation }) => operation),
   });
   const { key, value } = observation;
-  if (value === undefined) return anomalyOf('garbage', ', which nobody can have made');
+  if (value === undefined) return anomalyOf('garbage', ', which no transaction can have written');
   const wrote = ({ key: of, value: what }: Write): boolean => of === key && sameValue(what, value);
   const [maker] = index.writesOf({ key, value }).filter(({ maker: number }) => number !== transaction);
   if (maker !== undefined) {
@@ -71,15 +71,13 @@ function explained({ transaction, observation }: Unexplained, { transactions, in
     return anomalyOf('incompatible-version', `, which ${nameOf(by)} wrote as version ${maker.number}`, [by]);
   }
   const own = observer.writes.some(wrote);
-  if (own) return anomalyOf('internal', ', which only it wrote itself, although it sees what was there before it');
+  if (own) return anomalyOf('internal', ', but that is its own write, which its reads must not see');
   const before = transactions.find(({ intermediate }) => intermediate.some(wrote));
-  if (before !== undefined) return anomalyOf('G1b', `, which ${nameOf(before)} wrote over itself`, [before]);
+  if (before !== undefined) return anomalyOf('G1b', `, an intermediate write of ${nameOf(before)}`, [before]);
   const aborted = transactions.find(({ unwritten }) => unwritten.some(wrote));
   if (aborted !== undefined)
-    return anomalyOf('G1a', `, which ${nameOf(aborted)} would have written, but surely did not: it ${fate(aborted)}`, [
-      aborted,
-    ]);
-  return anomalyOf('garbage', ', which nobody ever wrote');
+    return anomalyOf('G1a', `, but its writer, ${nameOf(aborted)}, ${fate(aborted)}`, [aborted]);
+  return anomalyOf('garbage', ', which was never written');
 }
 
-const fate = ({ operation }: Transaction): string => (operation.type === 'fail' ? 'failed' : 'was refused');
+const fate = ({ operation }: Transaction): string => (operation.type === 'fail' ? 'failed' : 'was rejected');

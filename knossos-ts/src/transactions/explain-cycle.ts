@@ -1,12 +1,15 @@
-/** Explains a cycle: the reason for each step, its name in the literature, and one sentence for the whole. */
 import type { Operation } from '../history/operation.ts';
 import type { Anomaly, TransactionEdge, TransactionEdgeRule } from './anomalies.ts';
 import { nameOfCycle } from './cycle-name.ts';
-import { rules, type DependencyGraph } from './graph.ts';
-import type { Cycle } from './shortest-cycle.ts';
+import type { VersionedGraph } from './graph.ts';
+import type { Step } from './isolation/closest-cycle.ts';
+import { stepsSentence } from './isolation/cycle-sentence.ts';
+import { reasonInTime } from './isolation/cycle-sentence.ts';
+import { Dependency } from './isolation/dependency-graph.ts';
 import type { Sources, Version } from './sources.ts';
 import type { Transaction } from './transaction.ts';
-import { between, called, nameOf, nameOfKey, sentence } from './words.ts';
+import { between, sentence } from './isolation/cycle-sentence.ts';
+import { called, nameOf, nameOfKey } from './words.ts';
 
 export interface ExplainedCycle {
   readonly anomaly: Anomaly;
@@ -15,62 +18,43 @@ export interface ExplainedCycle {
   readonly operations: readonly Operation[];
 }
 
-interface Link {
+/** A dependency edge with its transactions and the version behind it. `version` is null for process and real time. */
+interface Link extends TransactionEdge {
   readonly first: Transaction;
   readonly second: Transaction;
-  readonly rule: TransactionEdgeRule;
   readonly version: Version | null;
 }
 
-export function explainCycle(cycle: Cycle, graph: DependencyGraph, sources: Sources): ExplainedCycle {
+/** Names a cycle, and describes it starting from the transaction that was invoked first. */
+export function explainCycle(found: readonly Step[], graph: VersionedGraph, sources: Sources): ExplainedCycle {
   const { transactions } = sources;
-  const links = cycle.map(({ edge, from, to }): Link => {
-    const rule = edge < 0 ? 'realtime' : rules[graph.rule[edge]!]!;
-    const version = edge < 0 ? null : graph.version[edge]!;
-    return { first: transactions[from]!, second: transactions[to]!, rule, version };
+  const start = found.reduce((best, { from }, at) => (from < found[best]!.from ? at : best), 0);
+  const steps = [...found.slice(start), ...found.slice(0, start)];
+  const operation = (transaction: number): Operation => transactions[transaction]!.operation;
+  const links = steps.map((step): Link => {
+    const [first, second] = [transactions[step.from]!, transactions[step.to]!];
+    const ordered = reasonInTime(step.kind, first.operation, second.operation);
+    if (ordered !== undefined) return { ...ordered, first, second, version: null };
+    const version = graph.versions[step.version]!;
+    const ends = { from: first.operation.id, to: second.operation.id };
+    return { ...ends, ...describeDependency(step.kind, version), first, second, version };
   });
   return {
     anomaly: nameOfCycle(links.map(({ rule }) => rule)),
-    sentence: sentence(shortSentence(links) ?? longSentence(links)),
-    cycle: links.map((link) => ({
-      from: link.first.operation.id,
-      to: link.second.operation.id,
-      rule: link.rule,
-      why: why(link),
-    })),
-    operations: withWitnesses(cycle, sources).map((number) => transactions[number]!.operation),
+    sentence: sentence(shortSentence(links) ?? `dependency cycle: ${stepsSentence(links, steps, operation)}`),
+    cycle: links.map(({ from, to, rule, why }) => ({ from, to, rule, why })),
+    operations: withWitnesses(steps, sources).map(operation),
   };
 }
 
-function why({ first, second, rule, version }: Link): string {
-  const what = version === null ? '' : called(version);
-  switch (rule) {
-    case 'ww':
-      return `the second replaced ${what}, which the first had written`;
-    case 'wr':
-      return `the second saw ${what}, which the first had written`;
-    case 'rw':
-      return `the first saw ${what}, which the second replaced`;
-    case 'process':
-      return `process ${first.operation.process} did them in this order`;
-    case 'realtime':
-    default:
-      return `the first had ended ${between(first.operation, second.operation)} before the second began`;
-  }
+function describeDependency(kind: number, version: Version): { rule: TransactionEdgeRule; why: string } {
+  const name = called(version);
+  if (kind === Dependency.ww) return { rule: 'ww', why: `the second overwrote ${name}, which the first wrote` };
+  if (kind === Dependency.wr) return { rule: 'wr', why: `the second saw ${name}, which the first wrote` };
+  return { rule: 'rw', why: `the first saw ${name}, which the second overwrote` };
 }
 
-/** The longest cycle, in steps, that is shown in full. */
-const mostLinks = 5;
-
-function longSentence(links: readonly Link[]): string {
-  const steps = links.slice(0, mostLinks).map(step).join('; ');
-  const rest = links.length - mostLinks;
-  return `no order fits: ${steps}${rest > 0 ? `; and so on, by ${rest} more, back to ${nameOf(links[0]!.first)}` : ''}`;
-}
-
-const step = (link: Link): string => `${nameOf(link.first)} comes before ${nameOf(link.second)}, because ${why(link)}`;
-
-/** Cycles of two transactions with a special sentence. */
+/** Describes stale reads and fractured reads in plain terms. Returns null for other cycles. */
 function shortSentence(links: readonly Link[]): string | null {
   if (links.length === 3) return goneBack(links);
   if (links.length !== 2) return null;
@@ -80,19 +64,19 @@ function shortSentence(links: readonly Link[]): string | null {
   const { first: reader, second: writer, version } = missed;
   if (other.rule === 'realtime') {
     const when = between(writer.operation, reader.operation);
-    return `${nameOf(reader)} saw ${called(version)}, although ${nameOf(writer)} had replaced it and ended ${when} before`;
+    return `${nameOf(reader)} saw ${called(version)}, although ${nameOf(writer)} had overwritten it and completed ${when} earlier`;
   }
   if (other.rule === 'process')
-    return `${nameOf(reader)} saw ${called(version)}, although the same process had replaced it before, in ${nameOf(writer)}`;
+    return `${nameOf(reader)} saw ${called(version)}, although the same process had already overwritten it in ${nameOf(writer)}`;
   if (other.rule === 'rw' || other.version === null || other.version.key === version.key) return null;
-  const seen = other.rule === 'wr' ? 'saw' : 'replaced';
+  const seen = other.rule === 'wr' ? 'saw' : 'overwrote';
   return (
-    `${nameOf(reader)} ${seen} what ${nameOf(writer)} had written to ${nameOfKey(other.version.key)}, ` +
-    `and not what the same transaction wrote to ${nameOfKey(version.key)}`
+    `${nameOf(reader)} ${seen} the write to ${nameOfKey(other.version.key)} by ${nameOf(writer)}, ` +
+    `but missed its write to ${nameOfKey(version.key)}`
   );
 }
 
-/** Someone saw a version, and later someone saw an older one. */
+/** Describes a non-monotonic read: one transaction observed a version, and a later one observed an older version. */
 function goneBack(links: readonly Link[]): string | null {
   const [missed, newer, then] = (['rw', 'wr', 'ww'] as const).map((rule) => links.find((link) => link.rule === rule));
   const learned = newer ?? then;
@@ -101,17 +85,17 @@ function goneBack(links: readonly Link[]): string | null {
   if (learned.second !== order.first || order.second !== missed.first) return null;
   const before =
     order.rule === 'process'
-      ? `the same process had seen ${called(learned.version)} before, in ${nameOf(order.first)}`
-      : `${nameOf(order.first)} had seen ${called(learned.version)} and ended ${between(order.first.operation, order.second.operation)} before`;
-  const at = learned.version.key === missed.version.key ? '' : `, which ${nameOf(missed.second)} also replaced`;
+      ? `the same process had already seen ${called(learned.version)} in ${nameOf(order.first)}`
+      : `${nameOf(order.first)} had seen ${called(learned.version)} and completed ${between(order.first.operation, order.second.operation)} earlier`;
+  const at = learned.version.key === missed.version.key ? '' : `, which ${nameOf(missed.second)} also overwrote`;
   return `${nameOf(missed.first)} saw ${called(missed.version)}${at}, although ${before}`;
 }
 
 /**
- * The transactions in the cycle. For those that were not acknowledged, also a transaction that saw their writes,
- * repeatedly until the last one was acknowledged.
+ * Returns the transactions of the cycle, plus an observer for each unacknowledged transaction to show that it
+ * committed. An observer that is unacknowledged itself gets an observer too.
  */
-function withWitnesses(cycle: Cycle, { transactions, seen }: Sources): readonly number[] {
+function withWitnesses(cycle: readonly Step[], { transactions, seen }: Sources): readonly number[] {
   const shown = new Set(cycle.map(({ from }) => from));
   for (const number of shown) {
     if (!transactions[number]!.open) continue;

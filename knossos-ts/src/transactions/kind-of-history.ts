@@ -1,14 +1,14 @@
-/** Finds out what the transactions of a history do, from the first one that writes, or from what they read. */
+/** Detects whether transactions operate on lists or registers, from the first write or else from the values read. */
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 
 export interface Peeked {
   readonly kind: 'lists' | 'registers';
-  /** The whole history. */
+  /** The whole history, including the events that were consumed to detect its kind. */
   readonly events: Iterable<HistoryEvent>;
 }
 
-/** Reads no further than necessary. */
+/** Detects the kind of a history. Consumes a stream only up to its first write. */
 export function peek(history: Iterable<HistoryEvent>): Peeked {
   if (Array.isArray(history)) {
     const events = history as readonly HistoryEvent[];
@@ -33,11 +33,11 @@ function* joined(begun: readonly HistoryEvent[], rest: Iterator<HistoryEvent>): 
 
 const isAppend = (name: Value): boolean => name === 'append' || name === ':append';
 
-/** What an event that writes shows about its history. */
+/** Returns the kind of history that a write implies. */
 export const kindOf = (event: HistoryEvent): Peeked['kind'] =>
   isAppend(event.f) || partsIn(event).some(isAppend) ? 'lists' : 'registers';
 
-/** Where everybody only reads, an empty list is the initial value. */
+/** Classifies a read-only history. A list in a result is taken as the initial value of a list, not of a register. */
 const kindSeen = (events: readonly HistoryEvent[]): Peeked['kind'] =>
   events.some(sawList) && events.every(({ process, f }) => process === 'nemesis' || f === 'read' || f === 'txn')
     ? 'lists'
@@ -51,9 +51,9 @@ const sawList = ({ type, f, value }: HistoryEvent): boolean =>
 export const doesWrite = (event: HistoryEvent): boolean =>
   isAppend(event.f) || partsIn(event).some((name) => isAppend(name) || name === 'w' || name === 'c');
 
-/** Whether a transaction names the version that it expects. */
+/** Whether a transaction compares a version number. */
 export const doesCompare = (event: HistoryEvent): boolean => partsIn(event).includes('c');
 
-/** The functions of the parts of a transaction. */
+/** Returns the function names of a transaction's parts. */
 const partsIn = ({ f, value }: HistoryEvent): readonly Value[] =>
   f === 'txn' && isList(value) ? value.map((part) => (isList(part) ? (part[0] ?? null) : null)) : [];

@@ -17,7 +17,7 @@ const w = (key: string, over: number, value: Value): readonly Part[] => [
 const committed = (parts: readonly Part[]): Value => ({ committed: true, parts });
 const refused = (...current: Part[]): Value => ({ committed: false, current });
 
-/** Histories of transactions, in the style in which `Script` writes those of single keys. */
+/** Builds histories of transactions, as `Script` does for single keys. */
 class Bank {
   readonly script = new Script(null);
 
@@ -41,7 +41,7 @@ class Bank {
   }
 }
 
-/** The verdict of each model, the name of the anomaly, the sentence, and whether it was verified. */
+/** Returns the verdict of each model, and a summary of the counterexample to strict serializability. */
 function found(events: Iterable<HistoryEvent>) {
   const { verdicts } = checkTransactions(events);
   const valid = transactionModels.map((model) => verdicts.get(model)?.valid);
@@ -53,7 +53,7 @@ function found(events: Iterable<HistoryEvent>) {
 
 const none = [false, false, false];
 
-test('transfers that follow each other are strictly serializable, and so is what was read of them', () => {
+test('sequential transfers and reads are strictly serializable', () => {
   const { events } = new Bank()
     .writes(1, w('alice', 0, 'a1'), w('bob', 0, 'b1'))
     .writes(2, w('alice', 1, 'a2'), w('bob', 1, 'b2'))
@@ -62,7 +62,7 @@ test('transfers that follow each other are strictly serializable, and so is what
   expect(found(events)).toEqual({ valid: [true, true, true] });
 });
 
-test('a read that is behind keeps all models but the strict one, unless the same process wrote', () => {
+test('a stale read violates only strict serializability, unless it misses a write of its own process', () => {
   const bank = (process: number) =>
     new Bank()
       .writes(1, w('alice', 0, 'a1'))
@@ -76,7 +76,7 @@ test('a read that is behind keeps all models but the strict one, unless the same
         "realtime",
         "rw",
       ],
-      "sentence": "Process 2's transaction #4 saw version 1 of alice, although process 1's transaction #2 (which writes alice) had replaced it and ended 1 ms before.",
+      "sentence": "Process 2's transaction #4 saw version 1 of alice, although process 1's transaction #2 (which writes alice) had overwritten it and completed 1 ms earlier.",
       "valid": [
         false,
         true,
@@ -88,7 +88,7 @@ test('a read that is behind keeps all models but the strict one, unless the same
   expect(found(bank(1))).toMatchObject({ valid: [false, false, true], anomaly: 'G-single-process', verified: true });
 });
 
-test('half of a transaction is no state of the store', () => {
+test('a fractured read violates all models', () => {
   const { events } = new Bank()
     .writes(1, w('alice', 0, 'a1'), w('bob', 0, 'b1'))
     .reads(2, seen('alice', 1, 'a1'), seen('bob', 0, null));
@@ -97,34 +97,34 @@ test('half of a transaction is no state of the store', () => {
     valid: none,
     anomaly: 'G-single',
     sentence:
-      "Process 2's transaction #2 saw what process 1's transaction #0 (which writes alice and bob) had written to alice, " +
-      'and not what the same transaction wrote to bob.',
+      "Process 2's transaction #2 saw the write to alice by process 1's transaction #0 (which writes alice and bob), " +
+      'but missed its write to bob.',
     verified: true,
     rules: ['wr', 'rw'],
   });
 });
 
-describe('a transaction of unknown outcome', () => {
+describe('an indeterminate transaction', () => {
   const open = (): Bank => {
     const bank = new Bank().writes(1, w('alice', 0, 'a1'), w('bob', 0, 'b1'));
     bank.script.invoke(2, 'txn', [...w('alice', 1, 'a2'), ...w('bob', 1, 'b2')]).info(2, 'txn');
     return bank;
   };
 
-  test('that nobody saw need not have happened', () => {
+  test('need not have committed if it was never observed', () => {
     expect(found(open().reads(3, seen('alice', 1, 'a1'), seen('bob', 1, 'b1')).events)).toEqual({
       valid: [true, true, true],
     });
   });
 
-  test('may happen at any later time', () => {
+  test('may commit at any later time', () => {
     const bank = open()
       .reads(3, seen('alice', 1, 'a1'))
       .reads(3, seen('bob', 2, 'b2'));
     expect(found(bank.events)).toEqual({ valid: [true, true, true] });
   });
 
-  test('of which one write was seen happened wholly', () => {
+  test('committed all of its writes if one was observed', () => {
     const bank = open()
       .reads(3, seen('alice', 2, 'a2'))
       .reads(3, seen('bob', 1, 'b1'));
@@ -135,14 +135,14 @@ describe('a transaction of unknown outcome', () => {
     });
   });
 
-  test('cannot have happened before it was invoked', () => {
+  test('cannot have committed before it was invoked', () => {
     const bank = new Bank();
     bank.script.invoke(3, 'txn', [r('alice')]).ok(3, 'txn', committed([seen('alice', 1, 'a1')]));
     bank.script.invoke(2, 'txn', w('alice', 0, 'a1')).info(2, 'txn');
     expect(found(bank.events)).toMatchObject({ valid: [false, true, true], anomaly: 'G1c-realtime', verified: true });
   });
 
-  test('and another one may both have made a version of which only the number was seen: nobody knows', () => {
+  test('makes the verdict unknown if an observed version number has two possible writers', () => {
     const bank = open();
     bank.script.invoke(4, 'txn', w('alice', 1, 'a3')).info(4, 'txn');
     bank.script.does(5, 'txn', w('alice', 1, 'a4'), refused(['c', 'alice', 2]));
@@ -152,60 +152,60 @@ describe('a transaction of unknown outcome', () => {
   });
 });
 
-describe('what is wrong by itself', () => {
-  test('two writes over one version', () => {
+describe('direct anomalies', () => {
+  test('two writes that overwrite the same version are a lost update', () => {
     const { events } = new Bank().writes(1, w('alice', 0, 'a1')).writes(2, w('alice', 0, 'a2'));
     expect(found(events)).toEqual({
       valid: none,
       anomaly: 'lost-update',
       sentence:
-        "Process 1's transaction #0 (which writes alice) and process 2's transaction #2 (which writes alice) were both told " +
-        'that they replaced version 0 of alice: one of the two writes is lost.',
+        "Process 1's transaction #0 (which writes alice) and process 2's transaction #2 (which writes alice) both " +
+        'overwrote version 0 of alice, so one of the writes was lost.',
       verified: true,
       rules: [],
     });
   });
 
-  test('what a transaction wrote that failed, or was refused', () => {
+  test('reading from a failed or rejected transaction is G1a', () => {
     const failed = new Bank();
     failed.script.invoke(1, 'txn', w('alice', 0, 'a1')).fail(1, 'txn');
     expect(found(failed.reads(2, seen('alice', 1, 'a1')).events)).toMatchObject({
       anomaly: 'G1a',
       sentence:
-        'Process 2\'s transaction #2 saw "a1", as version 1, in alice, which process 1\'s transaction #0 would have written, ' +
-        'but surely did not: it failed.',
+        'Process 2\'s transaction #2 saw "a1" (version 1) in alice, but its writer, process 1\'s transaction #0, failed.',
       verified: true,
     });
-    const told = new Bank();
-    told.script.does(1, 'txn', w('alice', 1, 'a1'), refused(['c', 'alice', 0]));
-    expect(found(told.reads(2, seen('alice', 2, 'a1')).events)).toMatchObject({ anomaly: 'G1a', verified: true });
+    const rejected = new Bank();
+    rejected.script.does(1, 'txn', w('alice', 1, 'a1'), refused(['c', 'alice', 0]));
+    expect(found(rejected.reads(2, seen('alice', 2, 'a1')).events)).toMatchObject({ anomaly: 'G1a', verified: true });
   });
 
-  test('what a transaction wrote over itself', () => {
+  test('reading an intermediate write is G1b', () => {
     const { events } = new Bank()
       .writes(1, [...w('alice', 0, 'a0'), ['w', 'alice', 'a1']])
       .reads(2, seen('alice', 1, 'a0'));
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G1b', verified: true });
   });
 
-  test('what nobody wrote, and a version that nobody made', () => {
+  test('reading a value or a version that was never written is garbage', () => {
     expect(found(new Bank().reads(1, seen('alice', 0, 7)).events)).toMatchObject({
       anomaly: 'garbage',
       verified: true,
     });
     expect(found(new Bank().writes(1, w('alice', 3, 'a4')).events)).toMatchObject({
       anomaly: 'garbage',
-      sentence: "Process 1's transaction #0 (which writes alice) saw version 3 of alice, which nobody can have made.",
+      sentence:
+        "Process 1's transaction #0 (which writes alice) saw version 3 of alice, which no transaction can have written.",
       verified: true,
     });
   });
 
-  test('a value under another version than its write made', () => {
+  test('reading a value under the wrong version number is an incompatible version', () => {
     const { events } = new Bank().writes(1, w('alice', 0, 'a1')).reads(2, seen('alice', 2, 'a1'));
     expect(found(events)).toMatchObject({ anomaly: 'incompatible-version', verified: true });
   });
 
-  test('two states at once, or a refusal for versions that were there', () => {
+  test('seeing two states of a key, or a rejection with matching versions, is an internal anomaly', () => {
     const both = new Bank();
     both.script.does(1, 'txn', [['c', 'alice', 0], r('alice')], committed([['c', 'alice', 0], seen('alice', 1, 'a1')]));
     expect(found(both.events)).toMatchObject({ anomaly: 'internal', verified: true });
@@ -216,14 +216,14 @@ describe('what is wrong by itself', () => {
 });
 
 describe('cycles', () => {
-  test('of writes alone: each replaced what the other wrote', () => {
+  test('transactions that overwrite each other form G0', () => {
     const { events } = new Bank()
       .writes(1, w('alice', 0, 'a1'), w('bob', 1, 'b2'))
       .writes(2, w('alice', 1, 'a2'), w('bob', 0, 'b1'));
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G0', rules: ['ww', 'ww'], verified: true });
   });
 
-  test('of writes and reads: each saw what the other wrote', () => {
+  test('transactions that read from each other form G1c', () => {
     const see = (one: string, two: string): readonly Part[] => [...w(one, 0, one), seen(two, 1, two)];
     const { script, events } = new Bank();
     const [one, other] = [see('alice', 'bob'), see('bob', 'alice')];
@@ -231,16 +231,16 @@ describe('cycles', () => {
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G1c', rules: ['wr', 'wr'], verified: true });
   });
 
-  test('of two reads that missed writes: write skew', () => {
+  test('write skew is G2-item', () => {
     const look = (key: string, at: string): readonly Part[] => [seen(at, 0, null), ...w(key, 0, key)];
     const { events } = new Bank().writes(1, look('alice', 'bob')).writes(2, look('bob', 'alice'));
     expect(found(events)).toMatchObject({ valid: none, anomaly: 'G2-item', rules: ['rw', 'rw'], verified: true });
     expect(found(events).sentence).toMatchInlineSnapshot(
-      `"No order fits: process 1's transaction #0 (which writes alice) comes before process 2's transaction #2 (which writes bob), because the first saw version 0 of bob, which the second replaced; process 2's transaction #2 (which writes bob) comes before process 1's transaction #0 (which writes alice), because the first saw version 0 of alice, which the second replaced."`,
+      `"Dependency cycle: process 1's transaction #0 must precede process 2's transaction #2, because the first saw version 0 of bob, which the second overwrote; process 2's transaction #2 must precede process 1's transaction #0, because the first saw version 0 of alice, which the second overwrote."`,
     );
   });
 
-  test('of more than two: two readers disagree about which write came first', () => {
+  test('a long fork is G-nonadjacent', () => {
     const { script, events } = new Bank();
     const reader = (process: number, ...sight: readonly Part[]) => {
       script.ok(process, 'txn', committed(sight));
@@ -260,55 +260,73 @@ describe('cycles', () => {
   });
 });
 
-describe('a story', () => {
-  /** Every process has observed many newer versions when one of them reads an old one at the end. */
-  const busy = (): Bank => {
-    const bank = new Bank();
-    for (let version = 0; version < 40; version++)
-      bank.writes(version % 4, w('alice', version, version), w(`x${version}`, 0, 0));
-    return bank.reads(3, seen('alice', 1, 0));
-  };
-
-  test('is as short as the model allows, and the strictest one has the shortest', () => {
-    const { verdicts } = checkTransactions(busy().events);
-    const lengths = transactionModels.map((model) => {
+describe('the reported cycle', () => {
+  const cycleLengths = (events: readonly HistoryEvent[]) => {
+    const { verdicts } = checkTransactions(events);
+    return transactionModels.map((model) => {
       const verdict = verdicts.get(model);
       return verdict?.valid === false ? verdict.counterexample.cycle.length : null;
     });
-    expect(lengths[0]).toBe(2);
-    expect(lengths[1]).toBeGreaterThan(2);
-    expect(lengths[2]).toBe(null);
+  };
+
+  /** Each transaction reads the key that the next one writes, and misses that write. */
+  function ring(size: number): readonly HistoryEvent[] {
+    const { script, events } = new Bank();
+    const parts = (at: number): readonly Part[] => [seen(`x${(at + 1) % size}`, 0, null), ...w(`x${at}`, 0, 1)];
+    for (let at = 0; at < size; at++) script.invoke(at, 'txn', parts(at));
+    for (let at = 0; at < size; at++) script.ok(at, 'txn', committed(parts(at)));
+    return events;
+  }
+
+  test('is as short as each model allows', () => {
+    const bank = new Bank();
+    for (let version = 0; version < 40; version++)
+      bank.writes(version % 4, w('alice', version, version), w(`x${version}`, 0, 0));
+
+    expect(cycleLengths(bank.reads(3, seen('alice', 1, 0)).events)).toEqual([2, 4, null]);
   });
 
-  test('that is long is cut, and keeps every step beside it', () => {
-    const verdict = checkTransactions(busy().events).verdicts.get('session-serializable');
-    const { sentence, cycle, verified } =
-      verdict?.valid === false ? verdict.counterexample : { sentence: '', cycle: [], verified: false };
-    expect(sentence).toMatch(/; and so on, by \d+ more, back to process \d's transaction #\d+/u);
-    expect(sentence.split('comes before')).toHaveLength(6);
-    expect(verified && cycle.length > 5).toBe(true);
+  test('is truncated in the sentence, but keeps all of its edges', () => {
+    const { sentence = '', rules, verified } = found(ring(8));
+
+    expect(sentence).toMatch(/; 3 more edges lead back to process 0's transaction #0\.$/u);
+    expect(sentence.split('must precede')).toHaveLength(6);
+    expect([rules?.length, verified]).toEqual([8, true]);
   });
 
-  test('of going back names what was seen before', () => {
+  test('is found even if the search for the shortest cycle exhausts its budget', () => {
+    const { script, events } = new Bank();
+    const size = 2_000;
+    // A chain of writes by one process, each of which starts a search along the rest of that process.
+    for (let at = 0; at < size; at++) script.does(0, 'txn', w(`x${at}`, 0, 1), committed(w(`x${at}`, 0, 1)));
+    const parts = (from: number, to: number): readonly Part[] => [seen(`x${from}`, 1, 1), ...w(`x${to}`, 0, 1)];
+    for (let at = size; at < size + 5; at++) script.does(at, 'txn', parts(at - 1, at), committed(parts(at - 1, at)));
+    const stale = [seen(`x${size + 4}`, 1, 1), seen('x0', 0, null)];
+    script.does(1, 'txn', [r(`x${size + 4}`), r('x0')], committed(stale));
+
+    expect(cycleLengths(events)).toEqual([2, 8, null]);
+  });
+
+  test('of a non-monotonic read names the version that was seen earlier', () => {
     const { events } = new Bank()
       .writes(1, w('alice', 0, 'a1'))
       .reads(2, seen('alice', 1, 'a1'))
       .reads(2, seen('alice', 0, null));
     const open = events.filter(({ process, type }) => process !== 1 || type === 'invoke');
     expect(found(open).sentence).toMatchInlineSnapshot(
-      `"Process 2's transaction #4 saw version 0 of alice, although the same process had seen version 1 of alice before, in process 2's transaction #2."`,
+      `"Process 2's transaction #4 saw version 0 of alice, although the same process had already seen version 1 of alice in process 2's transaction #2."`,
     );
   });
 });
 
-test('a read of one key takes part by its value', () => {
+test('a single-key read is matched to a version by its value', () => {
   const bank = new Bank().writes(1, w('alice', 0, 'a1')).writes(1, w('alice', 1, 'a2'));
   const read = new Script('alice').does(2, 'read', null, 'a1').events;
   const events = [...bank.events, ...read.map((event, place) => ({ ...event, index: 4 + place, time: 5e6 + place }))];
   expect(found(events)).toMatchObject({ valid: [false, true, true], anomaly: 'G-single-realtime', verified: true });
 });
 
-test('a write that names no version leaves it open whether all is well, and what is wrong is still wrong', () => {
+test('a blind write makes the verdict unknown, but does not hide a violation', () => {
   const blind = new Bank().writes(1, [['w', 'alice', 'a1']]).reads(2, seen('alice', 1, 'a1'));
   expect(found(blind.events)).toEqual({ valid: ['unknown', 'unknown', 'unknown'] });
   expect(found(blind.writes(1, w('bob', 0, 'b1')).reads(2, seen('bob', 0, null)).events)).toMatchObject({
@@ -316,7 +334,7 @@ test('a write that names no version leaves it open whether all is well, and what
   });
 });
 
-test('a refusal may tell some of the versions only: then it is no contradiction, and not the whole truth', () => {
+test('a rejection that omits the mismatched version makes the verdict unknown', () => {
   const told = (...current: Part[]): Bank => {
     const bank = new Bank().writes(1, w('bob', 0, 'b1'));
     bank.script.does(2, 'txn', [...w('alice', 0, 'a1'), ...w('bob', 0, 'b2')], refused(...current));
@@ -327,7 +345,7 @@ test('a refusal may tell some of the versions only: then it is no contradiction,
   expect(found(told(['c', 'alice', 0], ['c', 'bob', 0]).events)).toMatchObject({ anomaly: 'internal', verified: true });
 });
 
-test('a read that a committed transaction keeps to itself leaves it open whether all is well', () => {
+test('a committed transaction that omits a read result makes the verdict unknown', () => {
   const told = (...parts: Part[]): Bank => {
     const bank = new Bank().writes(1, w('alice', 0, 'a1'));
     bank.script.does(2, 'txn', [r('alice'), r('bob')], committed(parts));
@@ -339,14 +357,14 @@ test('a read that a committed transaction keeps to itself leaves it open whether
   expect(found(told().events)).toEqual({ valid: ['unknown', 'unknown', 'unknown'] });
 });
 
-test('a function that is none of transactions is refused', () => {
+test('an unsupported function is an error', () => {
   const { events } = new Script().does(1, 'write', 5, null);
   expect(() => checkTransactions(events)).toThrow(
     new HistoryError('Event 0: expected the function to be read or txn, found "write" (key 17)', { index: 0 }),
   );
 });
 
-test('what takes too long is unknown', () => {
+test('a timeout makes all verdicts unknown', () => {
   const { events } = new Bank().writes(1, w('alice', 0, 'a1'));
   const { verdicts } = checkTransactions(events, { milliseconds: -1 });
   expect([...verdicts.values()].map((verdict) => verdict.valid)).toEqual(['unknown', 'unknown', 'unknown']);

@@ -5,16 +5,16 @@
  */
 export type TransactionModel =
   /**
-   * One order explains all transactions, and respects real time: a transaction that returned before another was invoked
-   * comes first.
+   * Some serial order explains all transactions and respects real time: a transaction that returned before another was
+   * invoked comes first.
    */
   | 'strict-serializable'
-  /** One order explains all transactions, and respects the order of each process. */
+  /** Some serial order explains all transactions and respects the order of each process. */
   | 'session-serializable'
-  /** One order explains all transactions. */
+  /** Some serial order explains all transactions. */
   | 'serializable';
 
-/** Strongest first: each implies the ones after it. */
+/** All models, strongest first. Each implies the models after it. */
 export const transactionModels: readonly TransactionModel[] = [
   'strict-serializable',
   'session-serializable',

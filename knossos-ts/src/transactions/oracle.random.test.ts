@@ -1,4 +1,4 @@
-/** KNOSSOS_SEED repeats a run. */
+/** Set KNOSSOS_SEED to reproduce a run. */
 import { expect, test } from 'vitest';
 import { seeded } from '../testing/seeded.ts';
 import { tryTransactions } from './testing/trial.ts';

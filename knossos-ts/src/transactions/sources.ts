@@ -1,38 +1,34 @@
 /**
- * Determines who saw whose write. Every write names the version that it replaces, in the same transaction, so the order
- * of the versions of a key is known. Elle (Kingsbury & Alvaro, VLDB 2020) has to infer it from lists. Histories can be
- * decided if the values of each key are unique, or if version numbers distinguish equal values.
+ * Matches each observation to the write that it saw. Every write names the version that it overwrites, so the version
+ * order of a key is known; Elle (Kingsbury & Alvaro, VLDB 2020) has to infer it from lists. A history can be decided if
+ * the values of each key are unique, or if version numbers distinguish equal values.
  *
- * A transaction with an unknown outcome counts if and only if someone saw one of its writes, and then with all of its
- * writes.
+ * An indeterminate transaction counts as committed, with all of its writes, if and only if one of them was observed.
  */
 import type { Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
 import type { Observation, Transaction, Write } from './transaction.ts';
 
-/** A version of a key, created by a write; `maker` is -1 for the initial version. */
+/** A version of a key. `writer` is the transaction that created it, or -1 for the initial version. */
 export interface Version {
   readonly key: ValueKey;
   readonly value: Value;
   readonly maker: number;
-  /** Null if the write does not name the version that it replaced. */
+  /** Null for a blind write, which does not name the version that it overwrites. */
   readonly number: number | null;
-  /** The transactions that certainly replaced it. More than one is an anomaly. */
+  /** The committed transactions that overwrote this version. More than one is a lost update. */
   readonly replacedBy: number[];
 }
 
 export interface Sources {
   readonly transactions: readonly Transaction[];
-  /** 1 for transactions that certainly happened, because they were acknowledged or observed. */
+  /** 1 for each transaction that is known to have committed, because it was acknowledged or observed. */
   readonly happened: Uint8Array;
-  /** By transaction: the versions that it saw, with the index of each observation. */
+  /** The observations of each transaction that were matched to a version. */
   readonly seen: readonly (readonly Sight[])[];
-  /** Observations that no write explains, each with its transaction. */
+  /** The observations that match no write. */
   readonly unexplained: readonly Unexplained[];
-  /**
-   * Why the verdict may be unknown: several writes may have produced something that was observed, or a write names no
-   * version.
-   */
+  /** Reasons why the absence of anomalies proves nothing, such as an ambiguous observation or a blind write. */
   readonly doubts: readonly string[];
   readonly index: VersionIndex;
 }
@@ -47,16 +43,16 @@ export interface Unexplained {
   readonly observation: Observation;
 }
 
-/** All versions that may exist, by key and value, and by key and number. */
+/** Indexes all versions that may exist by key and value, and by key and version number. */
 export class VersionIndex {
   readonly #byValue: Places = new Map();
   readonly #byNumber: Places = new Map();
-  /** By key: the versions without a known number. */
+  /** The versions that blind writes created, by key. */
   readonly #unnumbered = new Map<ValueKey, Version[]>();
   readonly #initial = new Map<ValueKey, Version>();
   readonly #value: Value;
 
-  /** `initial`: the initial value of every key. */
+  /** `initial` is the initial value of every key. */
   constructor(transactions: readonly Transaction[], initial: Value) {
     this.#value = initial;
     for (const [maker, { writes, observed }] of transactions.entries()) {
@@ -80,8 +76,8 @@ export class VersionIndex {
   }
 
   /**
-   * The versions that the observer may have seen. Its own writes are excluded, because a transaction sees the state
-   * before it.
+   * Returns the versions that match an observation. The observer's own writes are excluded, because a transaction reads
+   * the state before it.
    */
   candidates({ key, value, version }: Observation, observer: number): readonly Version[] {
     const found =
@@ -95,13 +91,13 @@ export class VersionIndex {
     return isInitial ? [this.initial(key), ...fitting] : fitting;
   }
 
-  /** The writes of this value, with any version. */
+  /** Returns all writes of a value to a key, whatever their version number. */
   writesOf({ key, value }: Write): readonly Version[] {
     return this.#byValue.get(key)?.get(valueKey(value)) ?? [];
   }
 }
 
-/** By key, and then by value or by version number. */
+/** Versions by key, and then by value or version number. */
 type Places = Map<ValueKey, Map<ValueKey, Version[]>>;
 
 function put(places: Places, key: ValueKey, what: ValueKey, version: Version): void {
@@ -115,7 +111,10 @@ function put(places: Places, key: ValueKey, what: ValueKey, version: Version): v
 export const sourcesOf = (transactions: readonly Transaction[], initial: Value): Sources =>
   new Tracing(transactions, initial).trace();
 
-/** An unexplained observation is examined again only when one of its candidates turns out to have happened. */
+/**
+ * Follows observations from the acknowledged transactions to their writers. Ambiguous observations are retried as more
+ * writers turn out to have committed.
+ */
 class Tracing {
   readonly #transactions: readonly Transaction[];
   readonly #index: VersionIndex;
@@ -123,7 +122,7 @@ class Tracing {
   readonly #seen: Sight[][];
   readonly #unexplained: Unexplained[] = [];
   readonly #doubts: string[] = [];
-  /** Transactions that happened and are not processed yet. */
+  /** Committed transactions whose observations have not been matched yet. */
   readonly #queue: number[] = [];
   #unclear: { readonly transaction: number; readonly observation: Observation; readonly among: readonly Version[] }[] =
     [];
@@ -180,8 +179,8 @@ class Tracing {
   }
 
   /**
-   * If several writes may have created a numbered version and one of them certainly happened, it is that one. Otherwise
-   * two writes would have replaced the same version, which no legal history contains.
+   * Resolves observations of a numbered version to a candidate that is known to have committed. Any other choice would
+   * mean that two writes overwrote the same version, which no legal history allows. Returns whether any was resolved.
    */
   #clear(): boolean {
     const left = this.#unclear;
@@ -205,11 +204,11 @@ class Tracing {
         const sight = this.#seen[number]!.find(({ observation }) => observation.key === key);
         if (sight !== undefined) sight.version.replacedBy.push(number);
         else if (!this.#transactions[number]!.observed.some((one) => one.key === key))
-          this.#doubts.push('a transaction writes a key without naming the version that it replaces');
+          this.#doubts.push('a transaction writes a key without comparing its version');
       }
     }
   }
 }
 
 const severalWrites = ({ value, version }: Observation): string =>
-  `several writes may have made ${value === undefined ? `version ${version}` : 'a value'} that was observed`;
+  `${value === undefined ? `version ${version}` : 'an observed value'} has several possible writers`;

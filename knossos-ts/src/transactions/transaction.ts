@@ -1,13 +1,13 @@
 /**
- * Interprets the operations of a history as transactions over versioned registers. A `txn` reads, writes and compares
- * versions, and all of its parts see the state before it; a `read` reads one key. The version of a key counts its
- * writes, so 0 means never written. A failed compare observes versions and writes nothing.
+ * Parses operations as transactions over versioned registers. A `txn` reads, writes and compares versions, and all of
+ * its parts see the state before the transaction. A `read` reads one key. The version of a key counts its writes, so 0
+ * means never written. A transaction whose compare fails is rejected: it observes versions and writes nothing.
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../history/value.ts';
 
-/** What an operation reveals about a key. Unknown parts are omitted. */
+/** The state of a key as an operation observed it. The value or the version is absent if unknown. */
 export interface Observation {
   readonly key: ValueKey;
   readonly value?: Value;
@@ -19,22 +19,21 @@ export interface Write {
   readonly value: Value;
 }
 
-/** An atomic transaction that happened or may have happened. */
 export interface Transaction {
   readonly operation: Operation;
-  /** The outcome is unknown. */
+  /** Whether the transaction may or may not have committed. */
   readonly open: boolean;
-  /** One for each key that it read or compared. */
+  /** One observation for each key that the transaction read or compared. */
   readonly observed: readonly Observation[];
-  /** One for each key that it writes. */
+  /** The final write to each key. */
   readonly writes: readonly Write[];
   /** Writes that the same transaction overwrote later. */
   readonly intermediate: readonly Write[];
-  /** Writes that certainly did not happen, because the transaction failed or was refused. */
+  /** Writes that had no effect, because the transaction failed or was rejected. */
   readonly unwritten: readonly Write[];
-  /** Why the transaction contradicts itself. */
+  /** Describes an internal inconsistency, if the transaction has one. */
   readonly flaw?: string;
-  /** Why some of its observations are missing from the result. */
+  /** Describes which observations the result omits, if any. */
   readonly silence?: string;
 }
 
@@ -61,7 +60,7 @@ export function transactionOf(operation: Operation): Transaction {
   return {
     ...nothing,
     ...merged([...compared, ...reads]),
-    ...(isAnswered ? {} : { silence: 'a transaction was committed without saying all that it read' }),
+    ...(isAnswered ? {} : { silence: 'a transaction committed without reporting all of its reads' }),
     writes,
     intermediate,
     unwritten: [],
@@ -69,8 +68,8 @@ export function transactionOf(operation: Operation): Transaction {
 }
 
 /**
- * Interprets a refused transaction, whose result may contain the current versions of some keys. At least one of the
- * versions that it compared must differ, possibly one that the result does not contain.
+ * Parses the result of a rejected transaction, which may report the current versions of some keys. At least one
+ * compared version must differ, though the result may omit it.
  */
 function refused(
   operation: Operation,
@@ -83,8 +82,8 @@ function refused(
   if (known.some(({ key, version }) => reported.some((one) => one.key === key && one.version !== version)))
     return merged(reported);
   if (known.length < compared.length || current === undefined)
-    return { ...merged(reported), silence: 'a transaction was refused without saying for which versions' };
-  return { ...merged(reported), flaw: 'it was refused although every version that it compared was there' };
+    return { ...merged(reported), silence: 'a transaction was rejected without reporting the mismatched version' };
+  return { ...merged(reported), flaw: 'it was rejected although all of its compares matched' };
 }
 
 interface Part {
@@ -100,7 +99,7 @@ function partsOf(operation: Operation, value: Value | undefined): readonly Part[
     if (f !== 'r' && f !== 'w' && f !== 'c')
       throw malformed(operation, 'a part to be ["r" | "w" | "c", key, ...]', part);
     if (f === 'c' && !(Number.isSafeInteger(data) && Number(data) >= 0))
-      throw malformed(operation, 'a compare to name a version, a whole number from 0', part);
+      throw malformed(operation, 'a compare to specify a version as a non-negative integer', part);
     return { f, key: valueKey(key), value: data };
   });
 }
@@ -114,7 +113,7 @@ function writesOf(parts: readonly Part[]): Pick<Transaction, 'writes' | 'interme
   };
 }
 
-/** The result of a read is the value, or `{ value, version }`. */
+/** Parses the result of a read, which is either the value or `{ value, version }`. */
 function seenIn(key: ValueKey, seen: Value): Observation {
   if (typeof seen !== 'object' || seen === null || isList(seen)) return { key, value: seen };
   const { value, version } = seen;
@@ -122,13 +121,13 @@ function seenIn(key: ValueKey, seen: Value): Observation {
   return isVersioned ? { key, value, version } : { key, value: seen };
 }
 
-/** All parts see the same state, so their observations of a key must agree. */
+/** Merges the observations of each key. All parts see the same state, so they must agree. */
 function merged(all: readonly Observation[]): Pick<Transaction, 'observed' | 'flaw'> {
   const observed = new Map<ValueKey, Observation>();
   let flaw: string | undefined;
   for (const one of all) {
     const known = observed.get(one.key);
-    if (known !== undefined && !agrees(known, one)) flaw = 'it saw two different states of one key at once';
+    if (known !== undefined && !agrees(known, one)) flaw = 'it saw two different states of the same key';
     observed.set(one.key, { ...known, ...one });
   }
   return { observed: [...observed.values()], ...(flaw === undefined ? {} : { flaw }) };

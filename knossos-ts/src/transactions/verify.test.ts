@@ -12,7 +12,8 @@ const write = (key: string, over: number, value: Value): Value => [
 const done = (parts: Value): Value => ({ committed: true, parts });
 
 /**
- * Process 1 creates two versions of alice, and process 2 then reads the first one. Nobody sees the write of process 4.
+ * Process 1 creates two versions of alice, and process 2 then reads the first. The write of process 4 is never
+ * observed.
  */
 const script = new Script(null)
   .does(1, 'txn', write('alice', 0, 'a1'), done(write('alice', 0, 'a1')))
@@ -35,25 +36,25 @@ const holds = (
   model: 'strict-serializable' | 'serializable' = 'strict-serializable',
 ) => verifyCycle(model, cycle, history, null);
 
-test('a cycle is verified if every step follows from the operations', () => {
+test('a cycle is verified if every edge follows from the operations', () => {
   expect(holds(stale)).toBe(true);
 });
 
 test.each<[string, readonly TransactionEdge[]]>([
-  ['one step is no cycle', [edge(2, 2, 'rw')]],
-  ['the steps do not meet', [edge(0, 4, 'realtime'), edge(4, 2, 'rw')]],
-  ['the second began before the first had ended', [edge(2, 4, 'rw'), edge(4, 2, 'realtime')]],
-  ['the one saw nothing that the other replaced', [edge(2, 4, 'rw'), edge(4, 2, 'rw')]],
-  ['the one did not see what the other wrote', [edge(2, 4, 'wr'), edge(4, 2, 'rw')]],
-  ['the one replaced nothing of the other', [edge(4, 2, 'ww'), edge(2, 4, 'realtime')]],
-  ['they are of two processes', [edge(2, 4, 'process'), edge(4, 2, 'rw')]],
-  ['nobody saw that it happened', [edge(4, 6, 'realtime'), edge(6, 4, 'rw')]],
-  ['there is no such operation', [edge(2, 40, 'realtime'), edge(40, 2, 'rw')]],
-])('it does not stand where %s', (_why, cycle) => {
+  ['it has only one edge', [edge(2, 2, 'rw')]],
+  ['its edges do not connect', [edge(0, 4, 'realtime'), edge(4, 2, 'rw')]],
+  ['a realtime edge points backward in time', [edge(2, 4, 'rw'), edge(4, 2, 'realtime')]],
+  ['an rw edge has no overwritten read', [edge(2, 4, 'rw'), edge(4, 2, 'rw')]],
+  ['a wr edge has no matching read', [edge(2, 4, 'wr'), edge(4, 2, 'rw')]],
+  ['a ww edge has no overwritten write', [edge(4, 2, 'ww'), edge(2, 4, 'realtime')]],
+  ['a process edge connects two processes', [edge(2, 4, 'process'), edge(4, 2, 'rw')]],
+  ['an indeterminate transaction was never observed', [edge(4, 6, 'realtime'), edge(6, 4, 'rw')]],
+  ['an operation does not exist', [edge(2, 40, 'realtime'), edge(40, 2, 'rw')]],
+])('a cycle is rejected if %s', (_why, cycle) => {
   expect(holds(cycle)).toBe(false);
 });
 
-test('real time says nothing about the weaker models', () => {
+test('a realtime edge does not refute serializability', () => {
   expect(holds(stale, 'serializable')).toBe(false);
 });
 

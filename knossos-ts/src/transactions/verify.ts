@@ -1,14 +1,14 @@
 /**
- * Verifies a counterexample from the operations alone: each step of the cycle, and that each of its transactions
- * happened. It shares no code with the check, and searches the whole history for each question, which is slow and
- * simple.
+ * Verifies a counterexample from the operations alone: each edge of the cycle, and that each of its transactions
+ * committed. It deliberately shares no code with the checker, and scans the whole history for each query, which is slow
+ * but simple.
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { DirectAnomaly, TransactionEdge } from './anomalies.ts';
 import type { TransactionModel } from './models.ts';
 
-/** `history`: all operations that were given to the check. */
+/** Verifies a cycle. `history` holds all operations that were checked. */
 export function verifyCycle(
   model: TransactionModel,
   cycle: readonly TransactionEdge[],
@@ -24,7 +24,7 @@ export function verifyCycle(
   return cycle.length > 1 && isRound && allowed && cycle.every((edge) => second.holds(edge));
 }
 
-/** Verifies an anomaly without a cycle. It concerns the last of `accused`, or the last two. */
+/** Verifies a direct anomaly. The offending operation is the last of `involved`, or the last two for a lost update. */
 export function verifyAlone(
   anomaly: DirectAnomaly,
   accused: readonly Operation[],
@@ -43,7 +43,7 @@ export function verifyAlone(
 class SecondLook {
   readonly #history: readonly Operation[];
   readonly #initial: Value;
-  /** By key: the transactions that may have written it. */
+  /** The possible writers of each key. */
   readonly #writers = new Map<ValueKey, Writer[]>();
 
   constructor(history: readonly Operation[], initial: Value) {
@@ -69,15 +69,15 @@ class SecondLook {
     return rule === 'wr' ? keys.length > 0 : keys.some((key) => writtenTo(second, key) !== undefined);
   }
 
-  /** Both happened, and replaced the same version of a key. */
+  /** Whether both transactions committed and overwrote the same version of a key. */
   bothReplaced(one: Operation, other: Operation): boolean {
     if (one === other || !this.#happened(one, []) || !this.#happened(other, [])) return false;
     return keysIn(one).some((key) => writtenTo(one, key) !== undefined && this.#missed(one, other, key));
   }
 
   /**
-   * The observer happened, and saw something that was neither there initially nor can have been written by any other
-   * transaction.
+   * Whether the observer committed and saw a state that matches neither the initial value nor another transaction's
+   * write.
    */
   isUnexplained(observer: Operation): boolean {
     if (!this.#happened(observer, [])) return false;
@@ -88,7 +88,7 @@ class SecondLook {
     });
   }
 
-  /** The writers that may have produced the observed version, except the observer. */
+  /** Returns the writers that may have produced the observed version, except the observer. */
   #makersOf(seen: Seen, key: Value, observer: Operation | null): readonly Operation[] {
     const writers = this.#writers.get(valueKey(key)) ?? [];
     const may = writers.filter((writer) => writer.operation !== observer && mayHaveMade(writer, seen));
@@ -100,8 +100,8 @@ class SecondLook {
   }
 
   /**
-   * It was acknowledged, or a transaction that happened saw its writes. `asked`: the transactions for which this
-   * question is already open. They prove nothing, because the argument would be circular.
+   * Whether the operation was acknowledged, or a committed transaction observed its writes. `visiting` holds the
+   * transactions whose status is being determined; using them as evidence would be circular.
    */
   #happened(operation: Operation, asked: readonly Operation[]): boolean {
     if (operation.type === 'ok') return true;
@@ -119,7 +119,7 @@ class SecondLook {
     );
   }
 
-  /** Both saw the same version of the key, and the second replaced it. */
+  /** Whether both transactions saw the same version of the key, and the second overwrote it. */
   #missed(first: Operation, second: Operation, key: Value): boolean {
     if (writtenTo(second, key) === undefined) return false;
     const [one, other] = [seenBy(first, key), seenBy(second, key)];
@@ -134,14 +134,14 @@ class SecondLook {
     return (version ?? 0) === 0 && (value === undefined || sameValue(value, this.#initial));
   }
 
-  /** The observation is the initial state, and cannot have been a write. */
+  /** Whether the observation matches the initial state and no write. */
   #sawInitial(seen: Seen, key: Value): boolean {
     return this.#mayBeInitial(seen) && this.#makersOf(seen, key, null).length === 0;
   }
 
   /**
-   * The observer saw the write of `maker`: no other transaction can have written it, or `maker` certainly happened, and
-   * two transactions cannot have created the same version.
+   * Whether the observer saw the write of `source`. This holds if `source` is the only possible writer, or if it
+   * committed and the observation has a version number, which only one transaction can have created.
    */
   #saw(observer: Operation, maker: Operation, key: Value, asked: readonly Operation[] = []): boolean {
     const seen = seenBy(observer, key);
@@ -152,7 +152,7 @@ class SecondLook {
   }
 }
 
-/** A transaction that writes a key, with the value and, if it says so, the version that it replaces. */
+/** A transaction that writes a key, with the value written and the version overwritten, if known. */
 interface Writer {
   readonly operation: Operation;
   readonly value: Value;
@@ -192,7 +192,7 @@ function writtenTo(operation: Operation, key: Value): { readonly value: Value } 
   return row === undefined ? undefined : { value: row[2] ?? null };
 }
 
-/** What the operation reveals about the key: the version from compares, the value from reads. */
+/** Returns the operation's observation of the key: the version from compares, and the value from reads. */
 function seenBy(operation: Operation, key: Value): Seen | undefined {
   const { f, type, input, output } = operation;
   if (f === 'read') return type === 'ok' && sameValue(operation.key, key) ? { value: output } : undefined;
@@ -208,7 +208,9 @@ function seenBy(operation: Operation, key: Value): Seen | undefined {
   return { value, version: number };
 }
 
-/** The operation observed two different states of a key, or was refused although all of its compares hold. */
+/**
+ * Whether the operation observed two different states of a key, or was rejected although all of its compares matched.
+ */
 function contradictsItself(operation: Operation): boolean {
   const { input, output } = operation;
   const compared = rowsOf(input).filter(([f]) => f === 'c');

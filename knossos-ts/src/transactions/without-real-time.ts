@@ -1,12 +1,12 @@
-/**
- * Withdraws what a history without real time cannot prove. Its transactions are checked as if all of them overlapped, so
- * a violation stands, but a level with real time that holds has not been tested.
- */
 import { needsRealTime } from '../history/no-real-time.ts';
 import type { TransactionAnalysis } from './analysis.ts';
 import { withLevels } from './isolation/isolation-analysis.ts';
 import { usesRealTime } from './isolation/levels.ts';
 
+/**
+ * Adjusts an analysis for a history without real time. Its transactions were checked as if they all overlapped, so
+ * violations stand, but the levels that depend on real time become `unknown` instead of valid.
+ */
 export function withoutRealTime(analysis: TransactionAnalysis): TransactionAnalysis {
   const verdicts = new Map(analysis.verdicts);
   if (verdicts.get('strict-serializable')?.valid !== false)

@@ -37,7 +37,7 @@ test('a stale read violates only strict serializability, with a counterexample',
     refutation: {
       sentence:
         "Process 1's transaction #2 saw version 0 of alice, although process 0's transaction #0 (which writes alice) had " +
-        'replaced it and ended 1 ms before.',
+        'overwritten it and completed 1 ms earlier.',
       operations: [{ id: 0 }, { id: 2 }],
       verified: true,
     },

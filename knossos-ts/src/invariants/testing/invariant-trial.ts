@@ -1,7 +1,7 @@
 /**
- * Tests the invariants on small histories of a simulated store with stale reads. A history of the unchanged store must
- * never be violated. After random corruption, the verdict must equal that of an oracle, which states the definition on
- * the list of operations and shares no code with the checkers.
+ * Tests the invariants on small histories of a simulated store with stale reads. An uncorrupted history must never be
+ * reported as a violation. After random corruption, the verdict must match an oracle that applies the definition
+ * directly and shares no code with the checkers.
  */
 import type { HistoryEvent, Value } from '../../history/operation.ts';
 import { ModelDetector } from '../../file/model-choice.ts';
@@ -10,7 +10,7 @@ import { below, pick, type Random } from '../../testing/seeded.ts';
 import { invariantNames, type InvariantName } from '../catalogue.ts';
 import { InvariantCheck } from '../invariant-check.ts';
 
-/** States and results are lists of numbers: balances, members, or the count alone. */
+/** A simulated operation. States and results are lists of numbers: the balances, the members or just the count. */
 interface Call {
   readonly process: number;
   readonly isRead: boolean;
@@ -34,11 +34,11 @@ const total = (numbers: readonly number[]): number => numbers.reduce((sum, one) 
 const isBefore = (one: Call, other: Call): boolean => one.type === 'ok' && one.end < other.start;
 const mayReach = (update: Call, read: Call): boolean => update.type !== 'fail' && !isBefore(read, update);
 
-/** The read that started last, if no update that may have happened started after it. */
+/** Returns the last read, unless an update that may have taken effect started after it. */
 const finalOf = (reads: readonly Call[], updates: readonly Call[]): readonly Call[] =>
   reads.slice(-1).filter((read) => updates.every(({ type, start }) => type === 'fail' || start < read.start));
 
-/** The sums of all subsets of `optional`, each with all of `certain`. */
+/** Returns the sum of `certain` plus each subset of `optional`. */
 const sums = (certain: readonly Call[], optional: readonly Call[]): readonly number[] =>
   optional.reduce(
     (found, { input }) => found.flatMap((sum) => [sum, sum + input]),
@@ -108,7 +108,7 @@ const workloads: { readonly [name in InvariantName]: Workload } = {
   },
 };
 
-/** Calls in the order of their start. Reads return any earlier state, except for the one that starts last. */
+/** Returns calls in start order. The last read returns the current state, and the others return any earlier state. */
 function simulate({ initial, apply }: Workload, random: Random): Call[] {
   const states = [initial];
   const calls = Array.from({ length: 2 + below(random, 8) }, (_, process): Call => {
@@ -151,7 +151,7 @@ function eventsOf(workload: Workload, calls: readonly Call[], random: Random): H
   return events.toSorted((one, other) => one.time - other.time).map((event, index) => ({ ...event, index }));
 }
 
-/** Returns the verdict as a label. @throws Error that describes the difference. */
+/** Returns the verdict as a label. @throws Error when the check and the oracle disagree. */
 export function tryInvariant(name: InvariantName, random: Random): string {
   const workload = workloads[name];
   const calls = simulate(workload, random);
@@ -170,7 +170,7 @@ export function tryInvariant(name: InvariantName, random: Random): string {
   );
   const history = (): string => JSON.stringify(events);
   must(!isCorrect || valid !== false, () => `a correct store is blamed: ${history()}`);
-  must(isViolated === (valid === false), () => `the check says ${valid}, the oracle ${!isViolated}: ${history()}`);
+  must(isViolated === (valid === false), () => `the check returns ${valid}, the oracle ${!isViolated}: ${history()}`);
   const { model } = detector.detection;
   must(valid !== true || model === name, () => `${model} is detected: ${history()}`);
   return valid === 'unknown' ? valid : valid ? 'valid' : 'violated';

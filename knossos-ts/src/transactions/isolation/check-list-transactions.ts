@@ -1,9 +1,14 @@
-/** Checks a history of transactions over lists. */
 import { HistoryError } from '../../history/history-error.ts';
 import type { HistoryEvent } from '../../history/operation.ts';
 import { isList, showValue } from '../../history/value.ts';
 import { EventColumns } from '../../intake/event-columns.ts';
-import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../analysis.ts';
+import {
+  offenderSearchTimeout,
+  timeLimitReached,
+  type TransactionAnalysis,
+  type TransactionOptions,
+  type TransactionVerdict,
+} from '../analysis.ts';
 import { transactionModels, type TransactionModel } from '../models.ts';
 import { withoutRealTime } from '../without-real-time.ts';
 import { isolationAnalysis, judgeLists, type JudgedLists } from './check-lists.ts';
@@ -12,9 +17,6 @@ import { levelPositions } from './known-history.ts';
 import { levelOf } from './levels.ts';
 import { streamedLists } from './list-history.ts';
 import { ListTransactions } from './list-transactions.ts';
-
-/** In milliseconds. */
-const leastForAccusing = 1_000;
 
 /** @throws HistoryError when the history is malformed, or contains anything but reads of lists and appends. */
 export function checkListTransactions(
@@ -34,7 +36,7 @@ export function checkListTransactions(
   return checkListColumns(lists, columns, options, begun);
 }
 
-/** The same for events that `lists` has read from the columns. The time counts from `begun`. */
+/** Like `checkListTransactions`, for events that `lists` has already read. The time limit counts from `started`. */
 export function checkListColumns(
   lists: ListTransactions,
   columns: EventColumns,
@@ -47,24 +49,20 @@ export function checkListColumns(
   }
   const history = { ...streamedLists(lists, columns), positions: levelPositions(columns) };
   if (initial !== null && !(isList(initial) && initial.length === 0))
-    throw new HistoryError(`Lists must begin empty, but the initial value is ${showValue(initial)}`);
+    throw new HistoryError(`Lists must start empty, but the initial value is ${showValue(initial)}`);
   const deadline = begun + milliseconds;
   const judged = judgeLists(history, () => performance.now() > deadline);
   const isolation = isolationAnalysis(history, judged);
-  // The first impossible transaction is looked for as long again as the check has taken.
-  const now = performance.now();
-  const until = Math.min(deadline, now + Math.max(now - begun, leastForAccusing));
+  const isLate = offenderSearchTimeout(begun, deadline);
   const prefixes = new JudgedPrefixes(history);
-  const verdicts = new Map(
-    transactionModels.map((model) => [model, verdictOf(model, prefixes, judged, () => performance.now() > until)]),
-  );
+  const verdicts = new Map(transactionModels.map((model) => [model, verdictOf(model, prefixes, judged, isLate)]));
   const analysis = { verdicts, transactions: judged.happened, milliseconds: performance.now() - begun, isolation };
   return columns.hasRealTime ? analysis : withoutRealTime(analysis);
 }
 
 const detail = {
-  time: 'the time for checking was over',
-  ambiguous: 'an element was appended twice to the same list, so the order of its versions is not known',
+  time: timeLimitReached,
+  ambiguous: 'an element was appended twice to the same list, so its version order is unknown',
 } as const;
 
 function verdictOf(

@@ -6,7 +6,7 @@ import { listsOf, partOfLists } from './list-history.ts';
 const transaction = (id: number, parts: Value, [called, returned] = [2 * id, 2 * id + 1]): Operation =>
   ({ id, process: id, f: 'txn', key: null, type: 'ok', input: parts, output: parts, called, returned }) as Operation;
 
-/** A write skew on x and y, and then a hundred appends to z. */
+/** A write skew on x and y, followed by a hundred appends to z. */
 const operations = [
   transaction(
     0,
@@ -27,14 +27,14 @@ const operations = [
   ...Array.from({ length: 100 }, (_, count) => transaction(2 + count, [['append', 'z', count]])),
 ];
 
-test('a part is judged without the transactions on other keys', () => {
+test('a group of transactions is checked without the transactions on other keys', () => {
   const holds = (numbers: readonly number[]): unknown =>
     judgeLists(partOfLists(listsOf(operations), Int32Array.from(numbers)), () => false).levels.get('serializable');
   expect(holds([0, 1])).toBe(false);
   expect(holds([...operations.keys()].slice(2))).toBe(true);
 });
 
-test('a proof is verified from the operations on its keys, and no others become objects', () => {
+test('verifying a proof materializes only the operations on its keys', () => {
   const asked = new Set<number>();
   const whole = listsOf(operations);
   const history = { ...whole, operation: (one: number) => (asked.add(one), whole.operation(one)) };
@@ -46,7 +46,7 @@ test('a proof is verified from the operations on its keys, and no others become 
   expect(asked).toEqual(new Set([0, 1]));
 });
 
-test('a cycle is shown also if only the orders of two keys together rule out snapshot isolation', () => {
+test('a cycle is reported even if it takes the version orders of two keys to rule out snapshot isolation', () => {
   const [x, y] = [
     ['r', 'x', []],
     ['r', 'y', [2]],

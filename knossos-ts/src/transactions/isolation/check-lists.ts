@@ -1,6 +1,6 @@
 /**
- * Checks transactions over lists: which isolation levels they satisfy, and what rules out the others. Every proof is
- * verified again from the operations alone.
+ * Checks which isolation levels a history of list-append transactions satisfies, and finds the anomalies that rule out
+ * the others. Every anomaly is verified independently from the operations.
  */
 import { isCycle } from '../cycle-name.ts';
 import { withLevels, type IsolationAnalysis, type IsolationAnomaly } from './isolation-analysis.ts';
@@ -16,15 +16,15 @@ import { ListEvidence } from './verify-lists.ts';
 export interface JudgedLists {
   readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
   readonly proofs: readonly Proof[];
-  /** The number of transactions that certainly happened. */
+  /** The number of transactions that are known to have committed. */
   readonly happened: number;
-  /** Whether an element was appended twice to some list, which was therefore not judged. */
+  /** Whether some list was skipped because an element was appended to it twice. */
   readonly isUnclear: boolean;
 }
 
 /**
- * `isLate` is asked between the passes, each of which is linear. Levels that are not decided by then are `unknown`.
- * `last`: judges only what was known when this transaction returned.
+ * Decides all levels. `isLate` is polled between linear passes, and levels that are undecided by then are `unknown`. If
+ * `last` is given, only the results known when that transaction returned are used.
  */
 export function judgeLists(
   { lists, positions, operation }: ListHistory,
@@ -47,7 +47,7 @@ export function judgeLists(
 export const isolationAnalysis = (history: ListHistory, { levels, proofs }: JudgedLists): IsolationAnalysis =>
   withLevels(levels, verified(history, proofs));
 
-/** Verifies proofs, in the same order. */
+/** Verifies proofs, and returns them as anomalies in the same order. */
 export function verified({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
   if (proofs.length === 0) return [];
   const shown = proofs.flatMap(({ transactions }) => transactions);

@@ -1,25 +1,24 @@
-/**
- * Finds the shortest cycle through some suspects, by breadth-first search from each of them. It never looks deeper than
- * the best cycle so far. The transactions of one process in a row count as one step.
- */
 import type { DependencyGraph } from './dependency-graph.ts';
 import type { Rules, Selection } from './topological-pass.ts';
-import { missing } from './transaction-columns.ts';
-import { Dependency } from './version-graph.ts';
+import { missing } from './dependency-graph.ts';
+import { Dependency } from './dependency-graph.ts';
 
 export interface Step {
   readonly from: number;
   readonly to: number;
-  /** One kind of `Dependency`. */
+  /** One bit of `Dependency`. */
   readonly kind: number;
-  /** The version on which it depends, or `missing`. */
+  /** The version behind the edge, or `missing`. */
   readonly version: number;
 }
 
-/** The usual number of edges to look at in all. */
+/** The default budget of a cycle search, in edges visited. */
 const mostEdges = 30_000_000;
 
-/** Undefined if the budget, a number of edges, ran out before any cycle was found. */
+/**
+ * Finds a shortest cycle by breadth-first search from each suspect, never deeper than the best cycle so far. A run of
+ * process edges counts as one step. Returns undefined if there is no cycle, or if none was found within `budget` edges.
+ */
 export const closestCycle = (
   graph: DependencyGraph,
   rules: Rules,
@@ -31,13 +30,13 @@ class CycleSearch {
   readonly #graph: DependencyGraph;
   readonly #rules: Rules;
   readonly #among: Selection;
-  /** By state, as in the topological pass: the search that reached it last, and the edge by which it did. */
+  /** For each state (see `Rules.isSnapshot`), the last search that reached it and the edge that it used. */
   readonly #round: Int32Array;
   readonly #parent: Int32Array;
   readonly #kind: Uint8Array;
   readonly #version: Int32Array;
   readonly #queue: Int32Array;
-  /** By transaction: the search in which its process was followed from here on. */
+  /** For each transaction, the last search that followed the process edges from it. */
   readonly #followed: Int32Array;
   #search = 0;
   #end = 0;
@@ -58,7 +57,7 @@ class CycleSearch {
     this.#followed = new Int32Array(graph.vertices);
   }
 
-  /** Most cycles are short. To look for these from everywhere first costs less than one search that goes far. */
+  /** Most cycles are short, so shallow searches from all suspects are cheaper than one deep search. */
   run(): readonly Step[] | undefined {
     for (const deepest of [2, 4, Infinity])
       for (const vertex of this.#among.vertices) {
@@ -97,7 +96,7 @@ class CycleSearch {
     return false;
   }
 
-  /** Returns whether the step closes a cycle, by itself or together with real time. */
+  /** Returns whether the step closes a cycle, either directly or with a final real-time edge. */
   #visit(start: number, state: number, to: number, kind: number, version: number): boolean {
     const { kinds, isSnapshot } = this.#rules;
     const wasMissed = (state & 1) === 1;
@@ -122,7 +121,7 @@ class CycleSearch {
     return false;
   }
 
-  /** The steps from the start of this search. */
+  /** Returns the path from the start of the current search to a state. */
   #stepsTo(last: number): Step[] {
     const steps: Step[] = [];
     for (let state = last; state !== this.#queue[0]; state = this.#parent[state]!) {
@@ -133,7 +132,7 @@ class CycleSearch {
   }
 }
 
-/** A group is no transaction: the step to it leads to the member that follows. */
+/** Removes group vertices from a path, so that an edge into a group leads directly to the next member. */
 function withoutGroups(steps: readonly Step[], size: number): readonly Step[] {
   return steps.flatMap((step, place): readonly Step[] => {
     if (step.from >= size) return [];

@@ -1,24 +1,25 @@
-/**
- * Two transactions that wrote the same key cannot overlap under snapshot isolation, so one comes before the other, even if
- * nobody read what they wrote. If each order leads to a cycle, the two cycles without that assumption are one cycle of
- * steps that are all known.
- */
 import { closestCycle, type Step } from './closest-cycle.ts';
 import type { Rules, Selection } from './topological-pass.ts';
-import { Dependency, type VersionGraph } from './version-graph.ts';
+import { Dependency } from './dependency-graph.ts';
+import { type VersionGraph } from './version-graph.ts';
 
 export interface ContestedCycle {
   readonly steps: readonly Step[];
-  /** The two transactions. */
+  /** The two transactions that wrote the same key. */
   readonly rivals: readonly [number, number];
 }
 
-/** The number of pairs to try. */
+/** The maximum number of writer pairs to try. */
 const mostPairs = 100;
 
-/** The number of edges to look at for each of their two orders. */
-const mostEdges = 300_000;
+/** The search budget for each order of a pair, in edges visited. */
+const maxEdgesPerOrder = 300_000;
 
+/**
+ * Finds a cycle that rules out snapshot isolation because of a write conflict. Two writers of the same key cannot
+ * overlap, so one precedes the other even if their writes were never read. If both orders lead to a cycle, the two
+ * cycles without the assumed edges join into one cycle of known dependencies.
+ */
 export function contestedCycle(graph: VersionGraph, rules: Rules, among: Selection): ContestedCycle | undefined {
   const pairs = graph.versions.groups.flatMap((group) => {
     const members = group.filter((member) => among.isInside[member] === 1);
@@ -33,7 +34,7 @@ export function contestedCycle(graph: VersionGraph, rules: Rules, among: Selecti
   return undefined;
 }
 
-/** The shortest path that forbids the second to come first. */
+/** Returns the shortest path from `from` to `to` that would close a cycle if `to` wrote first. */
 function pathBetween(
   graph: VersionGraph,
   rules: Rules,
@@ -42,7 +43,7 @@ function pathBetween(
 ): readonly Step[] | undefined {
   graph.extra = new Map([[to, [from]]]);
   try {
-    const cycle = closestCycle(graph, rules, among, mostEdges);
+    const cycle = closestCycle(graph, rules, among, maxEdgesPerOrder);
     const assumed = cycle?.findIndex(
       (step) => step.from === to && step.to === from && step.kind === Dependency.ww && step.version < 0,
     );

@@ -1,23 +1,47 @@
-/** The steps of a cycle of transactions, as part of a sentence. */
+/** Wording that the explanations of all transaction checkers share. */
 import type { Operation } from '../../history/operation.ts';
+import { capital, count, duration } from '../../text/format.ts';
 import type { TransactionEdge } from '../anomalies.ts';
 import type { Step } from './closest-cycle.ts';
-import { nameOf } from './list-findings.ts';
+import { Dependency } from './dependency-graph.ts';
 
-/** The longest cycle, in steps, that is told in full. */
+/** Capitalizes a clause and adds a period. */
+export const sentence = (text: string): string => `${capital(text)}.`;
+
+/** Formats a transaction as `process 3's transaction #12`. */
+export const formatTransaction = ({ process, id }: Operation): string => `process ${process}'s transaction #${id}`;
+
+/** Formats the time from the completion of `first` to the invocation of `second`: `431 ms`. */
+export function between(first: Operation, second: Operation): string {
+  const nanoseconds = second.invokedAt - first.completedAt;
+  return nanoseconds < 1e6 ? 'less than 1 ms' : duration(nanoseconds);
+}
+
+/** Describes a process or real-time edge. Returns undefined for a data dependency. */
+export function reasonInTime(kind: number, first: Operation, second: Operation): TransactionEdge | undefined {
+  const ends = { from: first.id, to: second.id };
+  if (kind === Dependency.process)
+    return { ...ends, rule: 'process', why: `process ${first.process} ran them in this order` };
+  return kind === Dependency.realtime
+    ? { ...ends, rule: 'realtime', why: `the first completed ${between(first, second)} before the second started` }
+    : undefined;
+}
+
+/** The maximum number of edges that a sentence describes. */
 const mostSteps = 5;
 
-/** Without a capital letter and a full stop. */
+/** Describes the edges of a cycle as a clause without a final period. */
 export function stepsSentence(
   edges: readonly TransactionEdge[],
   steps: readonly Pick<Step, 'from' | 'to'>[],
   operation: (transaction: number) => Operation,
 ): string {
-  const told = edges.slice(0, mostSteps).map((edge, place) => {
-    const { from, to } = steps[place]!;
-    return `${nameOf(operation(from))} comes before ${nameOf(operation(to))}, because ${edge.why}`;
+  const clauses = edges.slice(0, mostSteps).map(({ why }, index) => {
+    const { from, to } = steps[index]!;
+    return `${formatTransaction(operation(from))} must precede ${formatTransaction(operation(to))}, because ${why}`;
   });
-  const left = edges.length - told.length;
-  const first = nameOf(operation(steps[0]!.from));
-  return `${told.join('; ')}${left > 0 ? `; and so on, by ${left} more, back to ${first}` : ''}`;
+  const left = edges.length - clauses.length;
+  const rest = left === 1 ? '1 more edge leads' : `${count(left)} more edges lead`;
+  if (left > 0) clauses.push(`${rest} back to ${formatTransaction(operation(steps[0]!.from))}`);
+  return clauses.join('; ');
 }

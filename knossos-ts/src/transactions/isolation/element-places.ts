@@ -1,7 +1,9 @@
-/** Finds what wrote an element, for one key at a time. Elements that are close to each other need no hashing. */
-import { missing } from './transaction-columns.ts';
+/**
+ * Maps value codes to their writes, for one key at a time. A narrow range of codes uses an array instead of a hash map.
+ */
+import { missing } from './dependency-graph.ts';
 
-/** The widest range of codes that are looked up without hashing. */
+/** The widest range of codes that uses the array. */
 const widest = 2 ** 16;
 
 export class ElementPlaces {
@@ -9,7 +11,7 @@ export class ElementPlaces {
   #far: Map<number, number> | undefined;
   #lowest = 0;
 
-  /** Call it before the first element of a key, with the range of its codes. */
+  /** Prepares the table for a key whose codes lie in the given range. */
   begin(lowest: number, highest: number): void {
     this.#lowest = lowest;
     const span = highest - lowest + 1;
@@ -23,7 +25,7 @@ export class ElementPlaces {
     return place >= 0 && place < this.#near.length ? (this.#near[place] as number) : missing;
   }
 
-  /** Use `missing` to remove an element, which is necessary for all of them before the next key. */
+  /** Sets the write of a code. Every entry must be reset to `missing` before the next key. */
   set(code: number, write: number): void {
     if (this.#far === undefined) this.#near[code - this.#lowest] = write;
     else this.#far.set(code, write);

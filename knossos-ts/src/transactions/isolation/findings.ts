@@ -1,7 +1,7 @@
-/** Anomalies that one or two transactions show without a cycle. */
+/** Direct anomalies, which involve one or two transactions and need no cycle. */
 import type { Value } from '../../history/operation.ts';
 
-/** In the order of the weakest level that each rules out. */
+/** Direct anomalies, ordered by the weakest level that each rules out. */
 export type FindingName =
   | 'garbage'
   | 'duplicate'
@@ -15,15 +15,15 @@ export type FindingName =
 
 export interface Finding {
   readonly anomaly: FindingName;
-  /** The number of the key. */
+  /** The index of the key in `TransactionColumns.keys`. */
   readonly key: number;
-  /** The transactions that show it; the one that observed it comes last. */
+  /** The transactions involved. The observer comes last. */
   readonly transactions: readonly number[];
-  /** The element that was wrong, if it was a single one. */
+  /** The offending element or value, if there is a single one. */
   readonly element?: Value;
 }
 
-/** Findings of one kind that are kept. More would say nothing new. */
+/** The maximum number of findings kept per anomaly. */
 const mostOfAKind = 10;
 
 export class Findings {

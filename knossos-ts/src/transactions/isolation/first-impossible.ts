@@ -1,6 +1,6 @@
 /**
- * Finds the first transaction whose result violates a level: the history violates it when that transaction has returned,
- * whatever else happens, and did not before.
+ * Finds the first offending transaction: the history violates a level once that transaction has returned, but not
+ * before.
  */
 import { firstViolated, type Violated } from '../../explain/first-violated.ts';
 import { judgeLists, verified, type JudgedLists } from './check-lists.ts';
@@ -11,13 +11,13 @@ import type { Proof } from './list-proofs.ts';
 import { Outcome } from './transaction-columns.ts';
 
 export interface Accusation extends IsolationAnomaly {
-  /** The id of the first impossible operation; of a later one if there was no time to find it. */
+  /** The id of the first offending operation, or of a later one if the search timed out. */
   readonly impossible: number;
-  /** The number of the key, if the proof depends on one alone. */
+  /** The index of the key, if the proof involves only one. */
   readonly key: number | undefined;
 }
 
-/** The prefixes of a history, each of which ends with the return of a transaction. Each is judged once, for all levels. */
+/** Caches the proofs of each prefix of a history, for all levels. A prefix ends with the return of a transaction. */
 export class JudgedPrefixes {
   readonly history: ListHistory;
   #ends: Int32Array | undefined;
@@ -27,12 +27,12 @@ export class JudgedPrefixes {
     this.history = history;
   }
 
-  /** The transactions with results, the first to return first. */
+  /** The acknowledged transactions, ordered by return. */
   get ends(): Int32Array {
     return (this.#ends ??= byReturn(this.history));
   }
 
-  /** `end`: a place among `ends`. */
+  /** Returns the proofs for the prefix that ends with `ends[end]`. */
   proofsUntil(end: number): readonly Proof[] {
     const proofs = this.#proofs.get(end) ?? judgeLists(this.history, () => false, this.ends[end]).proofs;
     this.#proofs.set(end, proofs);
@@ -44,10 +44,10 @@ export class Accusing {
   readonly #prefixes: JudgedPrefixes;
   readonly #level: IsolationLevel;
   #proof: Proof;
-  /** The place of the last transaction that the shortest known violation needs. */
+  /** The index in `ends` at which the shortest known violation is complete. */
   #last: number;
 
-  /** `proof`: shows that the whole history violates the level. */
+  /** `proof` must show that the whole history violates the level. */
   constructor(prefixes: JudgedPrefixes, level: IsolationLevel, proof: Proof) {
     this.#prefixes = prefixes;
     this.#level = level;
@@ -55,13 +55,13 @@ export class Accusing {
     this.#last = this.#placeOf(proof);
   }
 
-  /** Looks for the first impossible transaction. It may be stopped at any time. Yields after each prefix. */
+  /** Searches for the first offending transaction. Yields after each prefix, and may be abandoned at any point. */
   *search(): Generator<void> {
     const ask = (end: number): Generator<void, Violated | undefined> => this.#judge(end);
     this.#last = yield* firstViolated({ to: this.#prefixes.ends.length - 1, next: this.#last }, ask);
   }
 
-  /** Accuses the first impossible transaction that is known so far. */
+  /** Returns the earliest violation found so far. */
   accuse(): Accusation {
     const proof = this.#proof;
     const last = this.#prefixes.ends[this.#last]!;
@@ -90,14 +90,14 @@ export class Accusing {
   }
 }
 
-/** The proof with the fewest transactions; undefined if none was found. */
+/** Returns the proof with the fewest transactions that rules out the level, if any. */
 export function proofAgainst(level: IsolationLevel, { proofs }: Pick<JudgedLists, 'proofs'>): Proof | undefined {
   const against = proofs.filter((proof) => impliesLevel(level, proof.level));
   const least = Math.min(...against.map(({ transactions }) => transactions.length));
   return against.find(({ transactions }) => transactions.length === least);
 }
 
-/** A counting sort by the position of the return. */
+/** Sorts the acknowledged transactions by return position, with a counting sort. */
 function byReturn({ lists, positions: { returned, isJudged } }: ListHistory): Int32Array {
   const { size, outcome } = lists.columns;
   const isKnown = (one: number): boolean => outcome.cells[one] === Outcome.ok && isJudged?.[one] !== 0;

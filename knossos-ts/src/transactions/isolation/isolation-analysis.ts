@@ -1,10 +1,10 @@
-/** What a check of isolation levels found. */
+/** The result of checking all isolation levels. */
 import type { Operation } from '../../history/operation.ts';
 import type { Anomaly, TransactionEdge } from '../anomalies.ts';
 import { extremes, type IsolationLevel, type LevelVerdict } from './levels.ts';
 
 export interface IsolationAnalysis {
-  /** Strongest first. */
+  /** The verdict of each level, strongest first. */
   readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
   /** The strongest levels that hold. */
   readonly holds: readonly IsolationLevel[];
@@ -12,7 +12,7 @@ export interface IsolationAnalysis {
   readonly breaks: readonly IsolationLevel[];
   /** The levels that could not be decided, strongest first. Absent if all were decided. */
   readonly undecided?: readonly IsolationLevel[];
-  /** The most serious first. */
+  /** The anomalies found, most severe first. */
   readonly anomalies: readonly IsolationAnomaly[];
 }
 
@@ -27,19 +27,21 @@ export function withLevels(
 
 export interface IsolationAnomaly {
   readonly anomaly: Anomaly;
-  /** The weakest level that it rules out. */
+  /** The weakest level that the anomaly rules out. */
   readonly level: IsolationLevel;
   /** One English sentence. */
   readonly sentence: string;
-  /** The operations that show it, by invocation. */
+  /** The operations involved, ordered by invocation. */
   readonly operations: readonly Operation[];
-  /** The shortest cycle. Each edge starts where the previous one ends. Empty if the anomaly needs none. */
+  /**
+   * The shortest cycle, in which each edge starts where the previous one ends. Empty for an anomaly without a cycle.
+   */
   readonly cycle: readonly TransactionEdge[];
   /**
-   * Present if `cycle` assumes which of two transactions wrote a key first: the cycle in the other case. The edges name
-   * the assumption.
+   * If `cycle` assumes which of two transactions wrote a key first, this is the cycle for the opposite order. The edges
+   * state the assumption.
    */
   readonly otherwise?: readonly TransactionEdge[];
-  /** Derived again from the operations alone, by code that shares nothing with the check. */
+  /** Whether an independent verifier confirmed the anomaly from the operations alone. */
   readonly verified: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which isolation levels a history satisfies. If nothing is wrong, one topological pass proves all of them.
- * Otherwise each level has its own test, which looks only at the transactions that may be on a cycle.
+ * Decides which isolation levels a version graph satisfies. For a correct history, one topological pass confirms all
+ * levels. Otherwise each level is tested separately, on only the transactions that may lie on a cycle.
  */
 import { closestCycle, type Step } from './closest-cycle.ts';
 import { contestedCycle } from './contested-cycle.ts';
@@ -10,23 +10,24 @@ import { isolationLevels, levelAt, rankOf, type IsolationLevel, type LevelVerdic
 import { suspects } from './suspects.ts';
 import { isAcyclic, type Rules, type Selection } from './topological-pass.ts';
 import { hasUnreadOrder } from './unread-orders.ts';
-import { data, Dependency, type VersionGraph } from './version-graph.ts';
+import { data, Dependency } from './dependency-graph.ts';
+import { type VersionGraph } from './version-graph.ts';
 
 export interface LevelCycle {
-  /** The weakest level that it rules out. */
+  /** The weakest level that the cycle rules out. */
   readonly level: IsolationLevel;
   readonly steps: readonly Step[];
-  /** Two of its transactions that wrote the same key: see `contestedCycle`. */
+  /** The conflicting writers, if the cycle comes from `findWriteConflictCycle`. */
   readonly rivals?: readonly [number, number];
 }
 
 export interface JudgedLevels {
   readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
-  /** One for each of the weakest levels that a cycle rules out. */
+  /** A cycle for each of the weakest violated levels. */
   readonly cycles: readonly LevelCycle[];
 }
 
-/** The dependencies that must not have a cycle, by level, weakest first. */
+/** The dependencies that must be acyclic for each base level, weakest first. */
 const bases: readonly Rules[] = [
   { kinds: Dependency.ww, isSnapshot: false },
   { kinds: Dependency.ww | Dependency.wr, isSnapshot: false },
@@ -34,10 +35,10 @@ const bases: readonly Rules[] = [
   { kinds: data, isSnapshot: false },
 ];
 
-/** The kinds of `Dependency` that each form of a level adds, weakest first. */
+/** Returns the kinds of `Dependency` that each form of a level adds, weakest first. */
 export const formsOf = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
 
-/** The weakest level that each finding rules out, as its place among the bases. */
+/** The weakest level that each direct anomaly rules out, as an index into the base levels. */
 export const weakestRuledOut: { readonly [name in FindingName]: number } = {
   garbage: 0,
   duplicate: 0,
@@ -52,7 +53,7 @@ export const weakestRuledOut: { readonly [name in FindingName]: number } = {
 
 export const strictestOf = ({ strong }: KnownHistory): Rules => ({ kinds: data | strong, isSnapshot: false });
 
-/** `floor`: the weakest base that direct findings rule out. `isLate` is asked between the passes. */
+/** `floor` is the weakest base level that direct anomalies rule out. `isLate` is polled between passes. */
 export function judgeLevels(
   graph: VersionGraph,
   known: KnownHistory,
@@ -62,7 +63,7 @@ export function judgeLevels(
   if (isAcyclic(graph, strictestOf(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
-  // Only this search looks at all transactions. What it finds contains the suspects of each form.
+  // Only this search visits all transactions. Its result includes the suspects of every form.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
     suspects(
@@ -91,7 +92,8 @@ export function judgeLevels(
       const steps = closestCycle(graph, rules, among);
       const found = steps === undefined ? contestedCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
-      // It may take the orders of several keys to rule out snapshot isolation. Serializability has a cycle all the same.
+      // Ruling out snapshot isolation may take the version orders of several keys. Report the cycle that violates
+      // serializability instead.
       const skew =
         found === undefined && isSnapshot ? closestCycle(graph, { ...rules, isSnapshot: false }, among) : undefined;
       if (skew !== undefined) cycles.push({ level: levelAt({ form, base: base + 1 }), steps: skew });

@@ -1,31 +1,34 @@
 /**
- * When transactions ran, for a whole history or for what was known of it when one of them had returned. Those that had
- * not returned by then may have happened, at any time, with any result.
+ * The timing of transactions, for a whole history or for the prefix that ends when one of them returns. A transaction
+ * that is still pending at that point may commit at any time with any result.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { EventColumns } from '../../intake/event-columns.ts';
-import { missing, Outcome, type TransactionColumns } from './transaction-columns.ts';
+import { missing } from './dependency-graph.ts';
+import { Outcome, type TransactionColumns } from './transaction-columns.ts';
 import type { TransactionReader } from './transaction-reader.ts';
-import { Dependency, never } from './version-graph.ts';
+import { Dependency, never } from './dependency-graph.ts';
 
-/** By transaction: the positions of its two events; the second is -1 if it never returned. */
+/** The event positions of each transaction's invocation and return. `returned` is -1 if it never returned. */
 export interface Positions {
   readonly called: Int32Array;
   readonly returned: Int32Array;
-  /** By transaction: 1 if it is judged. The others must share no key with these. Default: all are judged. */
+  /** 1 for each transaction to check. The others must share no key with them. Default: all are checked. */
   readonly isJudged?: Uint8Array;
-  /** Whether the strong levels need the order of each process, because ties have removed it from real time. */
+  /** Whether the strong levels need explicit process edges, because tied times keep real time from implying them. */
   readonly addsProcessOrder?: boolean;
 }
 
-/** The positions by which isolation levels are decided: ties follow the rule of the columns, but not within a process. */
+/**
+ * Returns the positions for deciding isolation levels. Ties follow the columns' rule, but process order always holds.
+ */
 export const levelPositions = ({ called, returned, tied }: EventColumns): Positions => ({
   called,
   returned,
   addsProcessOrder: tied > 0,
 });
 
-/** Lets a reader see operations as if their events came. `operations`: ordered by invocation. */
+/** Feeds operations to a reader as if their events were streamed. `operations` must be ordered by invocation. */
 export function replay(operations: readonly Operation[], reader: TransactionReader): Positions {
   for (const operation of operations) reader.invoked(operation.f, operation.input, operation);
   const completed = [...operations.entries()].toSorted(([, one], [, other]) => one.returned - other.returned);
@@ -37,15 +40,15 @@ export function replay(operations: readonly Operation[], reader: TransactionRead
 }
 
 export interface KnownHistory {
-  /** By transaction: 1 if its result was known. */
+  /** 1 for each transaction that was acknowledged within the prefix. */
   readonly isOk: Uint8Array;
-  /** By transaction: how many had been invoked when it returned; `never` if its result was not known. */
+  /** For each transaction, the number of transactions invoked by the time it returned, or `never` if it is pending. */
   readonly until: Int32Array;
   /** The kinds of `Dependency` that the strong form of a level adds. */
   readonly strong: number;
 }
 
-/** `last`: the transaction whose return ends the history. Default: nothing is left out. */
+/** Returns the prefix that ends with the return of transaction `last`, or by default the whole history. */
 export function knownHistory(
   { size, outcome }: TransactionColumns,
   { called, returned, isJudged, addsProcessOrder = false }: Positions,
@@ -64,8 +67,8 @@ export function knownHistory(
   return { isOk, until, strong: Dependency.realtime | (addsProcessOrder ? Dependency.process : 0) };
 }
 
-/** The number of transactions that were invoked up to a position, which is not before the invocation of `from`. */
-function invokedBy(called: Int32Array, position: number, from: number): number {
+/** Counts the transactions invoked up to `position`, which must not precede the invocation of transaction `from`. */
+export function invokedBy(called: Int32Array, position: number, from: number): number {
   let step = 1;
   while (from + step < called.length && called[from + step]! <= position) step *= 2;
   let [low, high] = [from + (step >> 1), Math.min(from + step, called.length)];
@@ -77,7 +80,7 @@ function invokedBy(called: Int32Array, position: number, from: number): number {
   return low + 1;
 }
 
-/** By transaction: the next one of its process that happened. Nothing follows one without a result. */
+/** Returns the next committed transaction of each transaction's process. A pending transaction has no successor. */
 export function successors({ previous }: TransactionColumns, { isOk }: KnownHistory, happened: Uint8Array): Int32Array {
   const next = new Int32Array(happened.length).fill(missing);
   for (let one = 0; one < happened.length; one++) {

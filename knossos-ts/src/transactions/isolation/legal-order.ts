@@ -1,19 +1,20 @@
 /**
- * A legal order of all transactions that happened, for a history without a cycle. Of those that may come next, it takes
- * the one that was invoked first: then nothing comes before a transaction that had returned earlier.
+ * Builds a legal serial order of the committed transactions of an acyclic history. Among the ready transactions it
+ * picks the earliest invocation, which guarantees that the order respects real time.
  */
 import { WriteHeap } from '../../consistency/sequential/write-heap.ts';
 import type { DependencyGraph } from './dependency-graph.ts';
 import { knownHistory } from './known-history.ts';
 import type { ListHistory } from './list-history.ts';
 import { versionsOfLists } from './list-versions.ts';
-import { data, VersionGraph } from './version-graph.ts';
+import { data } from './dependency-graph.ts';
+import { VersionGraph } from './version-graph.ts';
 
 export function legalOrderOf({ lists, positions }: ListHistory): readonly number[] {
   return orderOf(new VersionGraph(versionsOfLists(lists, knownHistory(lists.columns, positions)).versions));
 }
 
-/** The same for known versions. */
+/** Returns a topological order of the transactions in an acyclic graph. */
 export function orderOf(graph: DependencyGraph): readonly number[] {
   const waits = new Int32Array(graph.vertices);
   for (let vertex = 0; vertex < graph.vertices; vertex++) {
@@ -21,7 +22,7 @@ export function orderOf(graph: DependencyGraph): readonly number[] {
     const count = graph.edgesFrom(vertex, data);
     for (let edge = 0; edge < count; edge++) waits[graph.to[edge]!]!++;
   }
-  // Groups are no transactions, and make way for those.
+  // Group vertices go first, so that they never delay their members.
   const ready = new WriteHeap(Float64Array.from(waits, (_, vertex) => (vertex < graph.size ? vertex : -1)));
   for (let vertex = 0; vertex < graph.vertices; vertex++)
     if (graph.isVertex(vertex) && waits[vertex] === 0) ready.push(vertex);

@@ -1,4 +1,4 @@
-/** KNOSSOS_SEED repeats a run. */
+/** Set KNOSSOS_SEED to reproduce a run. */
 import { expect, test } from 'vitest';
 import { isLargeSample, sampleSize } from '../../testing/sample-size.ts';
 import { seeded } from '../../testing/seeded.ts';
@@ -39,7 +39,7 @@ test(`every isolation level of tiny histories of lists agrees with brute force (
   expect(tally.get('valid')).toBeGreaterThan(runs / 2);
 });
 
-test(`and so does that of registers with unique values, where all are decided (seed ${seed})`, () => {
+test(`every isolation level of tiny histories of registers agrees with brute force (seed ${seed})`, () => {
   const random = seeded(seed);
   const tally = new Map<string, number>();
   for (let run = 0; run < runs; run++) {

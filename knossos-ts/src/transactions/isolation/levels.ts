@@ -6,11 +6,11 @@
 
 import type { TransactionModel } from '../models.ts';
 
-/** Weakest first. */
+/** The base levels, weakest first. */
 const bases = ['read-uncommitted', 'read-committed', 'snapshot-isolation', 'serializable'] as const;
 type Base = (typeof bases)[number];
 
-/** Weakest first. */
+/** The prefixes of the three forms, weakest first. */
 const forms = ['', 'strong-session-', 'strong-'] as const;
 
 export type IsolationLevel =
@@ -19,7 +19,7 @@ export type IsolationLevel =
   | `strong-${Exclude<Base, 'serializable'>}`
   | 'strict-serializable';
 
-/** The positions of a level in the two orders, both from the weakest. */
+/** The form and base of a level, as indices that count from the weakest. */
 export interface Rank {
   readonly form: number;
   readonly base: number;
@@ -34,20 +34,20 @@ const ranks: readonly (readonly [IsolationLevel, Rank])[] = forms.flatMap((prefi
 
 export const rankOf: ReadonlyMap<IsolationLevel, Rank> = new Map(ranks);
 
-/** Strongest first: each comes after all levels that imply it. */
+/** All levels, strongest first. Each level comes after all levels that imply it. */
 export const isolationLevels: readonly IsolationLevel[] = ranks.map(([level]) => level).toReversed();
 
 export const levelAt = (rank: Rank): IsolationLevel =>
   (ranks[rank.form * bases.length + rank.base] as (typeof ranks)[number])[0];
 
-/** Whether each history that satisfies the one satisfies the other. */
+/** Whether level `one` is at least as strong as level `other`. */
 export function impliesLevel(one: IsolationLevel, other: IsolationLevel): boolean {
   const [stronger, weaker] = [rankOf.get(one), rankOf.get(other)];
   if (stronger === undefined || weaker === undefined) return false;
   return stronger.form >= weaker.form && stronger.base >= weaker.base;
 }
 
-/** The isolation level that each model is. */
+/** The isolation level that is equivalent to each model. */
 export const levelOf: { readonly [model in TransactionModel]: IsolationLevel } = {
   'strict-serializable': 'strict-serializable',
   'session-serializable': 'strong-session-serializable',
@@ -57,7 +57,7 @@ export const levelOf: { readonly [model in TransactionModel]: IsolationLevel } =
 /** Whether a level holds; `unknown` if that could not be decided. */
 export type LevelVerdict = boolean | 'unknown';
 
-/** The levels with this verdict, without those that another one of them implies (or, for false, that imply one). */
+/** Returns the strongest levels that hold if `verdict` is true, or the weakest violated levels if it is false. */
 export function extremes(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verdict: boolean): IsolationLevel[] {
   const all = isolationLevels.filter((level) => levels.get(level) === verdict);
   const isCovered = (one: IsolationLevel, other: IsolationLevel): boolean =>
@@ -65,7 +65,7 @@ export function extremes(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verd
   return all.filter((one) => !all.some((other) => isCovered(one, other)));
 }
 
-/** Whether it is serializability in one of its forms. */
+/** Whether the level is one of the three forms of serializability. */
 export const isSerializable = (level: IsolationLevel): boolean => impliesLevel(level, 'serializable');
 
 export const usesRealTime = (level: IsolationLevel): boolean => rankOf.get(level)?.form === 2;

@@ -1,19 +1,16 @@
-/** One sentence for each anomaly that one or two transactions show without a cycle. */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
 import type { Finding } from './findings.ts';
 import type { TransactionColumns } from './transaction-columns.ts';
+import { formatTransaction } from './cycle-sentence.ts';
 
-/** `process 3's transaction #12`. The id distinguishes the transactions of one process. */
-export const nameOf = ({ process, id }: Operation): string => `process ${process}'s transaction #${id}`;
-
-/** What the sentence about a finding names: its transactions, the key, and the value that was wrong. */
+/** Formats the transactions, the key and the offending value of a finding. */
 export function namedIn(
   { key, transactions, element }: Finding,
   { keys }: TransactionColumns,
   operation: (transaction: number) => Operation,
 ): { readonly first: string; readonly second: string; readonly name: string; readonly what: string } {
-  const [first = '', second = ''] = transactions.map((one) => nameOf(operation(one)));
+  const [first = '', second = ''] = transactions.map((one) => formatTransaction(operation(one)));
   return { first, second, name: showKey(keys[key]!), what: showValue(element ?? null) };
 }
 
@@ -25,32 +22,32 @@ export function sentenceOf(
   const { first, second, name, what } = namedIn(finding, columns, operation);
   switch (finding.anomaly) {
     case 'garbage':
-      return `${first} read ${what} in ${name}, which nobody ever appended`;
+      return `${first} read ${what} in ${name}, which was never appended`;
     case 'duplicate':
-      return `${first} read ${what} in ${name} twice, which was appended once`;
+      return `${first} read ${what} twice in ${name}, but it was appended only once`;
     case 'reordered':
-      return `${second} read two appends to ${name} in the wrong order, or only the later one: ${first} did both`;
+      return `${second} read the appends of ${first} to ${name} out of order, or missed an earlier one`;
     case 'G1a':
-      return `${second} read ${what} in ${name}, which ${first} would have appended, but surely did not: it failed`;
+      return `${second} read ${what} in ${name}, but its writer, ${first}, failed`;
     case 'G1b':
-      return `${second} read ${name} up to ${what}, and so only a part of what ${first} appended there`;
+      return `${second} read ${name} up to ${what}, and missed a later append by the same writer, ${first}`;
     case 'future-read':
-      return `${first} read its own append to ${name} before it made it`;
+      return `${first} read its own append to ${name} before making it`;
     case 'incompatible-order': {
       const fork = forkIn(finding.transactions.map(operation), columns.keys[finding.key]!);
       return second === ''
         ? `${first} read ${name} twice: ${fork}`
-        : `${first} and ${second} read ${name} in two orders: ${fork}`;
+        : `${first} and ${second} read ${name} in incompatible orders: ${fork}`;
     }
     case 'internal':
-      return `${first} contradicts itself: a read of ${name} does not show what it had read and appended there before`;
+      return `${first} is internally inconsistent: its read of ${name} does not match its earlier reads and appends`;
     case 'lost-update':
     default:
-      return `${first} and ${second} appended to ${name} on top of the same list, so one of them replaced the other`;
+      return `${first} and ${second} both read the same version of ${name} and appended to it, so one update was lost`;
   }
 }
 
-/** Where two reads of the key by these transactions begin to differ. */
+/** Describes where two reads of the key by these transactions diverge. */
 function forkIn(operations: readonly Operation[], key: Value): string {
   const lists = operations.flatMap((operation) => listsRead(operation, key));
   const longest = lists.reduce((one, other) => (other.length > one.length ? other : one), []);
@@ -58,10 +55,10 @@ function forkIn(operations: readonly Operation[], key: Value): string {
     const at = list.findIndex((element, place) => !sameValue(element, longest[place]!));
     if (at < 0) continue;
     const [one, other] = lists.filter((read) => read === list || read === longest).map((read) => showValue(read[at]!));
-    const where = at === 0 ? 'at the beginning' : `after ${showValue(list[at - 1]!)}`;
+    const where = at === 0 ? 'at the start' : `after ${showValue(list[at - 1]!)}`;
     return `${where}, one list has ${one} and the other ${other}`;
   }
-  return 'neither list continues the other';
+  return 'neither list is a prefix of the other';
 }
 
 function listsRead({ f, output }: Operation, key: Value): readonly (readonly Value[])[] {

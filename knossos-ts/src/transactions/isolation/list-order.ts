@@ -1,27 +1,28 @@
 /**
- * Finds out which append made each element of the longest reads, and what is wrong with these lists. An append of
- * unknown outcome happened if somebody read it.
+ * Matches each element of each key's longest read to its append, and detects anomalies in those lists. An indeterminate
+ * append counts as committed if it was read.
  */
 import type { Value } from '../../history/operation.ts';
 import { ElementPlaces } from './element-places.ts';
 import type { FindingName, Findings } from './findings.ts';
 import type { KnownHistory } from './known-history.ts';
 import { lengthOf, type Fork, type ListTransactions } from './list-transactions.ts';
-import { missing, Outcome } from './transaction-columns.ts';
-import { never } from './version-graph.ts';
+import { missing } from './dependency-graph.ts';
+import { Outcome } from './transaction-columns.ts';
+import { never } from './dependency-graph.ts';
 
 export class ListOrder {
-  /** Number of parts. */
+  /** The total number of parts in all transactions. */
   readonly parts: number;
   readonly happened: Uint8Array;
-  /** By key: the length of the longest read, and who read it. */
+  /** For each key, the length of the longest read and the transaction that made it. */
   readonly length: Int32Array;
   readonly reader: Int32Array;
-  /** By key: how many elements of the longest read have a certain order. */
+  /** For each key, the length of the prefix on whose order all reads agree. */
   readonly agreed: Int32Array;
-  /** By key: 1 if an element was appended twice, so that the order is not known. */
+  /** 1 for each key whose version order is unknown because an element was appended twice. */
   readonly isUnclear: Uint8Array;
-  /** By append: its place in the longest read, from 1. */
+  /** For each append, its 1-based position in the longest read, or 0 if it is absent. */
   readonly place: Int32Array;
   readonly #lists: ListTransactions;
   readonly #known: KnownHistory;
@@ -53,7 +54,7 @@ export class ListOrder {
     for (const part of lists.contradictions) if (this.#isKnown(part)) this.#note('internal', part, []);
   }
 
-  /** All appends to a key, the last one first. The array is valid until the next call. */
+  /** Returns all appends to a key, latest first. The next call reuses the array. */
   appendsTo(key: number): readonly number[] {
     const { earlier, lastWrite } = this.#lists.columns;
     const appends = this.#appends;
@@ -66,7 +67,7 @@ export class ListOrder {
     return this.#known.isOk[this.#lists.columns.owner.cells[part] as number] === 1;
   }
 
-  /** `others`: the transactions that show it together with the one of the part. */
+  /** Records a finding that involves the owner of `part` and the transactions in `others`. */
   #note(anomaly: FindingName, part: number, others: readonly number[], element?: Value): void {
     const { key, owner } = this.#lists.columns;
     const transactions = [...new Set([...others, owner.cells[part] as number])];
@@ -99,7 +100,9 @@ export class ListOrder {
     return byKey;
   }
 
-  /** Puts the appends to a key into the table. Where one of two equal ones failed, only the other can have been read. */
+  /**
+   * Indexes the appends to a key by element. If two appends are equal and one failed, the other is the source of reads.
+   */
   #enter(key: number): void {
     const { value, owner, outcome } = this.#lists.columns;
     let [lowest, highest] = [never, -never];
@@ -150,7 +153,7 @@ export class ListOrder {
     for (const fork of forks) this.#examineFork(key, fork, isSound);
   }
 
-  /** Two reads differ: only what both share has an order. */
+  /** Examines a read that diverges from the longest read. Only their common prefix has a known order. */
   #examineFork(key: number, { part, list, shared }: Fork, isSound: boolean): void {
     this.agreed[key] = Math.min(this.agreed[key] as number, shared);
     const { owner } = this.#lists.columns;
@@ -166,7 +169,7 @@ export class ListOrder {
       isClean = false;
       this.#note(write < 0 ? 'garbage' : 'duplicate', part, [], element);
     }
-    // Of a part of the history, perhaps nobody has read the longest list yet.
+    // In a prefix of the history, the key may have no longest read yet.
     const reader = this.reader[key] as number;
     if (isClean && reader !== missing) this.#note('incompatible-order', part, [reader]);
   }
@@ -188,7 +191,7 @@ export class ListOrder {
       });
   }
 
-  /** Of two appends of one transaction to a key, the first must be below the second. */
+  /** Checks that the appends of one transaction to a key appear in program order. */
   #checkOrderWithin(): void {
     const { later, key, isWrite, owner } = this.#lists.columns;
     for (let write = 0; write < this.parts; write++) {

@@ -1,24 +1,23 @@
-/** Puts what was found in transactions over lists into words, with the transactions that show it. */
+/** Explains the anomalies of list-append transactions, and collects the transactions involved in each. */
 import type { Operation } from '../../history/operation.ts';
 import type { Anomaly, TransactionEdge } from '../anomalies.ts';
 import { kindOfCycle, nameOfCycle } from '../cycle-name.ts';
-import { sentence } from '../words.ts';
 import type { Finding } from './findings.ts';
 import type { IsolationAnomaly } from './isolation-analysis.ts';
 import { weakestRuledOut, type LevelCycle } from './judge-levels.ts';
 import type { KnownHistory } from './known-history.ts';
 import { isSerializable, levelAt } from './levels.ts';
-import { nameOf, sentenceOf } from './list-findings.ts';
-import { stepsSentence } from './cycle-sentence.ts';
+import { sentenceOf } from './list-findings.ts';
+import { formatTransaction, sentence, stepsSentence } from './cycle-sentence.ts';
 import { ListSteps } from './list-steps.ts';
 import type { ListTransactions } from './list-transactions.ts';
 import type { ListVersions } from './list-versions.ts';
-import { missing } from './transaction-columns.ts';
+import { missing } from './dependency-graph.ts';
 
 export interface Proof extends Omit<IsolationAnomaly, 'verified' | 'operations'> {
-  /** By number. Of a finding, the one that observed it comes last. */
+  /** The transactions involved. For a direct anomaly, the observer comes last. */
   readonly transactions: readonly number[];
-  /** The numbers of the keys on which it depends. */
+  /** The indices of the keys involved. */
   readonly keys: readonly number[];
   /** Absent for a cycle. */
   readonly finding?: Finding;
@@ -42,7 +41,7 @@ export class ListProofs {
     this.#operation = operation;
   }
 
-  /** The most serious first. */
+  /** Returns the proofs of all direct anomalies, followed by those of the cycles. */
   all(cycles: readonly LevelCycle[]): readonly Proof[] {
     const direct = this.#found.findings.map((finding): Proof => {
       const { anomaly, transactions } = finding;
@@ -64,21 +63,22 @@ export class ListProofs {
     return {
       anomaly: this.#anomalyOf(found, cycle, keys),
       level,
-      sentence: sentence(`no order fits: ${stepsSentence(cycle, steps, this.#operation)}${this.#contest(rivals)}`),
+      sentence: sentence(`dependency cycle: ${stepsSentence(cycle, steps, this.#operation)}${this.#contest(rivals)}`),
       transactions: [...shown],
       keys: [...new Set(keys.filter((key) => key >= 0))],
       cycle,
     };
   }
 
-  /** `keys`: the key of each step. */
+  /** Names a cycle. `keys` holds the key of each step. */
   #anomalyOf(
     { steps, level, rivals }: LevelCycle,
     cycle: readonly TransactionEdge[],
     keys: readonly number[],
   ): Anomaly {
     const rules = cycle.map(({ rule }) => rule);
-    // After an append that was never read, the order is known only because the next transaction missed that append.
+    // A ww edge from an unread append is known only because the first transaction missed the next append, so it counts
+    // as rw.
     const { isUnread } = this.#found.versions;
     const observed = rules.map((rule, index) => (rule === 'ww' && isUnread[steps[index]!.version] === 1 ? 'rw' : rule));
     const isOnOneKey = steps.length === 2 && keys[0] === keys[1];
@@ -90,11 +90,11 @@ export class ListProofs {
 
   #contest(rivals: LevelCycle['rivals']): string {
     if (rivals === undefined) return '';
-    const [one, other] = rivals.map((rival) => nameOf(this.#operation(rival)));
-    return `; and ${one} and ${other} wrote the same key, so one of them must have come first`;
+    const [one, other] = rivals.map((rival) => formatTransaction(this.#operation(rival)));
+    return `; ${one} and ${other} wrote the same key, so one of them must precede the other`;
   }
 
-  /** Who read what a transaction of unknown outcome appended, and so proves that it happened. */
+  /** Returns a reader that shows that an indeterminate transaction committed, or `missing`. */
   #witnessOf(transaction: number): number {
     const { columns } = this.#lists;
     if (this.#known.isOk[transaction] === 1) return missing;

@@ -1,32 +1,22 @@
-/** Says why one transaction comes before another, in words that can be checked in the history. */
 import type { Operation } from '../../history/operation.ts';
 import { showKey, showValue } from '../../history/value.ts';
 import type { TransactionEdge } from '../anomalies.ts';
-import { between } from '../words.ts';
+import { reasonInTime } from './cycle-sentence.ts';
 import type { Step } from './closest-cycle.ts';
 import type { ListTransactions } from './list-transactions.ts';
 import type { ListVersions } from './list-versions.ts';
-import { missing } from './transaction-columns.ts';
-import { Dependency } from './version-graph.ts';
+import { missing } from './dependency-graph.ts';
+import { Dependency } from './dependency-graph.ts';
 
 export interface Reason {
   readonly edge: TransactionEdge;
-  /** A transaction that has to be shown with the edge, or `missing`. */
+  /** Another transaction whose read is the evidence for the edge, or `missing`. */
   readonly witness: number;
-  /** The number of the key on which the edge depends, or `missing`. */
+  /** The index of the key behind the edge, or `missing`. */
   readonly key: number;
 }
 
-/** Why a transaction comes before another whatever they did: their process, or the time. Undefined for other steps. */
-export function reasonInTime(kind: number, first: Operation, second: Operation): TransactionEdge | undefined {
-  const ends = { from: first.id, to: second.id };
-  if (kind === Dependency.process)
-    return { ...ends, rule: 'process', why: `process ${first.process} did them in this order` };
-  return kind === Dependency.realtime
-    ? { ...ends, rule: 'realtime', why: `the first had ended ${between(first, second)} before the second began` }
-    : undefined;
-}
-
+/** Describes dependency edges in terms of reads and appends that can be looked up in the history. */
 export class ListSteps {
   readonly #lists: ListTransactions;
   readonly #found: ListVersions;
@@ -48,13 +38,13 @@ export class ListSteps {
     const made = this.#found.made[step.version]!;
     const earlier = made < 0 ? undefined : this.#elementOf(made);
     if (step.kind === Dependency.wr) {
-      const why = `the second read ${earlier} in ${name}, which the first had appended`;
+      const why = `the second read ${earlier} in ${name}, which the first appended`;
       return { edge: { ...ends, rule: 'wr', why }, witness: missing, key };
     }
     const later = this.#elementOf(this.#appendAfter(step, key));
     if (step.kind === Dependency.rw) {
-      const extent = earlier === undefined ? `${name} while it was empty` : `${name} up to ${earlier}`;
-      const why = `the first read ${extent}, without ${later}, which the second appended`;
+      const extent = earlier === undefined ? `${name} as empty` : `${name} up to ${earlier}`;
+      const why = `the first read ${extent} and missed ${later}, which the second appended`;
       return { edge: { ...ends, rule: 'rw', why }, witness: missing, key };
     }
     const why = this.#order(step.version, `${earlier}`, later, name);
@@ -64,13 +54,13 @@ export class ListSteps {
   #order(version: number, earlier: string, later: string, name: string): string {
     const { isUnread } = this.#found.versions;
     if (isUnread[version] === 1)
-      return `the first appended ${earlier} to ${name} after all that anybody read there, and without ${later}, which the second appended`;
+      return `the first appended ${earlier} to the longest observed version of ${name}, which lacks the second's append of ${later}`;
     return isUnread[version + 1] === 1
-      ? `${earlier}, which the first appended to ${name}, was read there without ${later}, which the second appended`
-      : `${later}, which the second appended to ${name}, was read there after ${earlier}, which the first had appended`;
+      ? `a read of ${name} contains the first's append of ${earlier}, but not the second's append of ${later}`
+      : `a read of ${name} contains the first's append of ${earlier} before the second's append of ${later}`;
   }
 
-  /** The append of the second transaction that replaced the version. */
+  /** Returns the append with which the second transaction of the step overwrote the version. */
   #appendAfter({ to, version }: Step, key: number): number {
     const { columns } = this.#lists;
     const next = this.#found.made[version + 1]!;
@@ -86,7 +76,7 @@ export class ListSteps {
     return showValue(values.valueOf(value.cells[append]!));
   }
 
-  /** The key to which a version belongs. */
+  /** Returns the key of a version. */
   #keyOf(version: number): number {
     const { base } = this.#found;
     let [low, high] = [0, base.length];

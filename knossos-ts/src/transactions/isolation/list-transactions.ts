@@ -1,38 +1,38 @@
 /**
- * Reads transactions over lists. Each list that was read is compared with the longest one of its key. Usually it is the
- * beginning of that one, so its length says everything, and only the length is kept.
+ * Reads list-append transactions into columns. Each list read is compared with the longest read of its key. It is
+ * usually a prefix of that read, so only its length is stored.
  */
 import type { Value } from '../../history/operation.ts';
 import { isList, sameValue, showValue } from '../../history/value.ts';
-import { missing } from './transaction-columns.ts';
+import { missing } from './dependency-graph.ts';
 import { TransactionReader } from './transaction-reader.ts';
 
-/** A read that neither continues the longest list of its key nor is the beginning of it. */
+/** A read that is neither a prefix nor an extension of the longest read of its key. */
 export interface Fork {
   readonly part: number;
   readonly list: readonly Value[];
-  /** The number of elements that both share. */
+  /** The length of their common prefix. */
   readonly shared: number;
 }
 
 const empty: readonly Value[] = [];
 
 /**
- * The value of a read is the length of its list. One that only repeats what the transaction knew is marked by a value
- * below `missing`, because it adds no dependency.
+ * Encodes the length of a read that only repeats the transaction's own reads and appends. Such a read adds no
+ * dependency, so it is stored as a value below `missing`. Other reads store their length directly.
  */
 const repeated = (length: number): number => missing - 1 - length;
 
-/** The length of the list that a read saw; `missing` if it is unknown, or the list a fork. */
+/** Decodes the length of a read. Returns `missing` if the result is unknown or a fork. */
 export const lengthOf = (value: number): number => (value < missing ? missing - 1 - value : value);
 
 export class ListTransactions extends TransactionReader {
-  /** By key: the longest list that was read, which continues all that were read before the first fork. */
+  /** The longest read of each key. All reads except forks are prefixes of it. */
   readonly #longest: (readonly Value[])[] = [];
   readonly forks: Fork[] = [];
   /** Reads that contradict earlier parts of the same transaction. */
   readonly contradictions: number[] = [];
-  /** By key: the transaction that touched it last, the length that it read, and how much it appended since. */
+  /** For each key, the last transaction to access it, the length that it read, and its number of appends since. */
   readonly #touchedBy: number[] = [];
   readonly #known: number[] = [];
   readonly #own: number[] = [];
@@ -78,7 +78,7 @@ export class ListTransactions extends TransactionReader {
     this.#own[key] = 0;
   }
 
-  /** Returns whether the list agrees with all that were read before. */
+  /** Compares a read with the longest read of its key. Returns false if it is a fork. */
   #compare(key: number, part: number, list: readonly Value[]): boolean {
     const longest = this.longestOf(key);
     const common = Math.min(longest.length, list.length);
@@ -89,7 +89,7 @@ export class ListTransactions extends TransactionReader {
     return shared === common;
   }
 
-  /** A later read must show what the transaction knew of the list, followed by its own appends since. */
+  /** Whether a read shows the transaction's previous read of the list, followed by its own appends since then. */
   #isExpected(part: number, key: number, list: readonly Value[]): boolean {
     const { columns } = this;
     const own = this.#own[key] as number;

@@ -1,24 +1,25 @@
 /**
- * Numbers the versions of all lists. The longest read shows their order up to its end. Appends that nobody read come
- * after them, if they happened: first those of the last version's own writer, then whoever read the last version, then
- * all others, without an order among themselves.
+ * Infers the version order of all lists. The longest read of a key orders the appends that it contains. Committed
+ * appends that were never read follow: first those by the writer of the last version, then those by readers of the last
+ * version, then all others in no particular order.
  */
 import type { Value } from '../../history/operation.ts';
 import { Findings, type Finding } from './findings.ts';
 import { successors, type KnownHistory } from './known-history.ts';
 import { ListOrder } from './list-order.ts';
 import type { ListTransactions } from './list-transactions.ts';
-import { missing, Outcome } from './transaction-columns.ts';
+import { missing } from './dependency-graph.ts';
+import { Outcome } from './transaction-columns.ts';
 import type { Versions } from './version-graph.ts';
 
 export interface ListVersions {
   readonly versions: Versions;
   readonly findings: readonly Finding[];
-  /** Whether an element was appended twice to some key, which was therefore not judged. */
+  /** Whether some key was skipped because an element was appended to it twice. */
   readonly isUnclear: boolean;
-  /** By version: the part that wrote it; `missing` for initial versions and groups. */
+  /** The append that created each version, or `missing` for initial versions and groups. */
   readonly made: Int32Array;
-  /** By key: its first version. */
+  /** The first version of each key. */
   readonly base: Int32Array;
   readonly order: ListOrder;
 }
@@ -35,14 +36,14 @@ class Numbering {
   readonly #writer: Int32Array;
   readonly #made: Int32Array;
   readonly #isUnread: Uint8Array;
-  /** By key: its first version. */
+  /** The first version of each key. */
   readonly #base: Int32Array;
-  /** By key: the places of elements whose appends failed, in ascending order. They are no versions. */
+  /** For each key, the ascending positions of elements whose appends failed. They create no versions. */
   readonly #aborted = new Map<number, readonly number[]>();
   readonly #groups: (readonly number[])[] = [];
-  /** The appends of one key by their place in the longest read. */
+  /** The appends of the current key, by position in the longest read. */
   readonly #ordered: Int32Array;
-  /** The version that is added next. */
+  /** The number of the next version. */
   #next = 0;
 
   constructor(lists: ListTransactions, known: KnownHistory) {
@@ -139,7 +140,7 @@ class Numbering {
       else if (this.#hasRead(writer, key, (length) => length >= whole)) updates.push(write);
       else others.push(write);
     }
-    // A longer list has elements that nobody can have appended, so it is not the same one.
+    // A longer read contains elements of failed appends, so it is not the same version.
     const rivals = [...new Set(updates.map((write) => owner.cells[write] as number))].filter((writer) =>
       this.#hasRead(writer, key, (length) => length === whole),
     );
@@ -151,7 +152,7 @@ class Numbering {
     this.#isUnread.fill(1, first, this.#next);
   }
 
-  /** Whether the transaction read a list of such a length. */
+  /** Whether the transaction was acknowledged and read a list whose length `isWanted` accepts. */
   #hasRead(transaction: number, key: number, isWanted: (length: number) => boolean): boolean {
     const { columns } = this.#lists;
     const end = columns.endOf(transaction);
@@ -185,14 +186,14 @@ class Numbering {
       const write = this.#made[version] as number;
       const transactions = [writer, reader];
       if (writer === reader) {
-        // If it had made the append before, the read contradicts itself, which is known already.
+        // If the append came before the read, any mismatch was already reported as an internal anomaly.
         if (write > part) this.#findings.add({ anomaly: 'future-read', key: number, transactions: [reader] });
       } else if (this.#isPart(write))
         this.#findings.add({ anomaly: 'G1b', key: number, transactions, element: this.#elementOf(write) });
     }
   }
 
-  /** Whether the same transaction appended more, and this read did not see it. */
+  /** Whether the append is intermediate: a read that ends with it misses a later append of the same transaction. */
   #isPart(write: number): boolean {
     const next = this.#lists.columns.later.cells[write] as number;
     const place = next < 0 ? 0 : (this.#order.place[next] as number);

@@ -28,7 +28,7 @@ class Script {
   }
 }
 
-/** All are invoked before the first one returns. */
+/** Builds a history in which all transactions are invoked before the first one returns. */
 function together(...transactions: readonly Transaction[]): readonly HistoryEvent[] {
   const script = new Script();
   for (const one of transactions) script.invoke(one);
@@ -53,28 +53,28 @@ const cases: readonly (readonly [
   holds: readonly IsolationLevel[],
 ])[] = [
   [
-    'two transactions replace what the other wrote',
+    'two transactions overwrite each other',
     together([1, [a('x', 1), a('y', 1)]], [2, [a('x', 2), a('y', 2)]], [3, [r('x', 1, 2), r('y', 2, 1)]]),
     'G0',
     'read-uncommitted',
     [],
   ],
   [
-    'a read of a transaction that failed',
+    'an aborted read',
     together([1, [a('x', 1)], 'fail'], [2, [r('x', 1)]]),
     'G1a',
     'read-committed',
     ['strong-read-uncommitted'],
   ],
   [
-    'a read of half a transaction',
+    'an intermediate read',
     together([1, [a('x', 1), a('x', 2)]], [2, [r('x', 1)]]),
     'G1b',
     'read-committed',
     ['strong-read-uncommitted'],
   ],
   [
-    'two transactions that saw each other',
+    'two transactions read from each other',
     together([1, [a('x', 1), r('y', 1)]], [2, [a('y', 1), r('x', 1)]]),
     'G1c',
     'read-committed',
@@ -109,7 +109,7 @@ const cases: readonly (readonly [
     ['strong-read-committed'],
   ],
   [
-    'a lost update that nobody read',
+    'a lost update whose writes were never read',
     together([1, [r('x'), a('x', 1)]], [2, [r('x'), a('x', 2)]]),
     'lost-update',
     'snapshot-isolation',
@@ -129,9 +129,9 @@ const cases: readonly (readonly [
     'read-committed',
     ['strong-read-uncommitted'],
   ],
-  ['an element twice', together([1, [a('x', 1)]], [2, [r('x', 1, 1)]]), 'duplicate', 'read-uncommitted', []],
+  ['a duplicate element', together([1, [a('x', 1)]], [2, [r('x', 1, 1)]]), 'duplicate', 'read-uncommitted', []],
   [
-    'an element that nobody appended',
+    'an element that was never appended',
     together([1, [a('x', 1)]], [2, [r('x', 1, 9)]]),
     'garbage',
     'read-uncommitted',
@@ -152,14 +152,14 @@ const cases: readonly (readonly [
     [],
   ],
   [
-    'a read of the past',
+    'a stale read',
     inTurn([1, [a('x', 1)]], [2, [r('x')]]),
     'G-single-realtime',
     'strong-snapshot-isolation',
     ['strong-read-committed', 'strong-session-serializable'],
   ],
   [
-    'a process that does not see what it wrote before',
+    'a process misses its own earlier write',
     inTurn([1, [a('x', 1)]], [1, [r('x')]]),
     'G-single-process',
     'strong-session-snapshot-isolation',
@@ -179,19 +179,19 @@ test.each(cases)('%s', (_what, events, anomaly, breaks, holds) => {
   expect(counterexample?.operations.map(({ id }) => id)).toContain(counterexample?.impossible);
 });
 
-test('each step of a cycle says why, and names what can be looked up in the history', () => {
+test('each edge of a cycle has a reason that can be looked up in the history', () => {
   const { isolation } = checkTransactions(inTurn([1, [a('x', 1)]], [2, [r('x')]]));
 
   expect(isolation?.anomalies[0]?.cycle.map(({ from, to, rule, why }) => `${from} ${rule} ${to}: ${why}`))
     .toMatchInlineSnapshot(`
-    [
-      "2 rw 0: the first read x while it was empty, without 1, which the second appended",
-      "0 realtime 2: the first had ended 1 ms before the second began",
-    ]
-  `);
+      [
+        "2 rw 0: the first read x as empty and missed 1, which the second appended",
+        "0 realtime 2: the first completed 1 ms before the second started",
+      ]
+    `);
 });
 
-test('a transaction of unknown outcome happened if and only if somebody read what it appended', () => {
+test('an indeterminate transaction committed if and only if one of its appends was read', () => {
   const open: Transaction = [1, [a('x', 1), a('y', 1)], 'info'];
 
   expect(checkTransactions(inTurn(open, [2, [r('x'), r('y')]])).verdicts.get('strict-serializable')).toEqual({
@@ -200,7 +200,7 @@ test('a transaction of unknown outcome happened if and only if somebody read wha
   expect(checkTransactions(inTurn(open, [2, [r('x', 1), r('y')]])).isolation?.breaks).toEqual(['snapshot-isolation']);
 });
 
-test('a list with an element that was never appended is not the list without it', () => {
+test('a read with an aborted element does not count toward a lost update', () => {
   const { isolation } = checkTransactions(
     together([1, [r('x'), a('x', 1)]], [2, [r('x', 3), a('x', 2)]], [3, [a('x', 3)], 'fail']),
   );
@@ -208,7 +208,7 @@ test('a list with an element that was never appended is not the list without it'
   expect(isolation?.anomalies.map(({ anomaly, verified }) => [anomaly, verified])).toEqual([['G1a', true]]);
 });
 
-test('an element that was appended twice leaves the verdict open, unless something else is wrong', () => {
+test('an element that was appended twice makes the verdict unknown', () => {
   const twice = inTurn([1, [a('x', 1)]], [2, [a('x', 1)]], [3, [r('x', 1, 1)]]);
 
   expect(checkTransactions(twice).verdicts.get('serializable')).toMatchObject({
@@ -217,7 +217,7 @@ test('an element that was appended twice leaves the verdict open, unless somethi
   });
 });
 
-test('what is no list is refused with the event that contains it', () => {
+test('a register write in a history of lists is an error that names the event', () => {
   expect(() => checkTransactions(inTurn([1, [a('x', 1)]], [2, [['w', 'x', 2]]]))).toThrow(
     'Event 2: expected transactions over lists, found ["w", "x", 2]',
   );

@@ -1,15 +1,15 @@
-/**
- * Finds the transactions that may be on a cycle: strongly connected components of several vertices, and with real time
- * also each component that lies below an invocation and above an earlier return.
- */
 import { IntColumn } from '../../intake/int-column.ts';
 import { componentsOf, type Successors } from '../components.ts';
 import type { DependencyGraph } from './dependency-graph.ts';
 import type { Selection } from './topological-pass.ts';
-import { missing } from './transaction-columns.ts';
-import { Dependency, never } from './version-graph.ts';
+import { missing } from './dependency-graph.ts';
+import { Dependency, never } from './dependency-graph.ts';
 
-/** `among`: the only vertices to look at, in ascending order. Default: all. */
+/**
+ * Finds the vertices that may lie on a cycle: the members of nontrivial strongly connected components and, with real
+ * time, every component on a path that leads backward in time. `among` restricts the search to some vertices, in
+ * ascending order.
+ */
 export function suspects(graph: DependencyGraph, kinds: number, among?: ArrayLike<number>): Selection {
   const chosen = verticesOf(graph, among);
   const successors = successorsIn(graph, kinds, chosen);
@@ -28,7 +28,9 @@ export function suspects(graph: DependencyGraph, kinds: number, among?: ArrayLik
   return { vertices, isInside };
 }
 
-/** A plain loop, because `filter` of a typed array takes as long as finding the components. */
+/**
+ * Lists the vertices to search. It uses a plain loop, because `filter` on a typed array costs as much as the search.
+ */
 function verticesOf(graph: DependencyGraph, among: ArrayLike<number> | undefined): Int32Array {
   const vertices = new Int32Array(among?.length ?? graph.vertices);
   let count = 0;
@@ -39,7 +41,7 @@ function verticesOf(graph: DependencyGraph, among: ArrayLike<number> | undefined
   return vertices.subarray(0, count);
 }
 
-/** By place among the chosen vertices. */
+/** Builds adjacency lists in which vertices are numbered by their index in `chosen`. */
 function successorsIn(graph: DependencyGraph, kinds: number, chosen: Int32Array): Successors {
   const places = new Int32Array(graph.vertices).fill(missing);
   for (let place = 0; place < chosen.length; place++) places[chosen[place]!] = place;
@@ -57,8 +59,8 @@ function successorsIn(graph: DependencyGraph, kinds: number, chosen: Int32Array)
 }
 
 /**
- * Marks each component that leads to a transaction which had returned before one that leads to the component was invoked.
- * Edges lead from components with higher numbers to lower ones.
+ * Marks each component that lies on a path from some transaction to another that returned before the first was invoked.
+ * Edges lead from higher to lower component numbers.
  */
 function markBackwards(
   graph: DependencyGraph,

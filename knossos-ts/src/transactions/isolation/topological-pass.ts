@@ -1,30 +1,35 @@
 /**
- * Decides in one pass whether dependencies have a cycle (Kahn 1962). Real time needs no edges: a cycle through it exists
- * if and only if some transaction leads by other edges to one that had returned before the first was invoked. So each
- * transaction learns the latest invocation among those that lead to it.
+ * Finds cycles in a dependency graph: a linear test for acyclicity, a filter for the vertices that may lie on a cycle,
+ * and a search for a shortest cycle among them.
+ *
+ * Real time needs no edges. A cycle through real time exists if and only if other edges lead from some transaction to
+ * one that returned before the first was invoked.
  */
 import type { DependencyGraph } from './dependency-graph.ts';
-import { missing } from './transaction-columns.ts';
-import { Dependency } from './version-graph.ts';
+import { missing } from './dependency-graph.ts';
+import { Dependency } from './dependency-graph.ts';
 
-/** A part of the vertices, in ascending order. */
+/** A subset of the vertices, in ascending order. */
 export interface Selection {
   readonly vertices: readonly number[];
-  /** By vertex: 1 if it is in the selection. */
+  /** 1 for each vertex in the subset. */
   readonly isInside: Uint8Array;
 }
 
 export interface Rules {
-  /** The kinds of edges, including `Dependency.realtime`. */
+  /** A mask of the `Dependency` kinds to follow. */
   readonly kinds: number;
   /**
-   * Snapshot isolation allows a cycle if two `rw` edges follow each other in it (Cerone & Gotsman 2016). A transaction
-   * then has two states: reached by such an edge, after which no other may follow, and reached otherwise.
+   * Whether to allow cycles with two adjacent rw edges, as snapshot isolation does (Cerone & Gotsman 2016). Each vertex
+   * then has two states, depending on whether it was reached by an rw edge.
    */
   readonly isSnapshot: boolean;
 }
 
-/** `within`: leaves out all other vertices. */
+/**
+ * Tests for cycles with one topological sort (Kahn 1962), which propagates the latest invocation among the ancestors of
+ * each vertex. `within` restricts the test to some vertices.
+ */
 export const isAcyclic = (graph: DependencyGraph, rules: Rules, within?: Selection): boolean =>
   new Pass(graph, rules, within).run();
 
@@ -35,7 +40,7 @@ class Pass {
   readonly #within: Selection | undefined;
   /** States per vertex. */
   readonly #states: 1 | 2;
-  /** By state: how many edges lead to it from states that are not done yet. */
+  /** For each state, the number of incoming edges from unprocessed states. */
   readonly #waits: Int32Array;
 
   constructor(graph: DependencyGraph, { kinds, isSnapshot }: Rules, within: Selection | undefined) {
@@ -107,7 +112,7 @@ class Pass {
     return this.#within === undefined ? place : this.#within.vertices[place]!;
   }
 
-  /** The state to which an edge leads; `missing` if it does not count. A group passes on how it was reached. */
+  /** Returns the state that an edge leads to, or `missing` if the edge is excluded. A group passes its rw state on. */
   #target(state: number, vertex: number, edge: number): number {
     const { to, kind, size } = this.#graph;
     const target = to[edge]!;

@@ -1,5 +1,5 @@
 /**
- * Stores transactions in columns: their parts (reads and writes) one after the other, the writes of each key as a chain,
+ * Stores transactions in columns: their parts (reads and writes) in sequence, the writes of each key as a linked list,
  * and the order of each process. Transactions are numbered by invocation. A million of them take about 100 MB.
  */
 import type { Value } from '../../history/operation.ts';
@@ -7,40 +7,38 @@ import { ByteColumn } from '../../intake/byte-column.ts';
 import { IntColumn } from '../../intake/int-column.ts';
 import { IntTable } from '../../intake/int-table.ts';
 import { ValueCodes } from '../../intake/value-codes.ts';
+import { missing } from './dependency-graph.ts';
 import { NamedValues } from './named-values.ts';
 
 export const Outcome = {
-  /** It never completed, or its completion does not say whether it happened. */
+  /** The transaction never completed, or its result is indeterminate. */
   unknown: 0,
   ok: 1,
-  /** It certainly did not happen. */
+  /** The transaction is known not to have committed. */
   failed: 2,
 } as const;
 
-/** Marks a missing transaction, part or version. */
-export const missing = -1;
-
 export class TransactionColumns {
-  /** By transaction: its first part. */
+  /** The first part of each transaction. */
   readonly begin: IntColumn = new IntColumn();
   readonly outcome: ByteColumn = new ByteColumn();
-  /** By transaction: the one before it in the same process. */
+  /** For each transaction, the previous transaction of its process. */
   readonly previous: IntColumn = new IntColumn();
-  /** By part: the number of its key. */
+  /** For each part, the index of its key in `keys`. */
   readonly key: IntColumn = new IntColumn();
-  /** By part: 1 for a write. */
+  /** 1 for each part that is a write. */
   readonly isWrite: ByteColumn = new ByteColumn();
-  /** By part: the code of what it wrote; for a read, what the reader of the history makes of it. */
+  /** For a write, the code of its value. For a read, the meaning depends on the `TransactionReader`. */
   readonly value: IntColumn = new IntColumn();
-  /** By write: its transaction. */
+  /** The transaction of each part. */
   readonly owner: IntColumn = new IntColumn();
-  /** By write: the one before it to the same key. */
+  /** For each write, the previous write to the same key. */
   readonly earlier: IntColumn = new IntColumn();
-  /** By write: the next one of the same transaction to the same key, or `missing`. */
+  /** For each write, the next write of the same transaction to the same key, or `missing`. */
   readonly later: IntColumn = new IntColumn();
-  /** By key. */
+  /** All keys, in order of first use. */
   readonly keys: Value[] = [];
-  /** By key: the last write. */
+  /** The last write to each key. */
   readonly lastWrite: number[] = [];
   readonly values: NamedValues = new NamedValues();
   readonly #keyCodes = new ValueCodes();
@@ -86,12 +84,12 @@ export class TransactionColumns {
     this.later.push(missing);
   }
 
-  /** The part after the last one of a transaction. */
+  /** Returns the index just past the last part of a transaction. */
   endOf(transaction: number): number {
     return transaction + 1 < this.size ? (this.begin.cells[transaction + 1] as number) : this.key.length;
   }
 
-  /** The transactions with a part on one of these keys, which are given by number. In ascending order. */
+  /** Returns the transactions that access any of the given key indices, in ascending order. */
   touching(keys: Iterable<number>): readonly number[] {
     const isWanted = new Uint8Array(this.keys.length);
     for (const key of keys) isWanted[key] = 1;
@@ -101,7 +99,7 @@ export class TransactionColumns {
     return [...found];
   }
 
-  /** The numbers of the keys of its parts. */
+  /** Returns the key index of each part of a transaction. */
   keysOf(transaction: number): readonly number[] {
     return [...this.key.cells.subarray(this.begin.cells[transaction], this.endOf(transaction))];
   }

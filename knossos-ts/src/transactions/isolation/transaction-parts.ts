@@ -1,18 +1,18 @@
-/** Splits transactions into parts that share no key, since each part can be judged by itself. */
+/** Splits transactions into groups that share no key, and can therefore be checked separately. */
 import type { Value } from '../../history/operation.ts';
 import type { TransactionColumns } from './transaction-columns.ts';
 
 export interface TransactionPart {
-  /** The key, or all connected keys in the order of their first operation. */
+  /** The group's key, or a list of its keys in order of first use. */
   readonly key: Value;
-  /** By number, in ascending order. */
+  /** The transaction numbers, in ascending order. */
   readonly transactions: Int32Array;
 }
 
-/** Ordered by first transaction. */
+/** Returns the groups, ordered by their first transaction. */
 export function partsOfTransactions(columns: TransactionColumns): readonly TransactionPart[] {
   const { size, begin, key, keys } = columns;
-  // One more than keys, in case there are none.
+  // The extra slot serves histories without keys.
   const parents = new Int32Array(keys.length + 1).map((_, number) => number);
   for (let one = 0; one < size; one++) {
     const first = begin.cells[one]!;
@@ -20,10 +20,10 @@ export function partsOfTransactions(columns: TransactionColumns): readonly Trans
     for (let part = first + 1; part < end; part++)
       parents[rootOf(parents, key.cells[part]!)] = rootOf(parents, key.cells[first]!);
   }
-  // A transaction without parts belongs anywhere.
+  // An empty transaction can join any group.
   const root = (one: number): number =>
     rootOf(parents, begin.cells[one]! < columns.endOf(one) ? key.cells[begin.cells[one]!]! : 0);
-  // By root: the number of its part, from 1.
+  // The 1-based group number of each root.
   const numbers = new Int32Array(keys.length + 1);
   const partOf = new Int32Array(size);
   const counts: number[] = [];
@@ -51,7 +51,7 @@ function rootOf(parents: Int32Array, key: number): number {
   return one;
 }
 
-/** Splits an order of all transactions: the part of each, in the order of the parts. */
+/** Splits an order of all transactions into one order per group. */
 export function inParts(order: readonly number[], parts: readonly TransactionPart[]): readonly (readonly number[])[] {
   const partOf = new Map<number, number>();
   for (const [part, { transactions }] of parts.entries()) for (const one of transactions) partOf.set(one, part);

@@ -1,6 +1,6 @@
 /**
- * Reads transactions into columns as their events come. What they read is left to a subclass for each kind of object.
- * Single operations are transactions with one part.
+ * Reads transactions into columns as their events arrive. Subclasses interpret the read results for lists and
+ * registers. A single operation counts as a transaction with one part.
  */
 import { partsIn, reportsNoEffect } from '../../history/answers.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
@@ -10,7 +10,7 @@ import type { OperationValues } from '../../intake/packed-operations.ts';
 import { isPart, isReadName, isRefusal, isSameKey, type Part } from './parts.ts';
 import { Outcome, TransactionColumns } from './transaction-columns.ts';
 
-/** What a write is called: in a transaction, and as a single operation. */
+/** The function name of a write, within a transaction and as a single operation. */
 export interface WriteNames {
   readonly part: string;
   readonly single: string;
@@ -18,10 +18,10 @@ export interface WriteNames {
 
 export abstract class TransactionReader implements OperationReader {
   readonly columns: TransactionColumns = new TransactionColumns();
-  /** The first thing that is no transaction over these objects. The history cannot be judged as such. */
+  /** The first input that this reader does not support. If it is set, the columns cannot be checked. */
   obstacle: { readonly transaction: number; readonly what: string } | undefined;
   readonly #names: WriteNames;
-  /** By transaction: values that cannot be restored from the columns. */
+  /** Inputs and outputs that cannot be restored from the columns, by transaction. */
   readonly #inputs = new Map<number, Value>();
   readonly #outputs = new Map<number, Value>();
 
@@ -29,11 +29,13 @@ export abstract class TransactionReader implements OperationReader {
     this.#names = names;
   }
 
-  /** Called for each read of an ok transaction, in order. Returns whether `valueOf` can restore what it saw. */
+  /**
+   * Called for each read of an acknowledged transaction, in order. Returns whether `valueOf` can restore the result.
+   */
   protected abstract read(transaction: number, part: number, said: Value | undefined): boolean;
-  /** Called for each write of an ok transaction, in order. */
+  /** Called for each write of an acknowledged transaction, in order. */
   protected abstract wrote(transaction: number, part: number): void;
-  /** What a read saw. */
+  /** Restores the result of a read. */
   protected abstract valueOf(read: number): Value;
 
   invoked(f: string, input: Value, { process, key }: Pick<HistoryEvent, 'process' | 'key'>): void {
@@ -75,7 +77,7 @@ export abstract class TransactionReader implements OperationReader {
     return parts;
   }
 
-  /** Returns whether the columns can restore it. */
+  /** Adds a part, and returns whether the columns can restore it exactly. */
   #addPart(part: Value): boolean {
     if (isPart(part) && isReadName(part[0])) {
       this.columns.addRead(part[1]);
@@ -124,7 +126,7 @@ export abstract class TransactionReader implements OperationReader {
     return isPlain;
   }
 
-  /** Whether it is the result of this part. */
+  /** Whether a result has the same function and key as the part. */
   #isFor(part: number, said: Part): boolean {
     const { isWrite, key, keys } = this.columns;
     return (

@@ -1,14 +1,13 @@
-/**
- * Snapshot isolation depends on the order of appends that nobody read, although nothing shows it. Inside a cycle the
- * possible orders are tried.
- */
 import { isAcyclic, type Rules, type Selection } from './topological-pass.ts';
 import type { LevelVerdict } from './levels.ts';
 import type { VersionGraph } from './version-graph.ts';
 
 const mostTries = 1_000;
 
-/** Whether some order of these appends has no cycle. */
+/**
+ * Whether some order of the unread appends is acyclic. Snapshot isolation depends on this order although no read
+ * reveals it, so the possible orders among the suspects are enumerated.
+ */
 export function hasUnreadOrder(graph: VersionGraph, rules: Rules, within: Selection): LevelVerdict {
   const groups = graph.versions.groups
     .map((members) => members.filter((member) => within.isInside[member] === 1))

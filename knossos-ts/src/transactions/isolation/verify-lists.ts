@@ -1,7 +1,7 @@
 /**
- * Verifies what was found in transactions over lists, from their operations alone. It shares no code with the check: each
- * step of a cycle, and each anomaly without one, has to follow from the parts of two or three operations, and from who
- * appended the elements in them.
+ * Verifies anomalies of list-append transactions from the operations alone, sharing no code with the checker. Each
+ * cycle edge and each direct anomaly must follow from two or three operations and the writers of the elements that they
+ * read.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../history/value.ts';
@@ -21,12 +21,12 @@ interface Append {
 }
 
 export class ListEvidence {
-  /** The operations to which the evidence refers. */
+  /** The operations involved in the anomalies, by id. */
   readonly #shown = new Map<number, Operation>();
-  /** By key: who appended what, for the keys of these operations. */
+  /** All appends to the keys of those operations, by key. */
   readonly #appends = new Map<ValueKey, Append[]>();
 
-  /** `ids`: the operations to which the evidence refers. `history` has at least these, and all others on their keys. */
+  /** `ids` are the operations involved in the anomalies. `history` must include them and all others on their keys. */
   constructor(history: readonly Operation[], ids: ReadonlySet<number>) {
     for (const operation of history) if (ids.has(operation.id)) this.#shown.set(operation.id, operation);
     for (const operation of this.#shown.values()) for (const { key } of partsOf(operation)) this.#appends.set(key, []);
@@ -35,7 +35,7 @@ export class ListEvidence {
         if (!isRead) this.#appends.get(key)?.push({ element: value, by });
   }
 
-  /** Whether this follows from the operations: the first has to come before the second. */
+  /** Whether the edge follows from the operations. */
   holds({ from, to, rule }: TransactionEdge): boolean {
     const [first, second] = [this.#shown.get(from), this.#shown.get(to)];
     if (first === undefined || second === undefined || first === second) return false;
@@ -49,7 +49,7 @@ export class ListEvidence {
     });
   }
 
-  /** Whether the anomaly follows from these operations, the last of which observed it. */
+  /** Whether the anomaly follows from these operations. The observer comes last. */
   isShown(anomaly: FindingName, accused: readonly number[]): boolean {
     const operations = accused.flatMap((id) => this.#shown.get(id) ?? []);
     const observer = operations.at(-1);
@@ -96,7 +96,7 @@ export class ListEvidence {
     }
   }
 
-  /** What the operation appended, and nobody else. */
+  /** Returns the elements that this operation, and no other, appended to the key. */
   #ownedBy(operation: Operation, key: ValueKey): readonly Value[] {
     const all = (this.#appends.get(key) ?? []).filter(({ by }) => by.type !== 'fail');
     return all.flatMap(({ element, by }) =>
@@ -104,7 +104,7 @@ export class ListEvidence {
     );
   }
 
-  /** It was acknowledged, or somebody read what it appended. */
+  /** Whether the operation was acknowledged, or one of its appends was read. */
   #happened(operation: Operation): boolean {
     if (operation.type !== 'info') return operation.type === 'ok';
     return keysOf(operation).some((key) =>
@@ -116,7 +116,10 @@ export class ListEvidence {
     return [...this.#shown.values()].flatMap((operation) => listsOf(operation, key));
   }
 
-  /** Some list has the first's element, and the second's after it or not at all; or the first appended without seeing it. */
+  /**
+   * Verifies a ww edge: some read has the first's element without or before the second's, or the first appended while
+   * missing the second's element.
+   */
   #isReplaced(first: Operation, second: Operation, key: ValueKey, isMissed: boolean): boolean {
     const [earlier, later] = [this.#ownedBy(first, key), this.#ownedBy(second, key)];
     if (isMissed && earlier.length > 0) return true;
@@ -150,7 +153,7 @@ const isSameList = (one: readonly Value[], other: readonly Value[]): boolean =>
 const areForked = (one: readonly Value[], other: readonly Value[]): boolean =>
   one.some((element, place) => place < other.length && !sameValue(element, other[place]!));
 
-/** The list ends with one of these elements, and does not have them all. */
+/** Whether the list ends with one of the elements, but does not contain all of them. */
 const isPartly = (list: readonly Value[], owned: readonly Value[]): boolean =>
   list.length > 0 && has(owned, list.at(-1)!) && owned.some((one) => !has(list, one));
 
@@ -168,7 +171,7 @@ function partsOf({ f, type, key, input, output }: Operation): readonly Part[] {
 
 const keysOf = (operation: Operation): readonly ValueKey[] => [...new Set(partsOf(operation).map(({ key }) => key))];
 
-/** The lists that an operation read. Null is the empty one. */
+/** Returns the lists that an operation read from a key. Null counts as the empty list. */
 function listsOf(operation: Operation, key: ValueKey): readonly (readonly Value[])[] {
   if (operation.type !== 'ok') return [];
   return partsOf(operation).flatMap(({ isRead, key: of, value }) =>
@@ -184,7 +187,7 @@ function readsTooEarly(operation: Operation, key: ValueKey): boolean {
   );
 }
 
-/** A read does not show what the operation had read and appended before. */
+/** Whether a read contradicts the operation's earlier reads and appends. */
 function contradictsItself(operation: Operation, key: ValueKey): boolean {
   let known: readonly Value[] | undefined;
   let own: readonly Value[] = [];

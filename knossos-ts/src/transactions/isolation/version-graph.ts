@@ -1,56 +1,35 @@
 /**
- * The versions of all keys in one array, with the transaction that made each and those that read it. All dependencies
- * between transactions follow from their positions, so no edge is ever stored, and each edge knows its reason.
+ * A dependency graph over a known version order. The versions of all keys share one array, with the writer and the
+ * readers of each. Edges are derived from positions in that array instead of being stored.
  */
-import type { DependencyGraph } from './dependency-graph.ts';
-import { missing } from './transaction-columns.ts';
-
-/** Kinds of edges, as bits of a mask. */
-export const Dependency = {
-  /** The second replaced a version of the first. */
-  ww: 1,
-  /** The second read a version of the first. */
-  wr: 2,
-  /** The first read a version that the second replaced. */
-  rw: 4,
-  /** The next transaction of the same process. */
-  process: 8,
-  /** The first returned before the second was invoked. No edge has this kind: see `until`. */
-  realtime: 16,
-} as const;
-
-/** The kinds of edges that come from data. */
-export const data: number = Dependency.ww | Dependency.wr | Dependency.rw;
-
+import { Dependency, missing, type DependencyGraph } from './dependency-graph.ts';
 export interface Versions {
-  /** By transaction: whether it happened. */
+  /** 1 for each committed transaction. */
   readonly happened: Uint8Array;
-  /** By transaction: the number of transactions that had been invoked when it returned; `never` if it did not. */
+  /** See `DependencyGraph.until`. */
   readonly until: Int32Array;
-  /** By transaction: the next one of its process that happened, or `missing`. */
+  /** See `DependencyGraph.next`. */
   readonly next: Int32Array;
-  /** By transaction: its first part. One entry more than transactions. */
+  /** The first part of each transaction, plus a final entry for the total number of parts. */
   readonly begin: Int32Array;
   readonly isWrite: Uint8Array;
-  /** By part: the version that it wrote or read, or `missing`. */
+  /** The version that each part wrote or read, or `missing`. */
   readonly version: Int32Array;
   /**
-   * By version: who wrote it. Each key begins with a version that was there before all transactions; its writer is
-   * `missing`, which also ends the key before. The last version of all is such a mark.
+   * The writer of each version. Each key starts with its initial version, whose writer is `missing` and which also
+   * terminates the previous key. A final `missing` entry terminates the last key.
    */
   readonly writer: Int32Array;
-  /** By version: 1 for those that nobody read, or that came after the last one that was read. */
+  /** 1 for each version that comes after the last observed version of its key. */
   readonly isUnread: Uint8Array;
   /**
-   * Transactions with writes that nobody read, of one key each: they have no known order. Each group is a vertex of its
-   * own after the last transaction, and writes one version.
+   * Sets of transactions whose unread writes to one key have no known order. Each group is an auxiliary vertex that
+   * writes a single version.
    */
   readonly groups: readonly (readonly number[])[];
 }
 
-export const never = 0x7f_ff_ff_ff;
-
-/** Its vertices are the transactions and the groups. */
+/** The vertices are the transactions, followed by the groups. */
 export class VersionGraph implements DependencyGraph {
   readonly versions: Versions;
   readonly size: number;
@@ -60,7 +39,7 @@ export class VersionGraph implements DependencyGraph {
   readonly to: number[] = [];
   readonly kind: number[] = [];
   readonly over: number[] = [];
-  /** Additional edges, by transaction: an order of writes that nobody read, while it is tried. */
+  /** Temporary ww edges by source transaction, used to try out an order of unread writes. */
   extra: ReadonlyMap<number, readonly number[]> | undefined;
   /** The readers of version v are `#readers` from `#first[v]` to `#first[v + 1]`. */
   readonly #readers: Int32Array;
@@ -77,7 +56,7 @@ export class VersionGraph implements DependencyGraph {
     this.#readers = this.#index();
   }
 
-  /** A counting sort of all reads by version. */
+  /** Sorts all reads by version, with a counting sort. */
   #index(): Int32Array {
     const { version, isWrite, begin } = this.versions;
     const first = this.#first;
@@ -126,8 +105,8 @@ export class VersionGraph implements DependencyGraph {
   }
 
   /**
-   * From snapshot isolation upwards, whoever read the last version and wrote the key made the next one. Below it, writes
-   * that nobody read have no order among themselves.
+   * Adds the ww edges from a version. Under snapshot isolation and above, a transaction that read the last version and
+   * wrote the key created the next version. Under weaker levels, unread writes are unordered among themselves.
    */
   #addReplaced(vertex: number, version: number, kinds: number): void {
     const { writer, isUnread } = this.versions;

@@ -1,7 +1,7 @@
 /**
- * Brute force: tries every order of every subset of the transactions that may have happened. A state is a version and a
- * value for each key. A transaction with an unknown outcome whose compares do not hold has no effect, which is the same
- * as if it had not happened.
+ * A brute-force oracle that tries every order of every subset of the transactions that may have committed. A state
+ * holds a version and a value for each key. An indeterminate transaction whose compares fail has no effect, which is
+ * the same as leaving it out.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, valueKey, type ValueKey } from '../../history/value.ts';
@@ -14,7 +14,7 @@ interface Cell {
 
 type State = ReadonlyMap<ValueKey, Cell>;
 
-/** Whether a legal order exists. For at most a dozen operations. */
+/** Whether a legal order exists. Feasible for up to about a dozen operations. */
 export function isKept(model: TransactionModel, operations: readonly Operation[], initial: Value): boolean {
   const may = operations.filter(({ type, f }) => type === 'ok' || (type === 'info' && f === 'txn'));
   const failed = new Set<string>();
@@ -40,9 +40,9 @@ export function isKept(model: TransactionModel, operations: readonly Operation[]
 
 const isIn = (set: number, place: number): boolean => (set & (1 << place)) !== 0;
 
-/** Whether `next` cannot be next, because `other` is missing or already there. */
+/** Whether running `next` now would violate its required order relative to `other`. */
 function isWrong(model: TransactionModel, other: Operation, next: Operation, isDone: boolean): boolean {
-  // A transaction that need not have happened may be left out, but must not come too late.
+  // An indeterminate transaction may be left out, but must not run too late.
   return isDone ? mustPrecede(model, next, other) : other.type !== 'info' && mustPrecede(model, other, next);
 }
 
@@ -52,7 +52,7 @@ function mustPrecede(model: TransactionModel, one: Operation, other: Operation):
   return one.returned < other.called;
 }
 
-/** The state after the operation; null if the operation cannot have had this result. */
+/** Returns the state after the operation, or null if its result is impossible in this state. */
 export function step(state: State, operation: Operation, initial: Value): State | null {
   const at = (key: Value): Cell => state.get(valueKey(key)) ?? { version: 0, value: initial };
   const { f, type, key, input, output } = operation;

@@ -1,7 +1,7 @@
 /**
- * Small random histories of transactions, of which about half are strictly serializable. A store executes the
- * transactions one after the other, each at a moment within its duration, or outside it. The store sometimes returns an
- * older state, loses a write or half of a transaction, or acknowledges a transaction that it refused.
+ * Generates small random transaction histories, about half of which are strictly serializable. A simulated store runs
+ * the transactions serially, usually between their invocation and completion. It sometimes serves a stale state, loses
+ * all or part of a transaction, or applies a transaction that it reports as failed.
  */
 import type { HistoryEvent, Value } from '../../history/operation.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';
@@ -46,7 +46,7 @@ export function smallHistory(random: Random): HistoryEvent[] {
   return asEvents(drafts, random, random() < faults.outOfTime * 2);
 }
 
-/** Makes some transactions claim that they saw other versions than they did, including later ones. */
+/** Changes the versions that some transactions claim to have seen, possibly to future versions. */
 function bend(drafts: Draft[], random: Random): void {
   const made = drafts.flatMap(({ input }) => {
     const rows = rowsOf(input);
@@ -130,7 +130,7 @@ class Store {
     return { f: 'txn', key: null, input, type: 'ok', output: { committed: true, parts } };
   }
 
-  /** Usually a new value. Sometimes a repeated one, so that its writer is ambiguous. */
+  /** Returns a new value, or occasionally a repeated value whose writer is ambiguous. */
   #value(): Value {
     return this.#random() < 0.04 ? 1 : ++this.#unique;
   }
@@ -151,8 +151,8 @@ class Store {
 }
 
 /**
- * Some transactions overlap their neighbours. `isMixed`: the order of events differs from the order in which
- * transactions took effect.
+ * Converts drafts to events in which neighboring transactions may overlap. If `isMixed` is set, the order of events
+ * differs from the order in which the transactions took effect.
  */
 function asEvents(drafts: readonly Draft[], random: Random, isMixed: boolean): HistoryEvent[] {
   const order = drafts.map((draft, place) => {

@@ -13,7 +13,7 @@ import { transactionModels, type TransactionModel } from '../models.ts';
 import { isKept } from './oracle.ts';
 import { smallHistory } from './small-histories.ts';
 
-/** Returns the outcome: `kept`, the anomaly, or `unknown`. @throws Error when the check and brute force disagree. */
+/** Returns `kept`, `unknown` or the name of the anomaly. @throws Error when the check and brute force disagree. */
 export function tryTransactions(random: Random): string {
   const operations = pairOperations(smallHistory(random));
   const judging = { initial: null, isLate: () => false };
@@ -35,7 +35,7 @@ export function tryTransactions(random: Random): string {
   return nameOf(verdictsInOrder);
 }
 
-/** The history violates the model when the accused transaction has returned, and not without its result. */
+/** Asserts that the history violates the model once the offending transaction has returned, but not before. */
 function mustBeFirst(
   model: TransactionModel,
   { impossible, operations: shown, verified }: TransactionCounterexample,
@@ -43,17 +43,18 @@ function mustBeFirst(
 ): void {
   const last = operations.find(({ id }) => id === impossible);
   if (last?.type !== 'ok' || !shown.includes(last) || !verified)
-    throw failure(`${model} accuses ${impossible}`, operations);
+    throw failure(`${model} blames ${impossible}`, operations);
   const without = (isOpen: (operation: Operation) => boolean): Operation[] =>
     operations.map((one) =>
       one.type === 'ok' && isOpen(one) ? { ...one, type: 'info', output: null, returned: Infinity } : one,
     );
   const isLater = ({ returned }: Operation): boolean => returned > last.returned;
-  if (isKept(model, without(isLater), null)) throw failure(`${model} is kept when ${impossible} returns`, operations);
+  if (isKept(model, without(isLater), null))
+    throw failure(`${model} still holds when ${impossible} returns`, operations);
   const before = without((one) => one === last || isLater(one));
   const { verdicts } = judgeTransactions(before, { initial: null, isLate: () => false });
   if (verdicts.get(model)?.valid !== 'unknown' && !isKept(model, before, null))
-    throw failure(`${model} is broken before ${impossible} returns`, operations);
+    throw failure(`${model} is violated before ${impossible} returns`, operations);
 }
 
 function nameOf([strict]: readonly TransactionVerdict[]): string {

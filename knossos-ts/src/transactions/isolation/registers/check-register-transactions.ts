@@ -1,4 +1,7 @@
-/** Checks a history of transactions over registers with unique values, whose writes do not name what they replace. */
+/**
+ * Checks which isolation levels a history of register transactions satisfies. The values of each key must be unique.
+ * Writes do not name the version that they overwrite, so the version order has to be searched for.
+ */
 import type { HistoryEvent, Operation, Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
 import { EventColumns } from '../../../intake/event-columns.ts';
@@ -15,7 +18,7 @@ import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
 import { RegisterTransactions } from './register-transactions.ts';
 
-/** Undefined if something else is in the history, or no transaction. */
+/** Returns undefined if the history has no transactions, or has operations that this checker does not support. */
 export function checkRegisterTransactions(
   events: readonly HistoryEvent[],
   options: TransactionOptions,
@@ -27,14 +30,16 @@ export function checkRegisterTransactions(
   return checkRegisterColumns(registers, columns, options, begun);
 }
 
-/** The same for events that `registers` has read from the columns. The time counts from `begun`. */
+/**
+ * Like `checkRegisterTransactions`, for events that `registers` has already read. The time limit counts from `started`.
+ */
 export function checkRegisterColumns(
   registers: RegisterTransactions,
   columns: EventColumns,
   { initial = null, milliseconds = 60_000, levels = isolationLevels }: TransactionOptions,
   begun: number,
 ): TransactionAnalysis | undefined {
-  // Such a value names the initial values of some keys.
+  // An object specifies initial values per key, which this checker does not support.
   if (typeof initial === 'object' && initial !== null && !isList(initial)) return undefined;
   if (registers.obstacle !== undefined || !columns.has('txn')) return undefined;
   const { isolation, sources } = registerIsolation(
@@ -53,7 +58,7 @@ export function checkRegisterColumns(
   return columns.hasRealTime ? analysis : withoutRealTime(analysis);
 }
 
-/** `operation`: by the number of a transaction. Without `search`, all levels are tried within limits of work. */
+/** Decides the isolation levels. Without `search`, all levels are tried under a work limit instead of a deadline. */
 export function registerIsolation(
   { registers, positions }: RegisterHistory,
   initial: Value,
@@ -71,8 +76,8 @@ export function registerIsolation(
 }
 
 const detail = {
-  time: 'too many orders of the writes are possible, or the time for checking was over',
-  ambiguous: 'a value was written twice to the same key, so it is not known which write was read',
+  time: 'too many version orders are possible, or the time limit was reached',
+  ambiguous: 'a value was written twice to the same key, so its writer is ambiguous',
 } as const;
 
 function verdictOf(

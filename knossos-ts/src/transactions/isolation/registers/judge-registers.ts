@@ -1,4 +1,3 @@
-/** Decides which isolation levels transactions over registers satisfy, if their values are unique. */
 import { closestCycle, type Step } from '../closest-cycle.ts';
 import type { FindingName } from '../findings.ts';
 import { formsOf, strictestOf } from '../judge-levels.ts';
@@ -11,16 +10,16 @@ import {
   type Rank,
 } from '../levels.ts';
 import { suspects } from '../suspects.ts';
-import { data, Dependency } from '../version-graph.ts';
+import { data, Dependency } from '../dependency-graph.ts';
 import type { RegisterOrders } from './register-orders.ts';
 import { smallestContradiction } from './register-shrink.ts';
 
 export interface RegisterProof {
-  /** The weakest level that it rules out. */
+  /** The weakest level that the proof rules out. */
   readonly level: IsolationLevel;
-  /** No order of these transactions fits. */
+  /** Transactions that have no legal order. */
   readonly transactions: readonly number[];
-  /** A cycle through them that does not depend on the order of the writes, if there is one. */
+  /** A cycle through the transactions that holds in every version order, if one is known. */
   readonly steps?: readonly Step[];
 }
 
@@ -38,7 +37,10 @@ const ruledOutBy: readonly (readonly [IsolationLevel, readonly FindingName[]])[]
   ['snapshot-isolation', ['internal', 'lost-update']],
 ];
 
-/** `wanted`: the levels for which an order of the writes is searched. The others are `unknown` unless they follow. */
+/**
+ * Decides the levels. A version order is searched only for the `wanted` levels; the others are `unknown` unless
+ * implied.
+ */
 export const judgeRegisters = (orders: RegisterOrders, wanted: readonly IsolationLevel[]): JudgedRegisters =>
   new Judging(orders).run(wanted);
 
@@ -63,7 +65,7 @@ class Judging {
     for (const form of this.#forms.keys())
       for (const base of form === 2 ? [2] : [3, 2])
         if (wanted.includes(levelAt({ form, base }))) this.#search({ form, base });
-    // Keys with equal values were not judged, so nothing is certain to hold.
+    // Keys with duplicate values were skipped, so no level can be confirmed.
     const canHold = !isUnclear.includes(1);
     const verdictOf = (level: IsolationLevel): LevelVerdict => {
       const verdict = this.#verdicts.get(level);
@@ -72,13 +74,13 @@ class Judging {
     return { levels: new Map(isolationLevels.map((level) => [level, verdictOf(level)])), proofs: this.#proofs };
   }
 
-  /** A level that holds proves the weaker ones, and one that is ruled out refutes the stronger ones. */
+  /** Records a verdict, along with the verdicts that it implies for weaker or stronger levels. */
   #set(level: IsolationLevel, holds: boolean): void {
     for (const other of isolationLevels)
       if (holds ? impliesLevel(level, other) : impliesLevel(other, level)) this.#verdicts.set(other, holds);
   }
 
-  /** Read committed leaves the order of the writes open. */
+  /** Decides a form of read committed, which does not depend on the version order. */
   #judgeCommitted(form: number): void {
     const level = levelAt({ form, base: 1 });
     if (this.#verdicts.has(level)) return;
@@ -91,7 +93,7 @@ class Judging {
     if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
 
-  /** Decides a form of snapshot isolation or serializability. Returns the transactions that rule it out, if it finds any. */
+  /** Decides a form of snapshot isolation or serializability. Returns the transactions that rule it out, if any. */
   #search({ form, base }: Rank): readonly number[] | undefined {
     if (this.#verdicts.has(levelAt({ form, base }))) return undefined;
     const orders = this.#orders;
@@ -110,8 +112,8 @@ class Judging {
 }
 
 /**
- * A contradiction in time spoils the windows around it. So the weaker levels get a guess without the times of those that
- * contradict each other.
+ * Guesses the version order again for the weaker levels, ignoring the times of the transactions that violate real time.
+ * Their times would otherwise distort the windows of their neighbors.
  */
 function freeCulprits(orders: RegisterOrders, first: readonly number[]): void {
   const strictest = strictestOf(orders.known);

@@ -1,11 +1,10 @@
-/** Carries out transactions over registers in some order. It proves an order without what led to it. */
 import type { KnownHistory } from '../known-history.ts';
 import { Outcome } from '../transaction-columns.ts';
 import type { RegisterHistory } from './register-history.ts';
 
 /**
- * Whether all transactions with a known result are in the order, none comes before one that had returned earlier, and
- * each read what is there.
+ * Validates a serial order by replaying it, independently of the search that found it. The order must contain every
+ * acknowledged transaction, respect real time and reproduce every read.
  */
 export function isLegalOrder(
   { registers: { columns, initial }, positions: { called, returned } }: RegisterHistory,

@@ -5,7 +5,9 @@ import { checkTransactions } from '../../check-transactions.ts';
 
 type Parts = readonly (readonly Value[])[];
 
-/** Transactions by process, with what they saw. Those of a group overlap; the groups follow each other. */
+/**
+ * Builds a history from groups of transactions. Transactions within a group overlap, and the groups run in sequence.
+ */
 function history(
   ...groups: readonly (readonly (readonly [process: number, parts: Parts, type?: 'fail' | 'info'])[])[]
 ) {
@@ -36,7 +38,7 @@ const found = (events: readonly HistoryEvent[]) => {
 
 test.each([
   ['a serial history', history([[1, [['w', 'x', 1]]]], [[2, [['r', 'x', 1]]]]), [], []],
-  ['a value from nowhere', history([[1, [['r', 'x', 7]]]]), ['read-uncommitted'], [['garbage', 1, true]]],
+  ['a value that was never written', history([[1, [['r', 'x', 7]]]]), ['read-uncommitted'], [['garbage', 1, true]]],
   [
     'an aborted read',
     history([[1, [['w', 'x', 1]], 'fail']], [[2, [['r', 'x', 1]]]]),
@@ -59,7 +61,7 @@ test.each([
     [['G1b', 2, true]],
   ],
   [
-    'two that read from each other',
+    'two transactions that read from each other',
     history([
       [
         1,
@@ -131,7 +133,7 @@ test.each([
   expect(found(events)).toEqual({ breaks, anomalies });
 });
 
-test('a value that was written twice leaves the levels open', () => {
+test('a value that was written twice leaves all levels undecided', () => {
   const { isolation, verdicts } = checkTransactions(
     history([[1, [['w', 'x', 1]]]], [[2, [['w', 'x', 1]]]], [[3, [['r', 'x', 1]]]]),
   );
@@ -139,11 +141,11 @@ test('a value that was written twice leaves the levels open', () => {
   expect(verdicts.get('serializable')).toMatchObject({ valid: 'unknown', reason: 'ambiguous' });
 });
 
-test('nothing but reads of empty lists is a legal history of lists', () => {
+test('a history that only reads empty lists is a legal history of lists', () => {
   expect(found(history([[1, [['r', 'x', []]]]]))).toEqual({ breaks: [], anomalies: [] });
 });
 
-test('a stale read is a cycle with a reason for each step', () => {
+test('a stale read is a cycle with a reason for each edge', () => {
   const events = history([[1, [['w', 'x', 1]]]], [[2, [['w', 'x', 2]]]], [[3, [['r', 'x', 1]]]]);
 
   expect(checkTransactions(events).isolation?.anomalies[0]?.cycle).toMatchInlineSnapshot(`
@@ -152,19 +154,19 @@ test('a stale read is a cycle with a reason for each step', () => {
         "from": 2,
         "rule": "realtime",
         "to": 4,
-        "why": "the first had ended 1 ms before the second began",
+        "why": "the first completed 1 ms before the second started",
       },
       {
         "from": 4,
         "rule": "rw",
         "to": 2,
-        "why": "the first read 1 from x, written by process 1's transaction #0 before the second began, and missed 2, which the second wrote there",
+        "why": "the first read 1 from x, written by process 1's transaction #0 before the second started, and missed the second's write of 2",
       },
     ]
   `);
 });
 
-test('a read skew is G-single, although each order of the writes has another cycle', () => {
+test('a read skew is G-single, although each version order has a different cycle', () => {
   const both = (process: number, value: number) =>
     [
       process,

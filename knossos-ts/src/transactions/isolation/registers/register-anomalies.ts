@@ -1,16 +1,14 @@
-/** Puts what was found in transactions over registers into words, and confirms it. */
+/** Explains the anomalies of register transactions, and has them verified. */
 import { describeTransaction } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import { isCycle, nameOfCycle } from '../../cycle-name.ts';
-import { sentence } from '../../words.ts';
 import type { IsolationAnomaly } from '../isolation-analysis.ts';
 import { formsOf, weakestRuledOut } from '../judge-levels.ts';
 import type { KnownHistory } from '../known-history.ts';
 import { impliesLevel, levelAt, rankOf } from '../levels.ts';
-import { nameOf } from '../list-findings.ts';
-import { stepsSentence } from '../cycle-sentence.ts';
-import { Dependency } from '../version-graph.ts';
+import { formatTransaction, sentence, stepsSentence } from '../cycle-sentence.ts';
+import { Dependency } from '../dependency-graph.ts';
 import type { RegisterProof } from './judge-registers.ts';
 import { RegisterCycles, rulesOf, type Precedence, type RegisterCycle } from './register-cycle.ts';
 import { hasNoOrder, isDependency, isShown, partsOf, type Precedes } from './register-evidence.ts';
@@ -23,14 +21,14 @@ const inProcess: Precedence = {
 };
 const inTime: Precedence = { kind: Dependency.realtime, precedes: (one, other) => one.returned < other.called };
 
-/** The most transactions among which a cycle is looked for. */
+/** The maximum number of transactions to search for a cycle. */
 const longest = 50;
 
-/** By form of a level: the rule that it adds, and how it is said. */
+/** The extra ordering rule of each form of a level, and its wording. */
 const forms = [
   { premises: [], why: '' },
-  { premises: ['process'], why: ' and the order of each process' },
-  { premises: ['realtime'], why: ' and when they ran' },
+  { premises: ['process'], why: ' while respecting process order' },
+  { premises: ['realtime'], why: ' while respecting real time' },
 ] as const;
 
 export class RegisterAnomalies {
@@ -51,7 +49,7 @@ export class RegisterAnomalies {
     this.#operation = operation;
   }
 
-  /** The most serious first, without those that explain no more than a weaker level that is ruled out as well. */
+  /** Returns the anomalies, most severe first. A proof is omitted if another anomaly already rules out its level. */
   all(proofs: readonly RegisterProof[]): readonly IsolationAnomaly[] {
     const found = this.#findings();
     const isCovered = ({ level }: RegisterProof, place: number): boolean =>
@@ -89,7 +87,7 @@ export class RegisterAnomalies {
     const { premises, why } = forms[form]!;
     const orders = [inTime, inProcess].filter(({ kind }) => (formsOf(this.#known)[form]! & kind) !== 0);
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
-    // A transaction whose value was read happened, and its place decides whether that value was there.
+    // Include the writers of the values read: they committed, and their position decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
@@ -99,7 +97,7 @@ export class RegisterAnomalies {
     const cases = certain === undefined ? cycles.byFirstWriter(candidates, level) : [certain];
     const [first, second] = cases;
     if (first === undefined) {
-      const text = `no order of these ${operations.length} transactions fits what they read${why}: ${operations.map(told).join('; ')}`;
+      const text = `no order of these ${operations.length} transactions explains their reads${why}: ${operations.map(told).join('; ')}`;
       return { anomaly: 'no-order', level, sentence: sentence(text), operations, cycle: [], verified };
     }
     const isConfirmed = ({ edges, assumed }: RegisterCycle): boolean => {
@@ -120,13 +118,13 @@ export class RegisterAnomalies {
 
   #sentence(first: RegisterCycle, second: RegisterCycle | undefined): string {
     const said = ({ edges, steps }: RegisterCycle): string => stepsSentence(edges, steps, this.#operation);
-    return `no order fits: ${said(first)}${second === undefined ? '' : `; and with the two writers in the other order, ${said(second)}`}`;
+    return `dependency cycle: ${said(first)}${second === undefined ? '' : `; if the two writers are ordered the other way, ${said(second)}`}`;
   }
 }
 
-/** `process 3's transaction #12 read 3 from x and wrote 4 to y` */
+/** Formats a transaction as `process 3's transaction #12 read 3 from x and wrote 4 to y`. */
 function told(operation: Operation): string {
   const [part] = partsOf(operation);
-  if (operation.f === 'txn') return `${nameOf(operation)} ${describeTransaction(operation)}`;
-  return `${nameOf(operation)} ${part?.f === 'r' ? 'read' : 'wrote'} ${showValue(part?.value ?? null)} (${showKey(operation.key)})`;
+  if (operation.f === 'txn') return `${formatTransaction(operation)} ${describeTransaction(operation)}`;
+  return `${formatTransaction(operation)} ${part?.f === 'r' ? 'read' : 'wrote'} ${showValue(part?.value ?? null)} (${showKey(operation.key)})`;
 }

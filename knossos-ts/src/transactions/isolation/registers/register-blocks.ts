@@ -1,33 +1,34 @@
 /**
- * Versions that must follow each other directly. Whoever read a version and wrote the key made the next one, under
- * snapshot isolation and above. A block is a version, its readers, what they wrote on top of it, and so on.
+ * Groups versions that must be adjacent in the version order. Under snapshot isolation and above, a transaction that
+ * reads a version and writes the same key creates the next version. A block is such a run of versions, with their
+ * writers and readers.
  */
 import { IntColumn } from '../../../intake/int-column.ts';
-import { missing } from '../transaction-columns.ts';
+import { missing } from '../dependency-graph.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
 export class RegisterBlocks {
   /** The blocks of key k are numbered from `first[k]` to `first[k + 1]`. */
   readonly first: Int32Array;
-  /** By block: its first write, or `missing`. */
+  /** The first write of each block, or `missing`. */
   readonly write: Int32Array;
-  /** By block: 1 if it begins with the initial value. */
+  /** 1 for each block that starts with the initial value. */
   readonly isFirst: Uint8Array;
   /** The transactions of block b are `members` from `start[b]` to `start[b + 1]`. */
   readonly members: Int32Array;
   readonly start: Int32Array;
-  /** By write: the block that it begins, or `missing`. */
+  /** The block that each write starts, or `missing`. */
   readonly startedBy: Int32Array;
-  /** By write: the next one of the same block, or `missing`. No write follows two others, so they form no circle. */
+  /** The next write in each write's block, or `missing`. No write has two predecessors, so a block has no loops. */
   readonly next: Int32Array;
-  /** By key: the number of transactions that read the initial value. */
+  /** The number of transactions that read the initial value of each key. */
   readonly initialReads: Int32Array;
   readonly #sources: RegisterSources;
-  /** By key: the write that replaced the initial value, or `missing`. */
+  /** The write that overwrote the initial value of each key, or `missing`. */
   readonly #onInitial: Int32Array;
-  /** By write: 1 if its transaction had read what it replaced. */
+  /** 1 for each write whose transaction read the version that it overwrote. */
   readonly #follows: Uint8Array;
-  /** By part: 1 for what a transaction read although it knew better, which says nothing about what it replaced. */
+  /** 1 for each internally inconsistent read, which reveals nothing about the version order. */
   readonly #isContradiction: Uint8Array;
 
   constructor(sources: RegisterSources) {
@@ -50,7 +51,7 @@ export class RegisterBlocks {
     this.members = this.#fill();
   }
 
-  /** Finds out which write follows which. */
+  /** Links each write to the version that its transaction read, and records lost updates. */
   #connect(): void {
     const { from, registers } = this.#sources;
     const { columns } = registers;
@@ -73,7 +74,7 @@ export class RegisterBlocks {
     }
   }
 
-  /** The last write of a transaction to a key, or `missing`. */
+  /** Returns the last write of a transaction to a key, or `missing`. */
   #writeOf(transaction: number, key: number): number {
     const { columns } = this.#sources.registers;
     const end = columns.endOf(transaction);
@@ -136,7 +137,7 @@ export class RegisterBlocks {
     return members.all;
   }
 
-  /** Who read the initial value of the first key, then of the second, and so on. */
+  /** Returns the readers of the initial values, grouped by key. */
   #initialReaders(): Int32Array {
     const { from, registers } = this.#sources;
     const { key, owner } = registers.columns;

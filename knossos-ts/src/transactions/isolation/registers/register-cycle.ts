@@ -1,30 +1,29 @@
 /**
- * Finds the shortest cycle through a few transactions over registers that holds in every order of the writes. As in
- * Elle, a write is known to replace a value if that is the initial one, or if its writer came before. If no cycle is
- * certain, there may be one for each order of two writers, as in a read skew.
+ * Finds the shortest cycle through a few register transactions that holds in every version order. As in Elle, a write
+ * is known to overwrite a value if that is the initial value, or if its writer precedes the write. If no cycle is
+ * certain, each order of two writers may have its own cycle, as in a read skew.
  */
 import type { Operation } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
 import type { TransactionEdge, TransactionEdgeRule } from '../../anomalies.ts';
 import { kindOfCycle } from '../../cycle-name.ts';
 import { isSerializable, type IsolationLevel } from '../levels.ts';
-import { nameOf } from '../list-findings.ts';
-import { reasonInTime } from '../list-steps.ts';
+import { formatTransaction, reasonInTime } from '../cycle-sentence.ts';
 import type { Precedes } from './register-evidence.ts';
 import { initialValue, type RegisterSources } from './register-sources.ts';
 
-/** An order that a form of a level adds to the dependencies of data. */
+/** An order that a form of a level adds to the data dependencies. */
 export interface Precedence {
   readonly precedes: Precedes;
-  /** One kind of `Dependency`. */
+  /** One bit of `Dependency`. */
   readonly kind: number;
 }
 
-/** That the first of two transactions wrote a key before the second. */
+/** The assumption that `first` wrote a key before `second`. */
 interface Assumption {
   readonly first: Operation;
   readonly second: Operation;
-  /** The key, as it is shown. */
+  /** The formatted key. */
   readonly key: string;
 }
 
@@ -37,10 +36,10 @@ export interface RegisterCycle {
 
 export const rulesOf = ({ edges }: RegisterCycle): readonly TransactionEdgeRule[] => edges.map(({ rule }) => rule);
 
-/** The most transactions among which both orders of each two writers are tried. */
+/** The maximum number of transactions for which both orders of each pair of writers are tried. */
 const maxForCases = 12;
 
-/** From the cycle that the most levels forbid. */
+/** The kinds of cycle, most severe first. */
 const severities = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 const mildness = (cycle: RegisterCycle): number => severities.indexOf(kindOfCycle(rulesOf(cycle)));
 
@@ -55,7 +54,7 @@ export class RegisterCycles {
     this.#operation = operation;
   }
 
-  /** A short cycle that the level forbids, if there is one. Takes cubic time. */
+  /** Returns a short cycle that the level forbids, if there is one. Takes cubic time. */
   shortest(transactions: readonly number[], level: IsolationLevel, assumed?: Assumption): RegisterCycle | undefined {
     const after = new Map(
       transactions.map((one) => [one, transactions.filter((other) => this.#edge(one, other, assumed) !== undefined)]),
@@ -75,8 +74,8 @@ export class RegisterCycles {
   }
 
   /**
-   * A cycle for each order of two writers of one key, or none. The milder cycle comes first, because the history proves
-   * no more than that; among equals, the one with the writers in the order of their invocations.
+   * Returns a cycle for each order of two writers of one key, or an empty list. The milder cycle comes first, because
+   * the history proves nothing worse. On a tie, the cycle with the writers in invocation order comes first.
    */
   byFirstWriter(transactions: readonly number[], level: IsolationLevel): readonly RegisterCycle[] {
     if (transactions.length > maxForCases) return [];
@@ -95,13 +94,13 @@ export class RegisterCycles {
     return [];
   }
 
-  /** The cycle through these transactions, in this order. */
+  /** Returns the cycle through these transactions, in the given order. */
   through(members: readonly number[], assumed?: Assumption): RegisterCycle {
     const steps = members.map((from, index) => ({ from, to: members[(index + 1) % members.length]! }));
     return { steps, edges: steps.flatMap(({ from, to }) => this.#edge(from, to, assumed) ?? []), assumed };
   }
 
-  /** Undefined if it is not certain that the one comes before the other. */
+  /** Returns an edge between two transactions, or undefined if their order is not certain. */
   #edge(from: number, to: number, assumed: Assumption | undefined): TransactionEdge | undefined {
     return from === to ? undefined : (this.#direct(from, to, assumed) ?? this.#missed(from, to, assumed));
   }
@@ -112,7 +111,7 @@ export class RegisterCycles {
     const ends = { from: first.id, to: second.id };
     const read = this.#reads(to).find(({ source }) => source >= 0 && owner.cells[source] === from);
     if (read !== undefined)
-      return { ...ends, rule: 'wr', why: `the second read ${this.#seen(read.part)}, which the first had written` };
+      return { ...ends, rule: 'wr', why: `the second read ${this.#seen(read.part)}, which the first wrote` };
     const order = this.#orders.find(({ precedes }) => precedes(first, second));
     if (order !== undefined) return reasonInTime(order.kind, first, second);
     if (assumed?.first.id !== first.id || assumed.second.id !== second.id) return undefined;
@@ -131,20 +130,20 @@ export class RegisterCycles {
       const origin = source === initialValue ? 'its initial value' : this.#older(owner.cells[source]!, to, assumed);
       if (origin === undefined) continue;
       const written = showValue(values.valueOf(value.cells[write]!));
-      const why = `the first read ${this.#seen(part)}, ${origin}, and missed ${written}, which the second wrote there`;
+      const why = `the first read ${this.#seen(part)}, ${origin}, and missed the second's write of ${written}`;
       return { from: this.#operation(from).id, to: this.#operation(to).id, rule: 'rw', why };
     }
     return undefined;
   }
 
-  /** Why a value of this writer is older than what the other one wrote. Undefined if that is not certain. */
+  /** Explains why the version of `writer` precedes that of `other`. Returns undefined if that is not certain. */
   #older(writer: number, other: number, assumed: Assumption | undefined): string | undefined {
     const edge = writer === other ? undefined : this.#direct(writer, other, assumed);
     if (edge === undefined) return undefined;
     const { rule, from, to } = edge;
-    const name = nameOf(this.#operation(writer));
+    const name = formatTransaction(this.#operation(writer));
     if (rule === 'ww') return `written by ${name} (assuming that #${from} wrote before #${to})`;
-    const when = rule === 'wr' ? 'read from it' : rule === 'process' ? 'followed in the same process' : 'began';
+    const when = rule === 'wr' ? 'read from it' : rule === 'process' ? 'followed in the same process' : 'started';
     return `written by ${name} before the second ${when}`;
   }
 
@@ -154,7 +153,7 @@ export class RegisterCycles {
     return reads;
   }
 
-  /** `3 from x` */
+  /** Formats a read as `3 from x`. */
   #seen(read: number): string {
     const { key, keys, value, values } = this.#sources.registers.columns;
     return `${showValue(values.valueOf(value.cells[read]!))} from ${showKey(keys[key.cells[read]!]!)}`;

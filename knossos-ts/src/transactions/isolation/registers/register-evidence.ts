@@ -1,6 +1,6 @@
 /**
- * Confirms what was found in transactions over registers from the operations alone. It tries every order of a few
- * transactions, and looks up who wrote what. It shares no code with the check.
+ * Verifies anomalies of register transactions from the operations alone, sharing no code with the checker. It tries
+ * every order of a few transactions, and looks up the writer of each value.
  */
 import { microsOf, readTxn, type Micro } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
@@ -8,10 +8,10 @@ import { sameValue, valueKey, type ValueKey } from '../../../history/value.ts';
 import type { TransactionEdge } from '../../anomalies.ts';
 import type { Finding } from '../findings.ts';
 
-/** More transactions have too many orders. */
+/** The maximum number of transactions whose orders are enumerated. */
 const mostTransactions = 12;
 
-/** Whether the one must come before the other. */
+/** Whether `one` must precede `other`. */
 export type Precedes = (one: Operation, other: Operation) => boolean;
 
 export function partsOf(operation: Operation): readonly Micro[] {
@@ -21,7 +21,8 @@ export function partsOf(operation: Operation): readonly Micro[] {
 }
 
 /**
- * Whether no order of these fits what they read from each other, and the initial values. Those without a result happened.
+ * Whether no order of the operations explains their reads of each other's writes and of initial values. Indeterminate
+ * operations count as committed.
  */
 export function hasNoOrder(initial: Value, operations: readonly Operation[], precedes: Precedes): boolean {
   if (operations.length > mostTransactions) return false;
@@ -48,7 +49,7 @@ export function hasNoOrder(initial: Value, operations: readonly Operation[], pre
   return !extend(operations, new Map());
 }
 
-/** `operations`: those at both ends of the edge, and the writers of what they read. */
+/** Verifies an edge. `operations` must include both of its ends and the writers that they read from. */
 export function isDependency(
   { from, to, rule }: TransactionEdge,
   initial: Value,
@@ -80,7 +81,7 @@ const hasSeen = (reader: Operation, writer: Operation): boolean =>
 const nameOfWrite = ({ f, key, value = null }: Micro): readonly ValueKey[] =>
   f === 'r' ? [] : [valueKey([key, value])];
 
-/** Changes the state. Returns false if the reads cannot have seen it. */
+/** Applies the parts to the state. Returns false if a read does not match. */
 export const carryOut = (parts: readonly Micro[], state: Map<ValueKey, Value>, initial: Value): boolean =>
   parts.every(({ f, key, value }) => {
     const name = valueKey(key);
@@ -90,7 +91,7 @@ export const carryOut = (parts: readonly Micro[], state: Map<ValueKey, Value>, i
     return true;
   });
 
-/** `all`: the whole history. `shown`: the transactions of the finding, the one that observed it last. */
+/** Verifies a direct anomaly. `shown` holds its transactions with the observer last, and `all` is the whole history. */
 export function isShown(
   { anomaly, element = null }: Finding,
   key: Value,
@@ -115,6 +116,6 @@ const differs = (part: Micro, before: Micro | undefined): boolean =>
 const writesTo = (operation: Operation, key: Value): readonly Value[] =>
   partsOf(operation).flatMap((part) => (part.f !== 'r' && sameValue(part.key, key) ? [part.value ?? null] : []));
 
-/** What the transaction had read from a key that it then wrote. */
+/** Returns the value of the transaction's first read of a key. */
 const replacedBy = (operation: Operation, key: Value): Value =>
   partsOf(operation).find(({ f, key: of }) => f === 'r' && sameValue(of, key))?.value ?? null;

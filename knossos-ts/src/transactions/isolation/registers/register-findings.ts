@@ -1,10 +1,9 @@
-/** One sentence for each anomaly that one or two transactions over registers show by themselves. */
 import type { Operation } from '../../../history/operation.ts';
 import type { Finding } from '../findings.ts';
 import { namedIn } from '../list-findings.ts';
 import type { TransactionColumns } from '../transaction-columns.ts';
 
-/** Without a capital letter and a full stop. */
+/** Describes a direct anomaly as a clause without a final period. */
 export function sentenceOf(
   finding: Finding,
   columns: TransactionColumns,
@@ -13,20 +12,20 @@ export function sentenceOf(
   const { first, second, name, what } = namedIn(finding, columns, operation);
   switch (finding.anomaly) {
     case 'garbage':
-      return `${first} read ${what} from ${name}, which nobody ever wrote there`;
+      return `${first} read ${what} from ${name}, but that value was never written`;
     case 'G1a':
-      return `${second} read ${what} from ${name}, which ${first} would have written, but surely did not: it failed`;
+      return `${second} read ${what} from ${name}, but its writer, ${first}, failed`;
     case 'G1b':
-      return `${second} read ${what} from ${name}, which ${first} had overwritten itself`;
+      return `${second} read ${what} from ${name}, an intermediate write of ${first}`;
     case 'future-read':
-      return `${first} read its own write to ${name} before it made it`;
+      return `${first} read its own write to ${name} before making it`;
     case 'lost-update':
-      return `${first} and ${second} both replaced the same value of ${name}, so one of these writes was lost`;
+      return `${first} and ${second} both overwrote the same value of ${name}, so one of the writes was lost`;
     case 'internal':
     case 'duplicate':
     case 'reordered':
     case 'incompatible-order':
     default:
-      return `${first} contradicts itself: a read of ${name} does not show what it had read or written there before`;
+      return `${first} is internally inconsistent: its read of ${name} does not match its earlier read or write`;
   }
 }

@@ -1,7 +1,7 @@
-/** The dependencies of transactions over registers, by an order of their writes that can be changed in place. */
+/** The dependency graph of register transactions under a candidate version order, which can be changed in place. */
 import type { DependencyGraph } from '../dependency-graph.ts';
-import { missing } from '../transaction-columns.ts';
-import { Dependency } from '../version-graph.ts';
+import { missing } from '../dependency-graph.ts';
+import { Dependency } from '../dependency-graph.ts';
 import type { WriteOrder } from './register-guess.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
@@ -19,10 +19,10 @@ export class RegisterGraph implements DependencyGraph {
   readonly kind: number[] = [];
   readonly over: number[] = [];
   readonly order: WriteOrder;
-  /** By write: its place in the order of its key. */
+  /** The position of each write in its key's version order. */
   readonly place: Int32Array;
   readonly #sources: RegisterSources;
-  /** By write: the transaction that wrote the key next, or `missing`; by key: the one that wrote it first. */
+  /** The next writer after each write, or `missing`, and the first writer of each key. */
   readonly #replacedBy: Int32Array;
   readonly #firstOn: Int32Array;
   #count = 0;
@@ -41,7 +41,7 @@ export class RegisterGraph implements DependencyGraph {
     for (const [number, writes] of order.entries()) this.moved(number, 0, writes.length);
   }
 
-  /** To be called when the writes of a key have changed in these places. */
+  /** Updates the graph after the version order of a key has changed in the range `[from, to)`. */
   moved(key: number, from: number, to: number): void {
     const { owner } = this.#sources.registers.columns;
     const writes = this.order[key]!;

@@ -1,14 +1,14 @@
 /**
- * Guesses the order of all writes by executing the transactions: the earliest end first, never over a version that
- * somebody still has to read, and never before a block that has to come first. Where nothing fits, the most urgent one
- * goes on, and the order is repaired later.
+ * Guesses the version order by simulating the transactions, earliest deadline first. A transaction waits if it would
+ * overwrite a version that still has pending readers, or overtake a block that must come first. If all transactions
+ * would wait, the most urgent one runs anyway and the order is repaired later.
  */
 import type { RegisterBlocks } from './register-blocks.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 import type { BlockTimes, Windows } from './register-windows.ts';
 import { sorted } from './sort-by-rank.ts';
 
-/** By key: the last write of each transaction, in this order. */
+/** The version order of each key, as a list of the final writes of its transactions. */
 export type WriteOrder = readonly number[][];
 
 export const guessOrder = (
@@ -24,14 +24,14 @@ class Guess {
   readonly #windows: Windows;
   readonly #times: BlockTimes;
   readonly #order: WriteOrder;
-  /** By key: the current version; by version and by key: how many still have to read it. */
+  /** The current version of each key, and the number of pending readers of each write and each initial value. */
   readonly #current: Int32Array;
   readonly #left: Int32Array;
   readonly #leftOfInitial: Int32Array;
   readonly #isDone: Uint8Array;
-  /** By key: the first of its blocks, by their earliest end, that is not done. */
+  /** For each key, the index in `byEarly` of its first block that has not started. */
   readonly #begun: Int32Array;
-  /** Transactions that may be next, by the end of their windows. */
+  /** The transactions that may run next, ordered by the end of their windows. */
   readonly #active: number[] = [];
 
   constructor(sources: RegisterSources, blocks: RegisterBlocks, windows: Windows, times: BlockTimes) {
@@ -60,7 +60,7 @@ class Guess {
     let [started, ended] = [0, 0];
     for (;;) {
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
-      // Whoever starts after the earliest end has to wait.
+      // A transaction whose window starts after the earliest end has to wait.
       const horizon = ended < byEnd.length ? to[byEnd[ended]!]! : Infinity;
       while (started < byStart.length && (from[byStart[started]!]! < horizon || this.#active.length === 0))
         this.#activate(byStart[started++]!);
@@ -69,7 +69,7 @@ class Guess {
     }
   }
 
-  /** Takes the first transaction that fits, or the first of all. */
+  /** Removes and returns the first active transaction that can run, or the first one if none can. */
   #next(): number {
     const active = this.#active;
     let place = 0;
@@ -117,7 +117,7 @@ class Guess {
     return true;
   }
 
-  /** `first`, `end`: the parts of the same transaction. */
+  /** Whether a write can run now. `first` and `end` delimit the parts of its transaction. */
   #mayWrite(write: number, first: number, end: number): boolean {
     const { registers, from } = this.#sources;
     const { cells } = registers.columns.key;
@@ -132,7 +132,7 @@ class Guess {
     return waiting <= 0 && this.#isFree(write, key);
   }
 
-  /** Whether no other block of the key has to come before the one that a write begins. */
+  /** Whether no unstarted block of the key must precede the block that the write starts. */
   #isFree(write: number, key: number): boolean {
     const block = this.#blocks.startedBy[write]!;
     if (block < 0) return true;

@@ -1,4 +1,3 @@
-/** Transactions over registers, with the positions of their events. */
 import type { Operation, Value } from '../../../history/operation.ts';
 import type { EventColumns } from '../../../intake/event-columns.ts';
 import { replay, type Positions } from '../known-history.ts';
@@ -9,13 +8,13 @@ export interface RegisterHistory {
   readonly positions: Positions;
 }
 
-/** `registers`: has read the events of the columns. */
+/** `registers` must have read the events of `columns`. */
 export const streamedRegisters = (registers: RegisterTransactions, columns: EventColumns): RegisterHistory => ({
   registers,
   positions: { called: columns.called, returned: columns.returned },
 });
 
-/** `operations`: ordered by invocation. `initial`: the value of every key. */
+/** `operations` must be ordered by invocation. `initial` is the initial value of every key. */
 export function registersOf(operations: readonly Operation[], initial: Value): RegisterHistory {
   const registers = new RegisterTransactions(initial);
   return { registers, positions: replay(operations, registers) };

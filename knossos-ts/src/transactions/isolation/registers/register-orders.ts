@@ -1,7 +1,7 @@
 /**
- * Looks for an order of all writes without a cycle. A guess is proved by one topological pass, and repaired exactly where
- * it has cycles. What was repaired before and is touched again is solved as one, or two repairs would undo each other.
- * If the guess is too far off, as it is without real time, the whole history is solved at once.
+ * Searches for an acyclic version order. It guesses an order, tests it with one topological pass, and solves the
+ * regions with cycles exactly. Overlapping regions are merged, since their repairs could undo each other. If the guess
+ * is too far off, as happens without real time, the whole history is solved at once.
  */
 import { Ties } from '../../../data-types/parts.ts';
 import { successors, type KnownHistory } from '../known-history.ts';
@@ -9,7 +9,7 @@ import type { LevelVerdict } from '../levels.ts';
 import { suspects } from '../suspects.ts';
 import { isAcyclic, type Rules } from '../topological-pass.ts';
 import type { TransactionColumns } from '../transaction-columns.ts';
-import { Dependency } from '../version-graph.ts';
+import { Dependency } from '../dependency-graph.ts';
 import { RegisterBlocks } from './register-blocks.ts';
 import { RegisterGraph } from './register-graph.ts';
 import { guessOrder } from './register-guess.ts';
@@ -18,11 +18,11 @@ import type { RegisterSources } from './register-sources.ts';
 import { narrow, type Windows } from './register-windows.ts';
 
 const mostRounds = 40;
-/** The most transactions in one repair of the guess. */
+/** The maximum number of transactions in one local repair. */
 const mostTogether = 1_500;
-/** The work of a search without a deadline, which is about a second. */
+/** The work limit of a search without a deadline, which corresponds to about a second. */
 const maxWork = 50_000_000;
-/** How many transactions before and after a moved one are looked at for new cycles. */
+/** The number of transactions on each side of a moved transaction that are searched for new cycles. */
 const nearby = 50;
 
 export class RegisterOrders {
@@ -30,18 +30,18 @@ export class RegisterOrders {
   readonly blocks: RegisterBlocks;
   readonly known: KnownHistory;
   readonly #deadline: number;
-  /** The results for the whole history, by rules. */
+  /** Cached results for the whole history, keyed by rules. */
   readonly #whole = new Map<string, Repair>();
   readonly #next: Int32Array;
   readonly #session: Int32Array;
-  /** When each transaction ran. */
+  /** The real-time interval of each transaction. */
   readonly #times: Windows;
   #windows: Windows;
   #graph: RegisterGraph;
-  /** Transactions that no order fits, after a search that found none. */
+  /** A set of transactions with no legal order. Valid after `hasOrder` returned false. */
   contradiction: readonly number[] = [];
 
-  /** `deadline`: by `performance.now()`. Without one, only limits of work apply, so the results are repeatable. */
+  /** `deadline` is a `performance.now()` time. Without it only work limits apply, so the results are deterministic. */
   constructor(sources: RegisterSources, known: KnownHistory, deadline: number = Infinity) {
     this.#deadline = deadline;
     const { columns } = sources.registers;
@@ -58,7 +58,7 @@ export class RegisterOrders {
     return performance.now() > this.#deadline;
   }
 
-  /** Guesses again, without the times of some transactions that spoil the windows of others. */
+  /** Guesses again, ignoring the times of some transactions that distort the windows of others. */
   guessWithout(free: ReadonlySet<number>): void {
     [this.#windows, this.#graph] = this.#guess(free);
   }
@@ -70,17 +70,17 @@ export class RegisterOrders {
     return [windows, new RegisterGraph(order, this.sources, { until, next: this.#next })];
   }
 
-  /** The dependencies in the order that was found last. */
+  /** The dependency graph under the current version order. */
   get graph(): RegisterGraph {
     return this.#graph;
   }
 
-  /** Whether that order has no cycle. */
+  /** Whether the current version order is acyclic. */
   isAcyclic(rules: Rules): boolean {
     return isAcyclic(this.#graph, rules);
   }
 
-  /** Whether some order has no cycle. It is then the current one. */
+  /** Whether some version order is acyclic. If so, it becomes the current order. */
   hasOrder(rules: Rules): LevelVerdict {
     const verdict = this.#repairGuess(rules);
     if (verdict !== 'unknown' || this.isLate()) return verdict;
@@ -95,8 +95,8 @@ export class RegisterOrders {
   }
 
   /**
-   * The order of each process prunes most choices, so it is tried first even if the rules do not demand it. If it fails,
-   * it still shows roughly when each transaction happened.
+   * Solves the whole history at once. Process order prunes most choices, so it is tried first even if the rules do not
+   * require it. If that fails, it still provides an estimate of when each transaction committed.
    */
   #solveWhole(rules: Rules): Repair {
     const name = `${rules.kinds} ${rules.isSnapshot}`;
@@ -124,7 +124,8 @@ export class RegisterOrders {
       repaired.add(one).add(other);
       ties.tie([one, other]);
     };
-    // Where to look for cycles. What is not found near a repair is found in the next round that looks everywhere.
+    // The vertices to search for cycles, or undefined for all. A later full round catches cycles that a local round
+    // misses.
     let among: Int32Array | undefined;
     for (let round = 0; round < mostRounds; round++) {
       if (among === undefined && this.isAcyclic(rules)) return true;
@@ -149,7 +150,9 @@ export class RegisterOrders {
     return 'unknown';
   }
 
-  /** The transactions around these, in ascending order. Undefined if they are many. */
+  /**
+   * Returns the neighborhood of these transactions in ascending order, or undefined if it covers half of the history.
+   */
   #near(transactions: readonly number[]): Int32Array | undefined {
     const { size } = this.#graph;
     const near: number[] = [];
@@ -160,7 +163,7 @@ export class RegisterOrders {
     return 2 * near.length < size ? Int32Array.from(near) : undefined;
   }
 
-  /** Joins all suspects that are connected, and returns them. */
+  /** Merges connected suspects into one region, and returns all suspects. */
   #joinSuspects(
     { kinds }: Rules,
     join: (one: number, other: number) => void,
@@ -176,7 +179,7 @@ export class RegisterOrders {
     return vertices;
   }
 
-  /** Orders the writes of these transactions alone, by their own times. */
+  /** Searches for a version order of these transactions alone, using their real-time intervals. */
   solve(transactions: readonly number[], rules: Rules): Repair {
     return this.#repair(transactions, rules, this.#times, this.#localSearch(this.#times));
   }
@@ -196,7 +199,7 @@ export class RegisterOrders {
   }
 }
 
-/** By transaction: the first one of its process. */
+/** Returns the first transaction of each transaction's process. */
 function sessionsOf({ size, previous }: TransactionColumns): Int32Array {
   const session = new Int32Array(size);
   for (let one = 0; one < size; one++) session[one] = previous.cells[one]! < 0 ? one : session[previous.cells[one]!]!;

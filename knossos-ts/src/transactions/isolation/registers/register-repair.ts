@@ -1,6 +1,6 @@
 /**
- * Orders the writes of some transactions exactly: prunes their polygraph, and searches among the orders that are left.
- * Only necessary facts are used, so if these transactions have no order, the whole history has none.
+ * Finds a version order for some transactions exactly, by pruning their polygraph and searching the remaining choices.
+ * It uses only constraints that must hold, so if these transactions have no legal order, neither has the whole history.
  */
 import { ChainSearch, type Pair } from './polygraph/chain-search.ts';
 import { Polygraph, type Chain, type Problem } from './polygraph/polygraph.ts';
@@ -9,34 +9,34 @@ import type { RegisterGraph } from './register-graph.ts';
 import type { RegisterSources } from './register-sources.ts';
 
 export type Repair =
-  /** `writes`: by key, the writes of these transactions in the order that was found. */
+  /** `writes` holds the version order found for each key. */
   | { readonly kind: 'solved'; readonly writes: ReadonlyMap<number, readonly number[]> }
   | {
       readonly kind: 'impossible';
-      /** Transactions that have no order either, together with the writers of what they read. */
+      /** Returns a subset that has no legal order either, once the writers that it reads from are added. */
       readonly core: () => readonly number[];
       readonly estimate: Estimate;
     }
   | { readonly kind: 'unknown'; readonly estimate: Estimate };
 
-/** By transaction: when it probably happened, on any scale. Undefined if nothing is known. */
+/** The estimated commit time of each transaction, on an arbitrary scale. Undefined if there is no estimate. */
 export type Estimate = ((transaction: number) => number) | undefined;
 
 export interface Search {
-  /** `work`: roughly the number of edges that were followed so far. */
+  /** Whether to give up. `work` is roughly the number of edges followed so far. */
   readonly isExhausted: (work: number) => boolean;
-  /** The order from which the search starts. Default: one that is estimated from the dependencies. */
+  /** The order from which the search starts. By default it is estimated from the dependencies. */
   readonly estimate?: Estimate;
-  /** By write: its place in an order of its key, which is kept where possible. */
+  /** The position of each write in an existing version order, which the search preserves where possible. */
   readonly place?: Int32Array;
 }
 
-/** The transitive closure of so many vertices takes 200 MB. */
+/** The size limit of a polygraph. Its transitive closure takes 200 MB. */
 const maxVertices = 40_000;
 
 const tooLarge: Repair = { kind: 'unknown', estimate: undefined };
 
-/** `transactions`: in ascending order. */
+/** `transactions` must be in ascending order. */
 export function repair(
   sources: RegisterSources,
   problem: Problem,
@@ -83,14 +83,14 @@ function estimateOf(polygraph: Polygraph, time: Float64Array | undefined): Estim
   return (transaction) => times.get(transaction)!;
 }
 
-/** By vertex. A point in time is placed as late as its successors allow. */
+/** Returns the estimated time of each vertex. A point in time is placed as late as its successors allow. */
 const timesOf = (polygraph: Polygraph, estimate: (transaction: number) => number): Float64Array =>
   new Float64Array(polygraph.graph.vertices).map((_, vertex) => {
     const transaction = polygraph.transactionAt(vertex);
     return transaction === undefined ? Number.MAX_SAFE_INTEGER : estimate(transaction);
   });
 
-/** The chains that follow each other in an order of the writes. */
+/** Returns the pairs of chains that are adjacent in a version order. */
 const neighbors = ({ keys }: Polygraph, place: Int32Array): readonly Pair[] =>
   keys.flatMap(({ chains }) => {
     const sorted = chains.toSorted((one, other) => place[one.writes[0]!]! - place[other.writes[0]!]!);
@@ -98,8 +98,8 @@ const neighbors = ({ keys }: Polygraph, place: Int32Array): readonly Pair[] =>
   });
 
 /**
- * Puts writes into the order that was found. Returns the transactions whose writes were moved or passed, because other
- * repairs may move the same ones.
+ * Applies a repair to the version order. Returns the transactions whose writes were moved or overtaken, because other
+ * repairs may move the same writes.
  */
 export function applyRepair(
   found: ReadonlyMap<number, readonly number[]>,

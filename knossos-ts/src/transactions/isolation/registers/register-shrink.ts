@@ -1,15 +1,18 @@
 /**
- * Reduces a contradiction to few transactions, by their own times alone. The neighbourhood is added as far as needed, and
- * then parts are left out from both ends while no order fits (delta debugging).
+ * Shrinks a set of transactions that has no legal order, using only their real-time intervals. Neighbors are added
+ * until the set is contradictory on its own. Then chunks are removed from either end while it stays so (delta
+ * debugging).
  */
 import type { Rules } from '../topological-pass.ts';
 import type { RegisterOrders } from './register-orders.ts';
 
 const mostTransactions = 1_200;
-/** Among more transactions, only those that the refutation used are reduced. That is faster, but may miss a smaller set. */
+/**
+ * A larger set is first cut down to the core of its refutation. That is faster, but may miss a smaller contradiction.
+ */
 const maxWithoutCore = 100;
 
-/** Undefined if too many transactions would be needed. */
+/** Returns a small contradiction, or undefined if it would need too many transactions. */
 export function smallestContradiction(
   orders: RegisterOrders,
   found: readonly number[],

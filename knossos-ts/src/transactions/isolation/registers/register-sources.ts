@@ -1,14 +1,18 @@
 /**
- * Finds out which write each read saw. Values are unique, so there is only one. A write of unknown outcome happened if
- * somebody saw it.
+ * Matches each read to its write, which is unambiguous because values are unique. An indeterminate write counts as
+ * committed if it was read.
  */
 import { Findings } from '../findings.ts';
 import type { KnownHistory } from '../known-history.ts';
-import { missing, Outcome } from '../transaction-columns.ts';
+import { missing } from '../dependency-graph.ts';
+import { Outcome } from '../transaction-columns.ts';
 import type { RegisterTransactions } from './register-transactions.ts';
 import { findWrites } from './written-values.ts';
 
-/** Sources of reads that are no writes: the initial value, and nothing that counts. */
+/**
+ * Special sources: `initialValue` for a read of the initial value, and `nothing` for a part that adds no read
+ * dependency.
+ */
 export const initialValue = -1;
 export const nothing = -2;
 
@@ -16,12 +20,12 @@ export class RegisterSources {
   readonly registers: RegisterTransactions;
   readonly findings: Findings = new Findings();
   readonly happened: Uint8Array;
-  /** By part: the write that a read saw, `initialValue` or `nothing`. */
+  /** For each part, the write that it read, `initialValue` or `nothing`. */
   readonly from: Int32Array;
   /** The transactions that saw write w are `readers` from `firstReader[w]` to `firstReader[w + 1]`. */
   readonly readers: Int32Array;
   readonly firstReader: Int32Array;
-  /** By key: 1 if a value was written twice, or written although it was there from the beginning. */
+  /** 1 for each key to which a value was written twice, or to which the initial value was written. */
   readonly isUnclear: Uint8Array;
 
   constructor(registers: RegisterTransactions, { isOk }: KnownHistory) {
@@ -42,7 +46,7 @@ export class RegisterSources {
     for (const part of contradictions) if (isOk[columns.owner.cells[part]!] === 1) this.#note('internal', part);
   }
 
-  /** A counting sort of all reads by the write that they saw. */
+  /** Sorts all reads by their source, with a counting sort. */
   #index(): Int32Array {
     const { from, firstReader } = this;
     const { owner } = this.registers.columns;
@@ -89,13 +93,13 @@ export class RegisterSources {
     return this.registers.columns.outcome.cells[transaction] === Outcome.ok;
   }
 
-  /** Whether a part is the last write of its transaction to its key, and the key can be judged. */
+  /** Whether a part is its transaction's final write to a key without duplicate values. */
   isLastWrite(part: number): boolean {
     const { isWrite, later, key } = this.registers.columns;
     return isWrite.cells[part] === 1 && later.cells[part]! < 0 && this.isUnclear[key.cells[part]!] === 0;
   }
 
-  /** The last write of a transaction to each key that can be judged. */
+  /** Returns the transaction's final write to each key without duplicate values. */
   writesOf(transaction: number): number[] {
     const { columns } = this.registers;
     const found: number[] = [];
@@ -104,7 +108,7 @@ export class RegisterSources {
     return found;
   }
 
-  /** These transactions, and the writers of what they read. */
+  /** Returns these transactions plus the writers that they read from. */
   withWriters(transactions: readonly number[]): readonly number[] {
     const { owner } = this.registers.columns;
     const all = new Set(transactions);
@@ -115,7 +119,7 @@ export class RegisterSources {
     return [...all];
   }
 
-  /** Calls back with the key, the source and the part of each read that counts. */
+  /** Calls `visit` for each read of the transaction that has a source. */
   eachRead(transaction: number, visit: (key: number, source: number, part: number) => void): void {
     const { columns } = this.registers;
     for (let part = columns.begin.cells[transaction]!; part < columns.endOf(transaction); part++)

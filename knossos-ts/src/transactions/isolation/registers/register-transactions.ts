@@ -1,22 +1,22 @@
-/** Reads transactions over registers. The value of a read is the code of what it saw. */
+/** Reads register transactions into columns. Each read stores the code of the value that it returned. */
 import type { Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
 import { TransactionReader } from '../transaction-reader.ts';
 
-/** Such histories have a method of their own, which uses the versions. */
+/** Whether a read result has a version number. The versioned checker handles such histories. */
 const isVersioned = (said: Value | undefined): boolean =>
   typeof said === 'object' && said !== null && !isList(said) && typeof said['version'] === 'number';
 
 export class RegisterTransactions extends TransactionReader {
-  /** The code of the value with which every key begins. */
+  /** The code of every key's initial value. */
   readonly initial: number;
-  /** Reads that repeat what the transaction knew, and add nothing. */
+  /** Reads that repeat an earlier read or write of the same transaction, and add no dependency. */
   readonly repeated: number[] = [];
   /** Reads that contradict earlier parts of the same transaction. */
   readonly contradictions: number[] = [];
-  /** Whether some ok transaction does not say what it read. */
+  /** Whether some acknowledged transaction omits the result of a read. */
   isIncomplete = false;
-  /** By key: the transaction that touched it last, and the code that it read or wrote there. */
+  /** For each key, the last transaction to access it and the code that it read or wrote. */
   readonly #touchedBy: number[] = [];
   readonly #known: number[] = [];
 
@@ -31,7 +31,7 @@ export class RegisterTransactions extends TransactionReader {
 
   protected override read(transaction: number, part: number, said: Value | undefined): boolean {
     const { key, value, values } = this.columns;
-    if (isVersioned(said)) this.refuse(transaction, 'a read that says its version');
+    if (isVersioned(said)) this.refuse(transaction, 'a read that returns a version number');
     this.isIncomplete ||= said === undefined;
     const code = values.codeOf(said ?? null);
     const number = key.cells[part] as number;

@@ -1,9 +1,9 @@
 /**
- * When each transaction can have taken effect, under strict serializability: after the start of the transaction with
- * number `from`, and before that of number `to`. The blocks of a key follow each other without overlap (Gibbons & Korach
- * 1997), so windows push each other, through all keys.
+ * Narrows the window in which each transaction can have taken effect under strict serializability: after the invocation
+ * of transaction `from` and before the invocation of transaction `to`. The blocks of a key cannot overlap (Gibbons &
+ * Korach 1997), so each window constrains others, across all keys.
  */
-import { never } from '../version-graph.ts';
+import { never } from '../dependency-graph.ts';
 import type { RegisterBlocks } from './register-blocks.ts';
 import { nothing, type RegisterSources } from './register-sources.ts';
 import { sortNearly } from './sort-by-rank.ts';
@@ -13,19 +13,19 @@ export interface Windows {
   readonly to: Int32Array;
 }
 
-/** By block. */
+/** The time bounds of each block. */
 export interface BlockTimes {
-  /** The latest start in it. */
+  /** The latest window start among the block's transactions. */
   readonly late: Int32Array;
-  /** The earliest end in it; -1 for the first block of a key. */
+  /** The earliest window end among the block's transactions, or -1 for the block of the initial value. */
   readonly early: Int32Array;
-  /** All blocks, those of each key by `early`. */
+  /** All blocks, grouped by key and sorted by `early`. */
   readonly byEarly: Int32Array;
 }
 
 const mostSweeps = 100;
 
-/** `free`: transactions whose times are left out. */
+/** Computes the windows, ignoring the times of the transactions in `free`. */
 export function narrow(
   sources: RegisterSources,
   blocks: RegisterBlocks,
@@ -44,13 +44,13 @@ class Narrowing implements BlockTimes {
   readonly early: Int32Array;
   readonly byEarly: Int32Array;
   readonly #byLate: Int32Array;
-  /** By block: the earliest end in it. */
+  /** The earliest window end in each block, including the block of the initial value. */
   readonly #end: Int32Array;
   readonly #sources: RegisterSources;
   readonly #blocks: RegisterBlocks;
   readonly #from: Int32Array;
   readonly #to: Int32Array;
-  /** By key: 1 if the window of one of its transactions has changed. */
+  /** 1 for each key with a transaction whose window has changed. */
   readonly #isChanged: Uint8Array;
 
   constructor(sources: RegisterSources, blocks: RegisterBlocks, { from, to }: Windows) {
@@ -99,7 +99,10 @@ class Narrowing implements BlockTimes {
     this.#touch(transaction);
   }
 
-  /** One block comes before another if and only if its earliest end is not after the latest start of the other. */
+  /**
+   * Propagates bounds between blocks. One block must precede another if its earliest end is not after the other's
+   * latest start.
+   */
   #between(begin: number, end: number): void {
     const { members, start, isFirst } = this.#blocks;
     for (let block = begin; block < end; block++) {
@@ -118,7 +121,7 @@ class Narrowing implements BlockTimes {
     this.#pushEnds(begin, end);
   }
 
-  /** Everything in a block begins after the latest start among the blocks before it, itself left out. */
+  /** Moves the window starts in each block past the latest start of all other blocks that precede it. */
   #pushStarts(begin: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, top, second, holder] = [begin, -1, -1, -1];
@@ -134,7 +137,7 @@ class Narrowing implements BlockTimes {
     }
   }
 
-  /** And ends before the earliest end among the blocks after it. */
+  /** Moves the window ends in each block before the earliest end of all other blocks that follow it. */
   #pushEnds(begin: number, end: number): void {
     const { members, start } = this.#blocks;
     let [next, low, second, holder] = [end - 1, never, never, -1];
@@ -150,7 +153,7 @@ class Narrowing implements BlockTimes {
     }
   }
 
-  /** A writer, then its readers, then whoever wrote on top. */
+  /** Propagates bounds within a block, in which a writer precedes its readers and they precede the next writer. */
   #inside(block: number): void {
     const { readers, firstReader, registers } = this.#sources;
     const { owner } = registers.columns;

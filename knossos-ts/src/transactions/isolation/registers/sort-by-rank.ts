@@ -1,10 +1,9 @@
-/** Sorts numbers by their ranks, in linear time where the ranks are small, or the numbers nearly in order. */
-import { never } from '../version-graph.ts';
+import { never } from '../dependency-graph.ts';
 
-/** How far numbers may move on average before another method takes over. */
+/** The average number of moves per element after which insertion sort gives way to the built-in sort. */
 const mostMoves = 16;
 
-/** Sorts a part of `all` in place. */
+/** Sorts a range of `all` by rank, in place. Takes linear time if the range is nearly sorted. */
 export function sortNearly(all: Int32Array, from: number, to: number, rank: Int32Array): void {
   let left = mostMoves * (to - from);
   for (let place = from + 1; place < to && left >= 0; place++) {
@@ -17,7 +16,7 @@ export function sortNearly(all: Int32Array, from: number, to: number, rank: Int3
   if (left < 0) all.subarray(from, to).sort((one, other) => rank[one]! - rank[other]!);
 }
 
-/** A counting sort. `rank`: below `limit`, or `never`. */
+/** Sorts by rank with a counting sort. Each rank must be below `limit`, or `never`. */
 export function sorted(all: Int32Array, rank: Int32Array, limit: number): Int32Array {
   const bucket = (one: number): number => (rank[one] === never ? limit : rank[one]!);
   const place = new Int32Array(limit + 2);

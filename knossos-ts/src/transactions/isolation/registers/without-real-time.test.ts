@@ -14,7 +14,7 @@ const usual: SessionShape = {
   lag: 0,
 };
 
-/** The verdicts of serializability and snapshot isolation, each with sessions and without. */
+/** Returns the verdicts of serializability and snapshot isolation, each with and without session order. */
 function found(sessions: Sessions) {
   const { levels, anomalies } = checkTransactions(eventsOfSessions(sessions), { milliseconds: Infinity }).isolation!;
   const names = [

@@ -1,12 +1,12 @@
-/** Finds the write of each value that was read, one key after the other. */
 import { ElementPlaces } from '../element-places.ts';
-import { missing, Outcome, type TransactionColumns } from '../transaction-columns.ts';
+import { missing } from '../dependency-graph.ts';
+import { Outcome, type TransactionColumns } from '../transaction-columns.ts';
 import type { RegisterTransactions } from './register-transactions.ts';
 
 export interface WrittenValues {
-  /** By part: for a read, the last write of its value to its key, or `missing`. */
+  /** For each read, the write of its value to its key, or `missing`. */
   readonly write: Int32Array;
-  /** By key: 1 if a value was written twice, or written although it was there from the beginning. */
+  /** 1 for each key to which a value was written twice, or to which the initial value was written. */
   readonly isUnclear: Uint8Array;
 }
 

@@ -1,10 +1,10 @@
 /**
- * Decides isolation levels of tiny histories by their definitions, with every order and every choice of which
- * transactions of unknown outcome happened.
+ * Decides the isolation levels of tiny histories directly from their definitions, by trying every order and every
+ * outcome of the indeterminate transactions.
  */
 import type { TinyHistory, TinyTransaction, Shape } from './tiny-histories.ts';
 
-/** By transaction: the set of those that have to come before it, as bits. */
+/** For each transaction, a bit set of the transactions that must precede it. */
 type Before = readonly number[];
 
 type State = readonly (readonly number[])[];
@@ -17,7 +17,7 @@ const isSeen = (list: readonly number[], seen: readonly number[], shape: Shape):
     ? list.at(-1) === seen.at(-1)
     : list.length === seen.length && list.every((one, place) => one === seen[place]);
 
-/** The state after the transaction; undefined if it cannot have seen this state. */
+/** Returns the state after the transaction, or undefined if its reads do not match the state. */
 function execute(transaction: TinyTransaction, state: State, shape: Shape): State | undefined {
   const own = state.map((list) => [...list]);
   for (const [place, { isWrite, key, element }] of transaction.parts.entries()) {
@@ -52,7 +52,7 @@ export function isSerializable({ transactions, keys }: TinyHistory, before: Befo
 
 const initial = (keys: number): State => Array.from({ length: keys }, () => []);
 
-/** Each transaction reads some earlier state, and nobody else has written its keys since. */
+/** Whether each transaction can read from a snapshot after which no other transaction wrote the keys that it writes. */
 export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: Before, shape: Shape): boolean {
   const needed = certain(transactions);
   const committed = transactions.map(() => -1);
@@ -82,7 +82,7 @@ export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: 
 interface Question {
   readonly before: Before;
   readonly shape: Shape;
-  /** Whether dependencies of reads count. */
+  /** Whether wr dependencies count. */
   readonly withReads: boolean;
 }
 
@@ -92,8 +92,8 @@ interface Write {
 }
 
 /**
- * Adya's PL-1 and PL-2 (`withReads`): some order of the writes of each key agrees with the reads, and has no cycle of
- * the dependencies that the level forbids.
+ * Decides Adya's PL-1, or PL-2 if `withReads` is set: some version order must agree with the reads and have no
+ * forbidden cycle.
  */
 export function isCommitted(
   { transactions, keys }: TinyHistory,
@@ -162,7 +162,7 @@ function isOrderly(
   }
 }
 
-/** Adds the edges of reads. Returns whether none saw an intermediate write, or a later one of its own. */
+/** Adds the wr edges. Returns false if a read saw an intermediate write or a later write of its own transaction. */
 function addReads(
   transactions: readonly TinyTransaction[],
   orders: readonly (readonly Write[])[],

@@ -10,7 +10,7 @@ import { ListTransactions } from '../list-transactions.ts';
 import { isCommitted, isSerializable, isSnapshotIsolated } from './level-oracle.ts';
 import { tinyHistory, type Shape, type TinyHistory, type TinyTransaction } from './tiny-histories.ts';
 
-/** By transaction: those that have to come before it in this form of a level. */
+/** Returns, for each transaction, a bit set of the transactions that must precede it in this form of a level. */
 function orderOf({ transactions, events }: TinyHistory, form: number): readonly number[] {
   const precedes = (one: TinyTransaction, other: TinyTransaction): boolean =>
     form > 0 &&
@@ -21,7 +21,10 @@ function orderOf({ transactions, events }: TinyHistory, form: number): readonly 
   );
 }
 
-/** Undefined where the definitions by cycles leave open what a direct anomaly means for the level. */
+/**
+ * Decides a level by brute force. Returns undefined if the level's definition does not cover a direct anomaly that was
+ * found.
+ */
 export function isAllowed(
   level: IsolationLevel,
   history: TinyHistory,
@@ -36,7 +39,7 @@ export function isAllowed(
   return isOpen ? undefined : isCommitted(history, before, { shape, withReads: base === 1 });
 }
 
-/** The history violates the level when the accused transaction has returned, and not without its result. */
+/** Whether the history violates the level once the offending transaction has returned, but not before. */
 function isFirst({ impossible }: Accusation, history: TinyHistory, form: number): boolean {
   const last = history.transactions.find(({ called }) => called === impossible)!;
   const isAllowedWithout = (isOpen: (one: TinyTransaction) => boolean): boolean => {
@@ -50,7 +53,7 @@ function isFirst({ impossible }: Accusation, history: TinyHistory, form: number)
   return !isAllowedWithout(isLater) && isAllowedWithout((one) => one === last || isLater(one));
 }
 
-/** Returns the names of what was found, or `valid`. @throws Error when the check and brute force disagree. */
+/** Returns the names of the anomalies, or `valid`. @throws Error when the check and brute force disagree. */
 export function tryListLevels(random: Random): readonly string[] {
   const history = tinyHistory(random, 'list');
   const lists = new ListTransactions();
@@ -80,7 +83,7 @@ export function tryListLevels(random: Random): readonly string[] {
     for (const _ of accusing.search());
     const accused = accusing.accuse();
     if (!accused.verified || !isFirst(accused, history, rankOf.get(level)!.form))
-      fail(`${level} accuses ${accused.impossible}`);
+      fail(`${level} blames ${accused.impossible}`);
   }
   for (const { anomaly, level } of analysis.anomalies)
     if (anomaly.startsWith('G2-item') && !impliesLevel(level, 'serializable')) fail(`${anomaly} for ${level}`);

@@ -27,7 +27,7 @@ export function tryRegisterLevels(random: Random): string {
   for (const { anomaly, level, cycle } of anomalies)
     if (cycle.length > 0 && isSerializable(level) !== anomaly.startsWith('G2-item')) fail(`${anomaly} for ${level}`);
   const { verdict } = checkSync(history.events, { model: 'key-value', ties: 'ordered' });
-  if (verdict.valid !== levels.get('strict-serializable')) fail(`check says ${verdict.valid}`);
+  if (verdict.valid !== levels.get('strict-serializable')) fail(`check returns ${verdict.valid}`);
   const { anomaly: named, sentence } = verdict.valid === false ? verdict.counterexample : { sentence: undefined };
   if (sentence !== undefined && (named === undefined || levels.get(named.level) !== false))
     fail(`check names ${JSON.stringify(named)}: ${sentence}`);

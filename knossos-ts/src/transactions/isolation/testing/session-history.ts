@@ -1,6 +1,6 @@
 /**
- * Histories of transactions over registers without real time: a simulated store runs them, and they are listed session
- * by session, as dbcop and PolySI save them.
+ * Generates histories of register transactions without real time. A simulated store runs them, and they are listed
+ * session by session, as dbcop and PolySI save them.
  */
 import type { HistoryEvent, Value } from '../../../history/operation.ts';
 import { below, type Random } from '../../../testing/seeded.ts';
@@ -18,8 +18,8 @@ export interface SessionShape {
   /** 1 draws keys uniformly; higher values favor the first keys. */
   readonly skew: number;
   /**
-   * A snapshot is up to this many commits old, and the first committer wins. With 0 the history is serializable, and
-   * otherwise it has snapshot isolation.
+   * The maximum age of a snapshot, in commits. The first committer wins, so the history satisfies snapshot isolation,
+   * and is serializable if the lag is 0.
    */
   readonly lag: number;
   /** Whether a snapshot may miss the earlier transactions of its own session. */
@@ -28,7 +28,7 @@ export interface SessionShape {
 
 type Part = readonly [f: 'r' | 'w', key: number, value: number | null];
 
-/** By session: its transactions. */
+/** The transactions of each session. */
 export type Sessions = readonly (readonly (readonly Part[])[])[];
 
 export function runSessions(shape: SessionShape, random: Random): Sessions {

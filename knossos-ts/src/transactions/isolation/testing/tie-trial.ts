@@ -1,4 +1,4 @@
-/** Compares the levels of a tiny history with tied times with brute force, and with the verdicts of the models. */
+/** Checks the levels of a tiny history with tied times against brute force and against the linearizability verdict. */
 import { checkModelsSync } from '../../../consistency/check-models.ts';
 import { pick, type Random } from '../../../testing/seeded.ts';
 import { isolationLevels } from '../levels.ts';

@@ -1,6 +1,6 @@
 /**
- * Random histories of two to five transactions on up to three keys. About half come from a store with serial
- * transactions; the others read old states, let transactions overlap, or return strange lists.
+ * Generates random histories of two to five transactions on up to three keys. About half are serial; the others have
+ * stale reads, interleaved transactions or corrupted lists.
  */
 import type { HistoryEvent, Value } from '../../../history/operation.ts';
 import { below, pick, type Random } from '../../../testing/seeded.ts';
@@ -8,7 +8,7 @@ import { below, pick, type Random } from '../../../testing/seeded.ts';
 export interface TinyPart {
   readonly isWrite: boolean;
   readonly key: number;
-  /** The element that it writes; 0 for a read. */
+  /** The element written, or 0 for a read. */
   readonly element: number;
 }
 
@@ -16,11 +16,11 @@ export interface TinyTransaction {
   readonly process: number;
   readonly parts: readonly TinyPart[];
   readonly type: 'ok' | 'fail' | 'info';
-  /** The position of its invocation. */
+  /** The event position of the invocation. */
   readonly called: number;
-  /** The position of its result; Infinity if it has none. */
+  /** The event position of the acknowledgment, or Infinity if there is none. */
   returned: number;
-  /** By part: what a read saw. All elements of the key, also where only the last one is shown. */
+  /** The list that each part read. For registers, the history shows only its last element. */
   seen: readonly (readonly number[])[];
 }
 
@@ -30,12 +30,12 @@ export interface TinyHistory {
   readonly events: readonly HistoryEvent[];
 }
 
-/** Lists show all elements, and registers the last one. */
+/** A read of a list returns all elements, and a read of a register only the last. */
 export type Shape = 'list' | 'register';
 
 export const tinyHistory = (random: Random, shape: Shape): TinyHistory => new Store(random, shape).run();
 
-/** The history with a coarser clock, so that some events have the same time. */
+/** Returns the history with a coarser clock, so that some events have the same time. */
 export function withTies(history: TinyHistory, random: Random): TinyHistory {
   let time = 0;
   return { ...history, events: history.events.map((event) => ({ ...event, time: (time += below(random, 2) * 1e6) })) };

@@ -1,17 +1,17 @@
 /**
- * Orders the chains that pruning has left open, by conflict-driven clause learning (Marques-Silva & Sakallah 1999) with
- * cycles as conflicts. A literal says that one chain precedes another. Only chains that overlap in the current
+ * Orders the chains that pruning left unordered, by conflict-driven clause learning (Marques-Silva & Sakallah 1999)
+ * with cycles as conflicts. A literal states that one chain precedes another. Only chains that overlap in the current
  * topological order get a variable, so the quadratic number of pairs is never listed. If no chains overlap, that order
  * is a solution.
  */
 import { everyEdge, type Chain, type Polygraph } from './polygraph.ts';
 
-/** One of its literals is true. The literals of variable v are 2v and 2v + 1. */
+/** A disjunction of literals. The literals of variable v are 2v and 2v + 1. */
 interface Clause {
   readonly literals: number[];
-  /** The edges of the pruned graph on the cycle that proves it. */
+  /** The edges of the pruned graph on the cycle that justifies the clause. */
   readonly edges: readonly number[];
-  /** The clauses from which it was learned. */
+  /** The clauses from which this clause was learned. */
   readonly parents: readonly Clause[];
 }
 
@@ -23,20 +23,20 @@ export class ChainSearch {
   readonly #polygraph: Polygraph;
   /** The number of edges of the pruned graph. */
   readonly #fixed: number;
-  /** By edge after those: the literal that added it. */
+  /** For each edge added since pruning, the literal that added it. */
   readonly #addedBy: number[] = [];
   readonly #literals = new Map<Chain, Map<Chain, number>>();
-  /** By literal. */
+  /** The ordered pair of chains that each literal stands for. */
   readonly #pairs: Pair[] = [];
   readonly #watchers: Clause[][] = [];
-  /** By variable: its true literal, the decision level at which it was assigned, and the clause that implied it. */
+  /** For each variable, its true literal, its decision level and the clause that implied it. */
   readonly #value: number[] = [];
   readonly #level: number[] = [];
   readonly #reason: (Clause | undefined)[] = [];
   /** The true literals in the order of their assignment, and how many of them have been propagated. */
   readonly #trail: number[] = [];
   #propagated = 0;
-  /** By decision: the length of the trail and the number of edges before it. */
+  /** The trail length and the edge count before each decision. */
   readonly #decisions: { readonly trail: number; readonly edges: number }[] = [];
   /** A stack of pairs that may overlap. */
   #suspects: Pair[] = [];
@@ -48,7 +48,10 @@ export class ChainSearch {
     this.#fixed = polygraph.graph.edges;
   }
 
-  /** `preferred`: orders to try first. If the result is `solved`, the positions in the graph are the solution. */
+  /**
+   * Searches for a solution, trying the `preferred` orders first. If it is solved, the graph's positions are the
+   * solution.
+   */
   run(preferred: readonly Pair[], isExhausted: () => boolean): 'solved' | 'impossible' | 'unknown' {
     const untried = preferred.toReversed();
     while (!isExhausted()) {
@@ -71,7 +74,10 @@ export class ChainSearch {
     return 'unknown';
   }
 
-  /** The edges of the pruned graph and the pairs of chains that the refutation used, after `run` returned `impossible`. */
+  /**
+   * Returns the pruned graph's edges and the chain pairs that the refutation used. Valid after `run` returned
+   * `impossible`.
+   */
   core(): { readonly edges: readonly number[]; readonly pairs: readonly Pair[] } {
     const clauses = new Set([this.#refutation!]);
     const variables = new Set<number>();
@@ -88,7 +94,7 @@ export class ChainSearch {
     };
   }
 
-  /** Two chains that overlap, in the order that is closer to the current one. */
+  /** Returns two overlapping chains, in the order that is closer to the current topological order. */
   #overlapping(): Pair | undefined {
     const { position } = this.#polygraph.graph;
     const isForward = (from: number, to: number): boolean => position[from]! < position[to]!;
@@ -104,7 +110,7 @@ export class ChainSearch {
     }
   }
 
-  /** The neighbors in the order of each key that overlap, the latest first. */
+  /** Returns all pairs of adjacent chains that overlap, latest first. */
   #allOverlapping(isForward: (from: number, to: number) => boolean): Pair[] {
     const { graph, keys } = this.#polygraph;
     const at = ({ commits }: Chain): number => graph.position[commits[0]!]!;
@@ -138,7 +144,7 @@ export class ChainSearch {
     this.#trail.push(literal);
   }
 
-  /** Adds the edges of the new literals, and assigns what the clauses imply. Returns a clause that has become false. */
+  /** Adds the edges of newly assigned literals, and performs unit propagation. Returns a falsified clause, if any. */
   #propagate(): Clause | undefined {
     while (this.#propagated < this.#trail.length) {
       const literal = this.#trail[this.#propagated++]!;
@@ -194,7 +200,7 @@ export class ChainSearch {
       this.#trail.length === this.#decisions.at(-1)!.trail + 1 &&
       conflict.literals[0] === (this.#trail.at(-1)! ^ 1)
     ) {
-      // The decision itself closed a cycle. That is cheap to find again, so the earlier decisions stay.
+      // The decision itself closed a cycle. That is cheap to rediscover, so keep the earlier decisions.
       this.#backtrack(level - 1);
       this.#assign(conflict.literals[0], conflict);
       return;

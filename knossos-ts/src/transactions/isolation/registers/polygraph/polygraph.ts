@@ -1,13 +1,13 @@
 /**
- * The polygraph of some transactions over registers (Papadimitriou 1979): the dependencies that hold in every order of
- * the writes, and the chains of writes that remain to be ordered. A level holds if and only if the chains of each key
- * can be ordered without a cycle.
+ * The polygraph of some register transactions (Papadimitriou 1979): the dependencies that hold in every version order,
+ * and the chains of writes that remain to be ordered. A level holds if and only if the chains of each key can be
+ * ordered without a cycle.
  *
- * Under snapshot isolation, the start and the commit of a transaction are two vertices. A read that missed a write leads
- * from a start to a commit, and every other dependency from a commit to a start. Under serializability they coincide.
+ * Under snapshot isolation, the start and the commit of a transaction are two vertices. An rw edge leads from a start
+ * to a commit, and every other dependency from a commit to a start. Under serializability the two vertices coincide.
  */
 import type { Rules } from '../../topological-pass.ts';
-import { Dependency } from '../../version-graph.ts';
+import { Dependency } from '../../dependency-graph.ts';
 import { initialValue, type RegisterSources } from '../register-sources.ts';
 import type { Windows } from '../register-windows.ts';
 import { PrecedenceGraph } from './precedence-graph.ts';
@@ -15,14 +15,14 @@ import { PrecedenceGraph } from './precedence-graph.ts';
 export interface Problem {
   readonly rules: Rules;
   readonly windows: Windows;
-  /** By transaction: the first one of its process. */
+  /** For each transaction, the first transaction of its process. */
   readonly session: Int32Array;
   readonly isOk: Uint8Array;
 }
 
 /** Writes to one key that follow each other directly, because each writer read the previous one. */
 export interface Chain {
-  /** The parts that write, first to last. Only the chain of the initial value can have none. */
+  /** The writes in version order. Only the chain of the initial value can be empty. */
   readonly writes: readonly number[];
   /** The commit vertex of each writer. */
   readonly commits: readonly number[];
@@ -39,7 +39,7 @@ export interface KeyChains {
   readonly chains: readonly Chain[];
 }
 
-/** A value of a key. Transactions are given by their index in the polygraph. */
+/** A version of a key. Transactions are identified by their index in the polygraph. */
 interface Version {
   readonly write: number;
   readonly writer: number;
@@ -51,12 +51,12 @@ export class Polygraph {
   readonly transactions: readonly number[];
   readonly graph: PrecedenceGraph;
   readonly keys: KeyChains[] = [];
-  /** Edges below this number come from processes, real time, or a start and its commit. */
+  /** The number of leading edges that come from process order, real time, or a start and its commit. */
   readonly orderEdges: number;
-  /** Vertices per transaction. Vertices after those of the transactions are points in time. */
+  /** The number of vertices per transaction. The vertices after the transactions are points in time. */
   readonly #width: 1 | 2;
 
-  /** Reads of values that other transactions wrote are ignored. */
+  /** Reads whose writer is not among `transactions` are ignored. */
   constructor(sources: RegisterSources, { rules, windows, session, isOk }: Problem, transactions: readonly number[]) {
     this.transactions = transactions;
     this.#width = rules.isSnapshot ? 2 : 1;
@@ -75,7 +75,7 @@ export class Polygraph {
     for (const [key, versions] of versionsOf(sources, transactions)) this.#addKey(key, versions);
   }
 
-  /** The number of the transaction of a vertex; undefined for a point in time. */
+  /** Returns the transaction of a vertex, or undefined for a point in time. */
   transactionAt(vertex: number): number | undefined {
     return this.transactions[Math.floor(vertex / this.#width)];
   }
@@ -88,7 +88,10 @@ export class Polygraph {
     return this.#width * (index + 1) - 1;
   }
 
-  /** A point in time separates each run of returns from the next invocations, so that the edges are linear in number. */
+  /**
+   * Builds the real-time edges. A time vertex links each run of returns to the next invocations, which keeps the edge
+   * count linear.
+   */
   #realTime(windows: Windows | undefined): { vertices: number; edges: readonly (readonly [number, number])[] } {
     const first = this.#width * this.transactions.length;
     const edges: [number, number][] = [];
@@ -106,7 +109,7 @@ export class Polygraph {
     return { vertices, edges };
   }
 
-  /** `versions`: the initial value comes first. */
+  /** Adds the edges and chains of a key. `versions` starts with the initial version. */
   #addKey(key: number, versions: readonly Version[]): void {
     const unchained = new Map(versions.slice(1).map((version) => [version.writer, version]));
     const next = new Map<Version, Version>();
@@ -136,7 +139,7 @@ export class Polygraph {
   }
 }
 
-/** By written key: its initial value, then its writes. */
+/** Returns the versions of each written key, starting with the initial version. */
 function versionsOf(
   sources: RegisterSources,
   transactions: readonly number[],

@@ -8,19 +8,19 @@ const none = -1;
 
 export class PrecedenceGraph {
   readonly vertices: number;
-  /** By edge: its two ends. */
+  /** The source and target of each edge. */
   readonly from: number[] = [];
   readonly to: number[] = [];
-  /** By vertex: its index in the topological order. Valid after `sortBy` has succeeded. */
+  /** The index of each vertex in the topological order. Valid after `sortBy` has succeeded. */
   readonly position: Int32Array;
   /** The number of edges that searches have followed. */
   work = 0;
-  /** Linked lists of edges: the first by vertex, the next by edge. */
+  /** Adjacency lists, stored as the first edge of each vertex and the next edge after each edge. */
   readonly firstOut: Int32Array;
   readonly nextOut: number[] = [];
   readonly #firstIn: Int32Array;
   readonly #nextIn: number[] = [];
-  /** By vertex: the number of the last search that visited it, and the edge by which it did. */
+  /** For each vertex, the last search that visited it and the edge that it used. */
   readonly #visited: Int32Array;
   readonly #via: Int32Array;
   #search = 0;
@@ -58,8 +58,8 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Returns the vertices in topological order, or undefined if there is a cycle. They follow `time`, by vertex, except
-   * that a vertex moves forward if a successor has an earlier time.
+   * Returns the vertices in topological order, or undefined if there is a cycle. Vertices are sorted by `time`, except
+   * that a vertex moves earlier if one of its successors has an earlier time.
    */
   sortBy(time: Float64Array): Int32Array | undefined {
     const successors = new Int32Array(this.vertices);
@@ -101,8 +101,8 @@ export class PrecedenceGraph {
   }
 
   /**
-   * The edges of a path, last to first, with as few as possible that are numbered `free` or higher. It uses only the
-   * first `edges` edges, and no vertex after position `last`.
+   * Returns the edges of a path in reverse order, minimizing the number of edges numbered `free` or higher. The path
+   * uses only the first `edges` edges, and no vertex after position `last`.
    */
   path(
     from: number,
@@ -136,7 +136,7 @@ export class PrecedenceGraph {
     return path;
   }
 
-  /** The vertex, and those after position `first` that lead to it. */
+  /** Returns the vertex and its ancestors from position `first` on. */
   #ancestors(vertex: number, first: number): readonly number[] {
     const search = ++this.#search;
     const found = [vertex];

@@ -6,7 +6,7 @@
 import { componentsOf, successorsOf } from '../../../components.ts';
 import { everyEdge, type Chain, type KeyChains, type Polygraph } from './polygraph.ts';
 
-/** Why the first chain precedes the second. */
+/** The reason why one chain must precede another. */
 interface Cause {
   readonly first: Chain;
   readonly second: Chain;
@@ -16,18 +16,18 @@ interface Cause {
   readonly edges: number;
 }
 
-/** The number of edges from which a short cycle is searched. */
+/** The maximum number of edges from which to search for a short cycle. */
 const maxCycleStarts = 200;
 
 export class Pruning {
-  /** By vertex: an estimate of when it happened, from the last round without a cycle. */
+  /** The estimated time of each vertex, from the last acyclic round. */
   time: Float64Array | undefined;
   readonly #polygraph: Polygraph;
   /** The number of edges before pruning. */
   readonly #given: number;
-  /** By added edge. */
+  /** The cause of each added edge. */
   readonly #causes: Cause[] = [];
-  /** Row v has a bit for each vertex that v leads to. */
+  /** The transitive closure. Row v has a bit for each vertex that is reachable from v. */
   #closure = new Int32Array(0);
   readonly #words: number;
 
@@ -49,7 +49,7 @@ export class Pruning {
     return 'pruned';
   }
 
-  /** Computes the closure. The estimated time of a vertex is its longest path from a source minus that to a sink. */
+  /** Computes the closure, and estimates the time of each vertex as its depth minus its height in the graph. */
   #close(order: Int32Array): void {
     const { graph } = this.#polygraph;
     const { firstOut, nextOut, to } = graph;
@@ -76,14 +76,16 @@ export class Pruning {
   readonly #leads = (from: number, to: number): boolean =>
     ((this.#closure[from * this.#words + (to >> 5)]! >>> (to & 31)) & 1) === 1;
 
-  /** `edges`: the number of edges in the closure. Returns false if the budget is exhausted. */
+  /**
+   * Prunes one key. `edges` is the number of edges that the closure covers. Returns false if the budget is exhausted.
+   */
   #pruneKey({ initial, chains }: KeyChains, edges: number, isExhausted: () => boolean): boolean {
     const { graph } = this.#polygraph;
     const sorted = chains.toSorted((one, other) => graph.position[one.start]! - graph.position[other.start]!);
     for (const first of [initial, ...sorted]) {
       if (isExhausted()) return false;
       graph.work += sorted.length;
-      // An edge to a chain that follows one of these would be redundant.
+      // An edge to a chain that already follows a linked chain would be redundant.
       const linked: Chain[] = [];
       for (const second of sorted) {
         if (second === first || everyEdge(first, second, this.#leads)) continue;
@@ -97,7 +99,7 @@ export class Pruning {
     return true;
   }
 
-  /** The ends of a path with which the edges from the second chain to the first would form a cycle. */
+  /** Returns the ends of a path that would form a cycle if the second chain preceded the first. */
   #pathBetween(first: Chain, second: Chain): Cause['path'] {
     const last = second.commits[second.commits.length - 1]!;
     if (this.#leads(first.start, last)) return [first.start, last];
@@ -115,7 +117,7 @@ export class Pruning {
     });
   }
 
-  /** The edges of a short cycle, after `run` has returned `impossible`. */
+  /** Returns the edges of a short cycle. Valid after `run` returned `impossible`. */
   cycle(): readonly number[] {
     const { graph, orderEdges } = this.#polygraph;
     const { of } = componentsOf(
@@ -136,7 +138,7 @@ export class Pruning {
     return cycles.toSorted((one, other) => cost(one) - cost(other))[0] ?? [];
   }
 
-  /** The vertices from which these edges follow, except the writers of what they read. */
+  /** Returns the vertices needed to derive these edges, excluding the writers that they read from. */
   premises(edges: Iterable<number>): ReadonlySet<number> {
     const { graph, orderEdges } = this.#polygraph;
     const vertices = new Set<number>();
