@@ -124,7 +124,7 @@ export class CraqNode {
   }
 
   /** Reports the head of an active chain as the primary. The field `keeper` names the configuration manager. */
-  inspect(keeper: NodeId | null): Inspection {
+  inspect(manager: NodeId | null): Inspection {
     const { configuration, store } = this;
     const { epoch, chain, active } = configuration;
     const { last, committed } = store;
@@ -139,7 +139,7 @@ export class CraqNode {
       last,
       committed,
       counters: { ...counts },
-      keeper,
+      keeper: manager,
     };
   }
 
@@ -205,7 +205,6 @@ export interface OutgoingSnapshot {
  * therefore expires before the manager's wait ends, which starts later and allows for clock drift (settings.ts). The
  * lease is checked in the same step that serves a request, so a node that was paused past the expiry notices.
  */
-
 export class Lease {
   readonly #settings: Settings;
   /** Send times by request number, oldest first. Requests older than one lease duration are dropped. */

@@ -144,8 +144,8 @@ test('a snapshot transfer completes despite duplicate requests and concurrent wr
   expect(cluster.inFlight.filter(({ text }) => text.includes('"fetch"'))).toHaveLength(2);
 
   for (let round = 0; round < 40 && cluster.node('n3').store.last === before; round++) {
-    for (const letter of cluster.intercept('n3', 'n2')) {
-      cluster.release([letter]);
+    for (const envelope of cluster.intercept('n3', 'n2')) {
+      cluster.release([envelope]);
       writeOne();
     }
     cluster.release(cluster.intercept('n2', 'n3'));

@@ -65,8 +65,8 @@ test('a snapshot replaces a longer conflicting log, also on disk', async () => {
 test('chunks of two snapshots from one term are not mixed', () => {
   // Given that n3 has the first chunk of one snapshot.
   const cluster = lagging({ snapshotChunk: 1 });
-  const [letter] = cluster.intercept('n1', 'n3');
-  const first = JSON.parse(letter?.text ?? '') as InstallSnapshot;
+  const [envelope] = cluster.intercept('n1', 'n3');
+  const first = JSON.parse(envelope?.text ?? '') as InstallSnapshot;
   cluster.inject('n1', 'n3', first);
   cluster.inFlight.length = 0;
 
@@ -82,8 +82,8 @@ test('chunks of two snapshots from one term are not mixed', () => {
 
 test('the leader ignores a reply to a chunk of another snapshot', () => {
   const cluster = lagging({ snapshotChunk: 1 });
-  const [letter] = cluster.intercept('n1', 'n3');
-  const { term, round, index } = JSON.parse(letter?.text ?? '') as InstallSnapshot;
+  const [envelope] = cluster.intercept('n1', 'n3');
+  const { term, round, index } = JSON.parse(envelope?.text ?? '') as InstallSnapshot;
   const reply = { type: 'snapshot-reply', term, round, offset: 0, received: 1 } as const;
 
   cluster.inject('n3', 'n1', { ...reply, index: index - 1 });

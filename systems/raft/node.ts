@@ -33,7 +33,7 @@ export interface IncomingSnapshot {
   readonly items: SnapshotItem[];
 }
 
-const follower: Role = { kind: 'follower' };
+const followerRole: Role = { kind: 'follower' };
 
 export class RaftNode {
   readonly self: NodeId;
@@ -44,7 +44,7 @@ export class RaftNode {
   readonly log: Log = new Log();
   readonly stateMachine: StateMachine;
 
-  role: Role = follower;
+  role: Role = followerRole;
   /** The leader of the current term, if known. */
   leader: NodeId | null = null;
   commitIndex = 0;
@@ -199,7 +199,7 @@ export class RaftNode {
     this.leader = leader;
     const { role } = this;
     if (role.kind === 'follower') return;
-    this.role = follower;
+    this.role = followerRole;
     if (role.kind === 'leader') this.#stepDown(role.leadership);
   }
 

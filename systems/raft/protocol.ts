@@ -112,7 +112,7 @@ function onRequest(node: RaftNode, id: RequestId, body: RequestBody): void {
   if (request.kind === 'read' && node.settings.reads === 'local')
     return onLocalRead(node, id, request.key, request.after);
   if (node.role.kind !== 'leader') return node.redirectToLeader(id);
-  const { leadership: leadership } = node.role;
+  const { leadership } = node.role;
   if (request.kind === 'read') onRead(node, leadership, id, request.key);
   else if (request.kind === 'transfer') onTransfer(node, leadership, id, request.to);
   else if (request.kind === 'change') onChange(node, leadership, id, request.type, request.server);

@@ -115,8 +115,8 @@ test('an append carries no more entries than maxEntriesPerAppend', () => {
   while (cluster.inFlight.length > 0) {
     const entries = (JSON.parse(cluster.inFlight[0]?.text ?? '') as { entries?: unknown[] }).entries?.length;
     if (entries !== undefined) sizes.push(entries);
-    const letter = cluster.inFlight[0];
-    cluster.deliver(letter?.from ?? '', letter?.to ?? '');
+    const envelope = cluster.inFlight[0];
+    cluster.deliver(envelope?.from ?? '', envelope?.to ?? '');
   }
 
   expect(sizes).toEqual([1, 1, 1, 1, 2, 2, 1]);

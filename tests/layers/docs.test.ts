@@ -67,7 +67,7 @@ describe('every page', () => {
 
   it('names files that exist', () => {
     expect(pages.flatMap((page) => missingFiles(page, read(page)))).toEqual([]);
-    expect(missingFiles('systems/raft/README.md', '`leader.ts` `no.ts` `src/core/` `src/gone/`')).toEqual([
+    expect(missingFiles('systems/raft/README.md', '`node.ts` `no.ts` `src/core/` `src/gone/`')).toEqual([
       'systems/raft/README.md: no.ts',
       'systems/raft/README.md: src/gone/',
     ]);

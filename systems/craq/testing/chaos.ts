@@ -5,7 +5,7 @@ import { nodeNames, type NodeId } from '../../../src/core/ids.ts';
 import { seeded, type Random } from '../../../src/core/random.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import { RaftClient } from '../../raft/client.ts';
-import { Chaos as AnyChaos } from '../../testing/chaos.ts';
+import { Chaos as BaseChaos } from '../../testing/chaos.ts';
 import type { CraqDialect } from '../messages.ts';
 import type { CraqMachine } from '../protocol.ts';
 import { TestCluster } from './cluster.ts';
@@ -25,7 +25,7 @@ export class Chaos {
   readonly names: readonly NodeId[];
   readonly cluster: TestCluster;
   readonly invariants: Invariants;
-  readonly #chaos: AnyChaos<CraqDialect, CraqMachine>;
+  readonly #chaos: BaseChaos<CraqDialect, CraqMachine>;
 
   constructor(seed: number, { bug = null, values = {} }: ChaosOptions = {}) {
     const random = seeded(seed);
@@ -43,7 +43,7 @@ export class Chaos {
       call,
       check: (down: ReadonlySet<NodeId>) => this.invariants.check(down),
     };
-    this.#chaos = new AnyChaos(target, random);
+    this.#chaos = new BaseChaos(target, random);
   }
 
   run(steps: number): void {

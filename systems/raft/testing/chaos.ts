@@ -71,7 +71,7 @@ export class Chaos {
   committedDuringFaults = 0;
   readonly #random: Random;
   readonly #agenda = new Heap<() => void>();
-  readonly #actors: readonly SimulatedNode[];
+  readonly #simNodes: readonly SimulatedNode[];
   readonly #cut = new Set<string>();
   readonly #options: SystemOptions;
   readonly #adminProbability: number;
@@ -93,7 +93,7 @@ export class Chaos {
     this.#adminProbability = adminProbability;
     this.#transactional = transactional;
     const names = nodeNames(this.#random.pick([3, 4, 5]));
-    this.#actors = names.map((name) => ({
+    this.#simNodes = names.map((name) => ({
       name,
       machine: null,
       incarnation: 0,
@@ -111,9 +111,9 @@ export class Chaos {
 
   /** Runs `faulty` virtual milliseconds with faults, then `quiet` ones without, in which everything must recover. */
   run(faulty: number, quiet: number): void {
-    for (const actor of this.#actors) this.#start(actor);
+    for (const simNode of this.#simNodes) this.#start(simNode);
     const world: ClientWorld = {
-      nodes: this.#actors.map(({ name }) => name),
+      nodes: this.#simNodes.map(({ name }) => name),
       random: this.#random.fork('clients'),
       options: this.#options,
       call: this.#transactional ? transaction : null,
@@ -128,14 +128,14 @@ export class Chaos {
     this.#faulty = false;
     this.committedDuringFaults = this.invariants.committed.length;
     this.#cut.clear();
-    for (const actor of this.#actors) if (actor.machine === null) this.#start(actor);
+    for (const simNode of this.#simNodes) if (simNode.machine === null) this.#start(simNode);
     this.#later(20, () => this.#restoreMembers());
     this.#pump(milliseconds(faulty + quiet));
     this.invariants.checkLogs(this.nodes());
   }
 
   nodes(): RaftMachine['node'][] {
-    return this.#actors.flatMap(({ machine }) => (machine === null ? [] : [machine.node]));
+    return this.#simNodes.flatMap(({ machine }) => (machine === null ? [] : [machine.node]));
   }
 
   #pump(until: number): void {
@@ -152,24 +152,24 @@ export class Chaos {
   #injectFault(): void {
     if (!this.#faulty) return;
     const random = this.#random;
-    const actor = random.pick(this.#actors);
+    const simNode = random.pick(this.#simNodes);
     this.#later(200, () => this.#injectFault());
     if (random.chance(this.#adminProbability)) return this.#randomAdminRequest();
     const roll = random.below(9);
     if (roll <= 2) this.#cut.clear();
-    else if (roll === 3) this.#isolate(actor);
-    else if (roll === 4) this.#isolate(this.#leader() ?? actor);
-    else if (roll === 5) this.#cut.add(`${actor.name}>${random.pick(this.#actors).name}`);
-    else if (roll === 6) this.#crash(actor);
-    else if (roll === 7) this.#crash(this.#leader() ?? actor);
-    else for (const each of this.#actors) this.#crash(each);
+    else if (roll === 3) this.#isolate(simNode);
+    else if (roll === 4) this.#isolate(this.#leader() ?? simNode);
+    else if (roll === 5) this.#cut.add(`${simNode.name}>${random.pick(this.#simNodes).name}`);
+    else if (roll === 6) this.#crash(simNode);
+    else if (roll === 7) this.#crash(this.#leader() ?? simNode);
+    else for (const each of this.#simNodes) this.#crash(each);
   }
 
   /** Requests a transfer or a membership change from a node, usually the leader. */
   #randomAdminRequest(): void {
     const random = this.#random;
-    const asked = random.chance(0.8) ? (this.#leader() ?? random.pick(this.#actors)) : random.pick(this.#actors);
-    const { name } = random.pick(this.#actors);
+    const asked = random.chance(0.8) ? (this.#leader() ?? random.pick(this.#simNodes)) : random.pick(this.#simNodes);
+    const { name } = random.pick(this.#simNodes);
     const members = asked.machine?.node.membership;
     if (random.chance(0.4)) this.#adminRequest(asked, { type: 'transfer', to: name });
     else if (members !== undefined && !members.includes(name))
@@ -180,16 +180,16 @@ export class Chaos {
   /** Adds the removed servers back, one at a time. */
   #restoreMembers(): void {
     const leader = this.#leader();
-    const missing = this.#actors.find(({ name }) => leader?.machine?.node.membership.includes(name) === false);
+    const missing = this.#simNodes.find(({ name }) => leader?.machine?.node.membership.includes(name) === false);
     if (leader !== undefined && missing !== undefined)
       this.#adminRequest(leader, { type: 'add_server', node: missing.name });
     this.#later(40, () => this.#restoreMembers());
   }
 
-  #adminRequest(actor: SimulatedNode, body: RequestBody): void {
-    if (actor.machine === null) return;
+  #adminRequest(simNode: SimulatedNode, body: RequestBody): void {
+    if (simNode.machine === null) return;
     const id = ++this.#ids;
-    actor.requests.set(id, (answer) => {
+    simNode.requests.set(id, (answer) => {
       const type =
         answer === null
           ? 'lost'
@@ -198,93 +198,93 @@ export class Chaos {
             : answer.type;
       this.answers.set(type, (this.answers.get(type) ?? 0) + 1);
     });
-    this.#step(actor, { kind: 'request', id, client: 'c0' as ClientId, body });
+    this.#step(simNode, { kind: 'request', id, client: 'c0' as ClientId, body });
   }
 
   #isolate({ name }: SimulatedNode): void {
-    for (const other of this.#actors) this.#cut.add(`${name}>${other.name}`).add(`${other.name}>${name}`);
+    for (const other of this.#simNodes) this.#cut.add(`${name}>${other.name}`).add(`${other.name}>${name}`);
   }
 
   #leader(): SimulatedNode | undefined {
-    return this.#actors.find(({ machine }) => machine?.node.role.kind === 'leader');
+    return this.#simNodes.find(({ machine }) => machine?.node.role.kind === 'leader');
   }
 
-  #crash(actor: SimulatedNode): void {
-    if (actor.machine === null) return;
-    actor.machine = null;
-    actor.timers.clear();
-    const lost = actor.unsynced.flatMap(({ writes }) => writes);
-    for (const write of lost.slice(0, this.#random.below(lost.length + 1))) apply(actor, write);
-    actor.unsynced = [];
-    for (const fail of actor.requests.values()) this.#later(5, () => fail(null));
-    actor.requests.clear();
-    this.#later(300, () => this.#start(actor));
+  #crash(simNode: SimulatedNode): void {
+    if (simNode.machine === null) return;
+    simNode.machine = null;
+    simNode.timers.clear();
+    const lost = simNode.unsynced.flatMap(({ writes }) => writes);
+    for (const write of lost.slice(0, this.#random.below(lost.length + 1))) apply(simNode, write);
+    simNode.unsynced = [];
+    for (const fail of simNode.requests.values()) this.#later(5, () => fail(null));
+    simNode.requests.clear();
+    this.#later(300, () => this.#start(simNode));
   }
 
-  #start(actor: SimulatedNode): void {
-    if (actor.machine !== null) return;
-    actor.incarnation++;
-    const members = this.#actors.map(({ name }) => name);
-    const random = this.#random.fork(`${actor.name}/${actor.incarnation}`);
+  #start(simNode: SimulatedNode): void {
+    if (simNode.machine !== null) return;
+    simNode.incarnation++;
+    const members = this.#simNodes.map(({ name }) => name);
+    const random = this.#random.fork(`${simNode.name}/${simNode.incarnation}`);
     const options = this.#options;
-    actor.rate = 1 + Number(options.values['maxDrift']) * (2 * random.unit() - 1);
-    const context = { self: actor.name, nodes: members, members, life: actor.incarnation, random, options };
-    const records = actor.disk.map((text) => JSON.parse(text) as RaftRecord);
-    this.#do(actor, (effects) => {
-      actor.machine = new RaftMachine(this.#clocks(actor), context, records, effects);
+    simNode.rate = 1 + Number(options.values['maxDrift']) * (2 * random.unit() - 1);
+    const context = { self: simNode.name, nodes: members, members, life: simNode.incarnation, random, options };
+    const records = simNode.disk.map((text) => JSON.parse(text) as RaftRecord);
+    this.#do(simNode, (effects) => {
+      simNode.machine = new RaftMachine(this.#clocks(simNode), context, records, effects);
     });
   }
 
-  #step(actor: SimulatedNode, input: Input<RaftDialect>): void {
-    const { machine } = actor;
+  #step(simNode: SimulatedNode, input: Input<RaftDialect>): void {
+    const { machine } = simNode;
     if (machine === null) return;
-    this.#do(actor, (effects) => machine.step(this.#clocks(actor), input, effects));
+    this.#do(simNode, (effects) => machine.step(this.#clocks(simNode), input, effects));
     this.invariants.check(machine.node);
   }
 
-  #do(actor: SimulatedNode, action: (effects: Effects<RaftDialect>) => void): void {
+  #do(simNode: SimulatedNode, action: (effects: Effects<RaftDialect>) => void): void {
     const batch: Batch = { writes: [], outputs: [] };
-    action(this.#effects(actor, batch));
-    const isIdle = actor.unsynced.length === 0;
+    action(this.#effects(simNode, batch));
+    const isIdle = simNode.unsynced.length === 0;
     if (isIdle && batch.writes.length === 0) return release(batch);
-    actor.unsynced.push(batch);
-    if (isIdle) this.#sync(actor, actor.incarnation);
+    simNode.unsynced.push(batch);
+    if (isIdle) this.#sync(simNode, simNode.incarnation);
   }
 
   /** Syncs the pending writes after a random delay. Writes that arrive meanwhile wait for the next sync. */
-  #sync(actor: SimulatedNode, incarnation: number): void {
-    const count = actor.unsynced.length;
+  #sync(simNode: SimulatedNode, incarnation: number): void {
+    const count = simNode.unsynced.length;
     this.#later(3, () => {
-      if (actor.machine === null || actor.incarnation !== incarnation) return;
-      const done = actor.unsynced.splice(0, count);
-      for (const batch of done) for (const write of batch.writes) apply(actor, write);
+      if (simNode.machine === null || simNode.incarnation !== incarnation) return;
+      const done = simNode.unsynced.splice(0, count);
+      for (const batch of done) for (const write of batch.writes) apply(simNode, write);
       for (const batch of done) release(batch);
-      if (actor.unsynced.length > 0) this.#sync(actor, incarnation);
+      if (simNode.unsynced.length > 0) this.#sync(simNode, incarnation);
     });
   }
 
-  #effects(actor: SimulatedNode, batch: Batch): Effects<RaftDialect> {
+  #effects(simNode: SimulatedNode, batch: Batch): Effects<RaftDialect> {
     return {
-      send: (to, message) => void batch.outputs.push(this.#transmit(actor.name, to, JSON.stringify(message))),
+      send: (to, message) => void batch.outputs.push(this.#transmit(simNode.name, to, JSON.stringify(message))),
       reply: (request, response) => {
         const text = JSON.stringify(response);
         batch.outputs.push(() => {
-          const answer = actor.requests.get(request);
-          actor.requests.delete(request);
+          const answer = simNode.requests.get(request);
+          simNode.requests.delete(request);
           if (answer !== undefined) this.#later(5, () => answer(JSON.parse(text) as ResponseBody));
         });
       },
       setTimer: (timer, after) => {
-        const at = this.#now + Math.ceil(after / actor.rate);
-        const { incarnation } = actor;
-        actor.timers.set(timer, at);
+        const at = this.#now + Math.ceil(after / simNode.rate);
+        const { incarnation } = simNode;
+        simNode.timers.set(timer, at);
         this.#agenda.push(at, () => {
-          if (actor.incarnation !== incarnation || actor.timers.get(timer) !== at) return;
-          actor.timers.delete(timer);
-          this.#step(actor, { kind: 'timer', timer });
+          if (simNode.incarnation !== incarnation || simNode.timers.get(timer) !== at) return;
+          simNode.timers.delete(timer);
+          this.#step(simNode, { kind: 'timer', timer });
         });
       },
-      clearTimer: (timer) => void actor.timers.delete(timer),
+      clearTimer: (timer) => void simNode.timers.delete(timer),
       persist: (record) => void batch.writes.push({ kind: 'append', record: JSON.stringify(record) }),
       compact: (records) => {
         this.snapshots++;
@@ -297,7 +297,7 @@ export class Chaos {
   }
 
   #transmit(from: NodeId, to: NodeId, text: string): () => void {
-    const target = this.#actors.find(({ name }) => name === to) as SimulatedNode;
+    const target = this.#simNodes.find(({ name }) => name === to) as SimulatedNode;
     const arrive = () => {
       if (!this.#cut.has(`${from}>${to}`))
         this.#step(target, { kind: 'message', from, message: JSON.parse(text) as RaftMessage });
@@ -311,16 +311,16 @@ export class Chaos {
   }
 
   #request(attempt: Attempt, node: NodeId, body: RequestBody, step: (input: ClientInput) => void): void {
-    const actor = this.#actors.find(({ name }) => name === node) as SimulatedNode;
+    const simNode = this.#simNodes.find(({ name }) => name === node) as SimulatedNode;
     const text = JSON.stringify(body);
     const fail = (when: 'before' | 'after') => step({ kind: 'undeliverable', attempt, when, why: `${node} is down` });
     this.#later(5, () => {
-      if (actor.machine === null) return fail('before');
+      if (simNode.machine === null) return fail('before');
       const id = ++this.#ids;
-      actor.requests.set(id, (answer) =>
+      simNode.requests.set(id, (answer) =>
         answer === null ? fail('after') : step({ kind: 'reply', attempt, body: answer }),
       );
-      this.#step(actor, { kind: 'request', id, client: 'c0' as ClientId, body: JSON.parse(text) as RequestBody });
+      this.#step(simNode, { kind: 'request', id, client: 'c0' as ClientId, body: JSON.parse(text) as RequestBody });
     });
   }
 
@@ -331,9 +331,9 @@ export class Chaos {
   }
 }
 
-function apply(actor: SimulatedNode, write: Write): void {
-  if (write.kind === 'replace') actor.disk = [...write.records];
-  else actor.disk.push(write.record);
+function apply(simNode: SimulatedNode, write: Write): void {
+  if (write.kind === 'replace') simNode.disk = [...write.records];
+  else simNode.disk.push(write.record);
 }
 
 function release(batch: Batch): void {

@@ -14,10 +14,10 @@ export const mutation: Mutation<TestCluster> = {
   ],
   script(cluster) {
     const session = cluster.seed();
-    const keeper = cluster.manager();
+    const manager = cluster.manager();
     cluster.fire('n3', 'tick');
     cluster.settle('renew', 'scoped');
-    const late = cluster.intercept(keeper, 'n3').filter(({ text }) => text.includes('"grant"'));
+    const late = cluster.intercept(manager, 'n3').filter(({ text }) => text.includes('"grant"'));
     cluster.isolate('n3');
     cluster.until('n1', 'n1-n2');
     const writing = cluster.call('n1', write(session, 2, 2));
