@@ -49,7 +49,7 @@ it('in the order of the times, where the lines have another one and there is no 
   for (const flags of [[], ['--models', 'all']]) {
     const { code, err } = await analyze('pairs.edn', lines, ...flags);
     expect(err).toContain(
-      'Line 3 has the time 1766000000000000020, which is before that of line 2, 1766000000000000040',
+      'Line 3 has time 1766000000000000020, which is earlier than time 1766000000000000040 on line 2',
     );
     expect(code).toBe(0);
   }
@@ -113,7 +113,7 @@ it('refuses a process that acts after its info, naming the line', async () => {
   const text = kv.replace('{:process 0, :type :ok', '{:process 0, :type :info').replace('{:process 1', '{:process 0');
   const { code, err } = await analyze('c2.txt', text, '--model', 'append-string');
   expect(err).toMatchInlineSnapshot(
-    `"F/c2.txt: Line 3: process 0 acts again after its info; a new process must take its place."`,
+    `"F/c2.txt: Line 3: process 0 acts again after its info; use a new process number after an indeterminate operation."`,
   );
   expect(code).toBe(254);
 });

@@ -86,7 +86,7 @@ describe('analyze', () => {
       lineTen('{"index":9,"time":1,"process":-3,"type":"ok","f":"read","key":"k","value":1}'),
     );
     expect((await place.harness('analyze', other)).err).toBe(
-      `${other}/history.jsonl: Line 10: expected "process" to be a whole number from 0 or "nemesis", found "-3".`,
+      `${other}/history.jsonl: Line 10: expected "process" to be a non-negative integer or "nemesis", found "-3".`,
     );
     const ghost = damaged(
       'good',

@@ -44,7 +44,7 @@ it('passes its exit codes on, and shows nobody a stack trace', async () => {
     [
       254,
       "",
-      "standard input: Line 5: expected "index" to be a whole number from 0, found nothing; give each event one, or none to any of them.",
+      "standard input: Line 5: expected "index" to be a whole number from 0, found nothing; set it on all events or on none.",
     ]
   `);
   expect((await run(['check', '-', '--model', 'register'])).exitCode).toBe(2);

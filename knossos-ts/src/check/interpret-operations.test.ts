@@ -24,7 +24,7 @@ function verdictOf(dataType: DataTypeName, calls: readonly Call[]): { valid: boo
 test.each<[DataTypeName, string, readonly Call[]]>([
   [
     'set',
-    'A set has add, remove, contains and read; operation 2 is clear',
+    'A set supports only add, remove, contains and read, but operation 2 is clear',
     [
       ['add', 3, null],
       ['clear', null, null],
@@ -33,7 +33,7 @@ test.each<[DataTypeName, string, readonly Call[]]>([
   ],
   [
     'mutex',
-    'A mutex has acquire and release; operation 2 is expire',
+    'A mutex supports only acquire and release, but operation 2 is expire',
     [
       ['acquire', null, null],
       ['expire', null, null],
@@ -60,7 +60,7 @@ test.each<[DataTypeName, string, readonly Call[]]>([
   ],
   [
     'counter',
-    'A counter has add and read; operation 2 is reset',
+    'A counter supports only add and read, but operation 2 is reset',
     [
       ['add', 3, null],
       ['reset', null, null],
@@ -69,7 +69,7 @@ test.each<[DataTypeName, string, readonly Call[]]>([
   ],
   [
     'cas-register',
-    'A cas-register has read, write, delete and cas; operation 2 is swap',
+    'A cas-register supports only read, write, delete and cas, but operation 2 is swap',
     [
       ['write', 3, null],
       ['swap', 4, 3],
@@ -105,7 +105,7 @@ test.each<[DataTypeName, string, readonly Call[]]>([
   ],
   [
     'append-string',
-    'A text has get, put and append; operation 2 is trim',
+    'An append-string supports only get, put and append, but operation 2 is trim',
     [
       ['put', 'a ', null],
       ['trim', null, null],
@@ -114,7 +114,7 @@ test.each<[DataTypeName, string, readonly Call[]]>([
   ],
   [
     'list-append',
-    'A list has append, read and txn; operation 2 is clear',
+    'A list supports only append, read and txn, but operation 2 is clear',
     [
       ['append', 3, null],
       ['clear', null, null],

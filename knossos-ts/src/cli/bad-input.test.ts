@@ -31,7 +31,7 @@ describe('bad input prints what to do and exits with 254', () => {
     [['check', 'a', '-m', 'set', '--init', 'x'], `--init must be JSON, for example 0, null or '"text"'; got x.`],
     [
       ['check', 'a', '-m', 'counter', '--init', '"a"'],
-      'Invalid --init: The initial value of a counter must be a whole number; got "a".',
+      'Invalid --init: The initial value of a counter must be an integer; got "a".',
     ],
     [
       ['check', 'a', '-m', 'set', '--init', '3'],
@@ -47,7 +47,7 @@ describe('bad input prints what to do and exits with 254', () => {
     ],
     [
       ['check', 'a', '-m', 'append-string', '--init', '1'],
-      'Invalid --init: The initial value of a text must be a string; got 1.',
+      'Invalid --init: The initial value of append-string must be a string; got 1.',
     ],
     [
       ['check', 'a', '-m', 'mutex', '--init', '"nonsense"'],
@@ -80,7 +80,7 @@ describe('bad input prints what to do and exits with 254', () => {
     expect(await run(['check', path, '-m', 'register'])).toMatchInlineSnapshot(`
       {
         "code": 254,
-        "err": "F/bad.jsonl: Line 5: expected "time" to be a number of nanoseconds, found nothing; give each event one, or none to any of them.",
+        "err": "F/bad.jsonl: Line 5: expected "time" to be a number of nanoseconds, found nothing; set it on all events or on none.",
         "out": "",
       }
     `);

@@ -159,7 +159,7 @@ test('a completion that repeats its input is not a result, even under an alias',
 
 test.each([
   ['{"process":0,"type":"invoke","f":"Offer"}', 'the input of the Offer'],
-  ['{"process":0,"type":"invoke","f":"poll"}\n{"process":0,"type":"ok","f":"poll"}', 'what was read'],
+  ['{"process":0,"type":"invoke","f":"poll"}\n{"process":0,"type":"ok","f":"poll"}', 'the result of the read'],
 ])('an omitted zero is rejected, even under an alias: %s', async (text, expected) => {
   const { code, err } = await run(['check', '-'], `${text}\n`);
 

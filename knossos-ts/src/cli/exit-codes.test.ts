@@ -54,7 +54,7 @@ describe('exit codes', () => {
       '{:process 1, :type :invoke, :f :read, :value nil, :time 5}',
       '{:process 1, :type :ok, :f :read, :value 1, :time 6}',
     ].join('\n');
-    const warning = 'Line 3 has the time 5, which is before that of line 2, 20';
+    const warning = 'Line 3 has time 5, which is earlier than time 20 on line 2';
     for (const flags of [
       ['-m', 'register'],
       ['--models', 'linearizable'],

@@ -27,21 +27,21 @@ export const appendString = (initial: Value): DataType<string> => ({
 function parseInitial(initial: Value): string {
   if (initial === null) return '';
   if (typeof initial === 'string') return initial;
-  throw new Error(`The initial value of a text must be a string; got ${showValue(initial)}`);
+  throw new Error(`The initial value of append-string must be a string; got ${showValue(initial)}`);
 }
 
 /** Returns the value as a string. Null ("not found") is the empty string. */
 function text(operation: Operation, value: Value, what: string): string {
   if (value === null) return '';
   if (typeof value === 'string') return value;
-  throw malformed(operation, what, 'a text', value);
+  throw malformed(operation, what, 'a string', value);
 }
 
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
   if (f === 'get' && reportsNotFound(output)) return { ...operation, output: null };
   if (f === 'get') text(operation, type === 'ok' ? output : null, 'the result of a get');
-  else if (f !== 'put' && f !== 'append') throw unknownFunction(operation, 'A text', functions);
+  else if (f !== 'put' && f !== 'append') throw unknownFunction(operation, 'An append-string', functions);
   else text(operation, input, `the input of ${f === 'put' ? 'a put' : 'an append'}`);
   return f !== 'get' && type === 'ok' && reportsNoEffect(output) ? failed(operation) : operation;
 }
@@ -52,7 +52,7 @@ function step(state: string, operation: Operation): string | Rejection {
   const { f, type, input, output } = operation;
   if (f === 'put') return text(operation, input, 'the input of a put');
   if (f === 'append') return state + text(operation, input, 'the input of an append');
-  if (f !== 'get') throw unknownFunction(operation, 'A text', functions);
+  if (f !== 'get') throw unknownFunction(operation, 'An append-string', functions);
   if (type !== 'ok' || text(operation, output, 'the result of a get') === state) return state;
   return new Rejection(() => `the text is ${shorten(state)} here, and the get saw ${shorten(output)}`);
 }

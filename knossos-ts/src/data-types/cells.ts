@@ -34,9 +34,14 @@ export function microsOf(operation: Operation): readonly Micro[] {
   const micros = parseMicros(operation, reported ?? input, reported !== undefined);
   // A part that is missing from the result still took effect, so the result must match the input.
   if (reported !== undefined && isList(input) && !isSame(parseMicros(operation, input, false), micros))
-    throw malformed(operation, 'the result of a txn', 'its parts in their order, with what they read', output);
+    throw malformed(
+      operation,
+      'the result of a txn',
+      'the invoked parts in order, with the results of their reads',
+      output,
+    );
   if (type === 'ok' && reported === undefined && micros.some(({ f }) => f === 'r'))
-    throw malformed(operation, 'a txn', 'a list with what it read', output);
+    throw malformed(operation, 'a txn', 'a list with the results of its reads', output);
   parsed.set(operation, micros);
   return micros;
 }
@@ -124,7 +129,7 @@ export function stepTxn(cells: Cells, operation: Operation, { valueAt, agrees }:
 export function appended(operation: Operation, current: Value, value: Value): Value {
   if (current === null) return [value];
   if (isList(current)) return [...current, value];
-  throw malformed(operation, 'what is appended to', 'a list', current);
+  throw malformed(operation, 'the target of an append', 'a list', current);
 }
 
 /** Returns the state key. Strings are quoted, because otherwise different states could have the same key. */

@@ -31,7 +31,7 @@ export const counter = (initial: Value): DataType<Count> => ({
 export function amountOf(operation: Operation): Count {
   const { input } = operation;
   const amount = input === null ? 1 : wholeNumber(input);
-  if (amount === undefined) throw malformed(operation, 'the input of an add', 'a whole number', input);
+  if (amount === undefined) throw malformed(operation, 'the input of an add', 'an integer', input);
   return amount;
 }
 
@@ -40,7 +40,7 @@ export function countSeen(operation: Operation): Count | undefined {
   const { f, type, output } = operation;
   if (type !== 'ok' || (f === 'add' && output === null)) return undefined;
   const seen = wholeNumber(output);
-  if (seen === undefined) throw malformed(operation, `the result of ${article(f)}`, 'a whole number', output);
+  if (seen === undefined) throw malformed(operation, `the result of ${article(f)}`, 'an integer', output);
   return seen;
 }
 
@@ -63,7 +63,7 @@ export const sum = (one: Count, other: Count): Count => {
 };
 
 function notWhole(initial: Value): never {
-  throw new Error(`The initial value of a counter must be a whole number; got ${showValue(initial)}`);
+  throw new Error(`The initial value of a counter must be an integer; got ${showValue(initial)}`);
 }
 
 function step(state: Count, operation: Operation): Count | Rejection {
@@ -74,7 +74,7 @@ function step(state: Count, operation: Operation): Count | Rejection {
   return new Rejection(() =>
     operation.f === 'read'
       ? `the count is ${state} here, and the read saw ${seen}`
-      : `the count would be ${after} here, and the add made it ${seen}`,
+      : `the count would be ${after} here, and the add returned ${seen}`,
   );
 }
 
@@ -107,6 +107,6 @@ export const counterWords: Words = {
   deed: (operation, on) => {
     const seen = countSeen(operation);
     if (operation.f === 'read') return `read ${seen}${on}`;
-    return `added ${amountOf(operation)}${on}${seen === undefined ? '' : ` and was told that this made it ${seen}`}`;
+    return `added ${amountOf(operation)}${on}${seen === undefined ? '' : ` and got the new count ${seen}`}`;
   },
 };

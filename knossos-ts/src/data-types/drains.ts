@@ -105,7 +105,7 @@ export function withDrainOrder<S>(
       if (next instanceof Rejection) return next;
       if (turn === undefined) return { contents: next, progress: places };
       if ((places.get(turn.drain) ?? -1) > turn.place) {
-        return new Rejection(() => 'the same drain has taken a later value here');
+        return new Rejection(() => 'the same drain has already taken a later value here');
       }
       return { contents: next, progress: new Map(places).set(turn.drain, turn.place) };
     },

@@ -105,7 +105,7 @@ export function queueReader(history: readonly Operation[]): (operation: Operatio
     throw malformed(
       operation,
       `the result of a ${f}`,
-      'either a value or a sign that the queue was empty, not both',
+      'unambiguous (it may be an enqueued value, or mean that the queue was empty)',
       output,
     );
   };

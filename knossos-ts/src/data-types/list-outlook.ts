@@ -66,7 +66,7 @@ export function listLookahead(operations: readonly Operation[]): Lookahead<Cells
     alike: (operation) => {
       const parts = toMicros(operation);
       if (parts.length === 0 || parts.some((part) => part.f !== 'append' || isSeen(lists, part))) return undefined;
-      return `append of what nobody read to ${valueKey(parts.map(({ key }) => key))}`;
+      return `unobserved append to ${valueKey(parts.map(({ key }) => key))}`;
     },
     isViable: (cells) => [...cells].every(([key, { value }]) => agree(value, longestOf(key))),
     simplest: (cells) => {

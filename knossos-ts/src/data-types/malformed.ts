@@ -14,4 +14,4 @@ export const malformed = ({ id }: Operation, what: string, expected: string, fou
 export const failed = (operation: Operation): Operation => ({ ...operation, type: 'fail', output: null });
 
 export const unknownFunction = ({ id, f }: Operation, object: string, functions: string): Error =>
-  new Error(`${object} has ${functions}; operation ${id} is ${f}${renameHint(f, functions)}`);
+  new Error(`${object} supports only ${functions}, but operation ${id} is ${f}${renameHint(f, functions)}`);

@@ -40,13 +40,13 @@ function step(state: Lock, operation: Operation): Lock | Rejection {
   if (operation.f === 'release') {
     return state === 'held'
       ? 'free'
-      : new Rejection(() => 'the lock is free here, and only a held one can be released');
+      : new Rejection(() => 'the lock is free here, and only a held lock can be released');
   }
   if (operation.f !== 'acquire') throw unknownFunction(operation, 'A mutex', functions);
   if (isRefusedAcquire(operation)) {
-    return state === 'held' ? state : new Rejection(() => 'the lock is free here, and the acquire was turned away');
+    return state === 'held' ? state : new Rejection(() => 'the lock is free here, and the acquire was refused');
   }
-  return state === 'free' ? 'held' : new Rejection(() => 'the lock is held here, and an acquire needs it free');
+  return state === 'free' ? 'held' : new Rejection(() => 'the lock is held here, and only a free lock can be acquired');
 }
 
 function read(operation: Operation): Operation {
@@ -79,8 +79,8 @@ export const mutexWords: Words = {
   noun: (operation) => (isRefusedAcquire(operation) ? 'refused acquire' : operation.f),
   deed: (operation, on) => {
     if (operation.f === 'release') return `released the lock${on}`;
-    return isRefusedAcquire(operation) ? `was turned away from the lock${on}` : `acquired the lock${on}`;
+    return isRefusedAcquire(operation) ? `was refused the lock${on}` : `acquired the lock${on}`;
   },
   perfect: (operation, on) =>
-    isRefusedAcquire(operation) ? `been turned away from the lock${on}` : mutexWords.deed(operation, on),
+    isRefusedAcquire(operation) ? `been refused the lock${on}` : mutexWords.deed(operation, on),
 };

@@ -72,7 +72,7 @@ function read(operation: Operation): Operation {
   const did = tookEffect(output, f === 'acquire' ? 'acquired' : 'released');
   if (did === false) return { ...operation, output: false };
   if (did === true || f === 'release' || holds(output, input)) return { ...operation, output: null };
-  throw malformed(operation, 'the result of an acquire', 'null, true, false or a whole number', output);
+  throw malformed(operation, 'the result of an acquire', 'null, true, false or an integer', output);
 }
 
 /**
@@ -95,7 +95,7 @@ export const ownedLockWords: Words = {
   deed(operation, on) {
     const { f, input } = operation;
     const owner = showValue(input);
-    if (wasRefused(operation)) return `was refused the ${f} of the lock${on} as ${owner}`;
+    if (wasRefused(operation)) return `failed to ${f} the lock${on} as ${owner}`;
     const token = tokenOf(operation);
     return `${f}d the lock${on} as ${owner}${token === null ? '' : ` with token ${token}`}`;
   },

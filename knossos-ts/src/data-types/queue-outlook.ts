@@ -26,7 +26,7 @@ export function queueLookahead(operations: readonly Operation[], initial: Conten
   }
   const isTaken = (value: Value): boolean => dequeues.has(valueKey(value));
   const lookahead: Lookahead<Contents> = {
-    alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'enqueue of what nobody returned' : undefined),
+    alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'unobserved enqueue' : undefined),
     simplest: (contents) => {
       let untaken = 0;
       const end = contents.findIndex((value) => !isTaken(value) && ++untaken > takers.length);

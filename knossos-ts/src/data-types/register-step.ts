@@ -99,10 +99,10 @@ function stepCas(state: Value, operation: Operation): Value | Rejection {
   const result = casResult(operation);
   if (result?.swapped !== false) {
     if (sameValue(state, from)) return to;
-    return new Rejection(() => `the value is ${showValue(state)} here, and the cas swapped ${showValue(from)}`);
+    return new Rejection(() => `the value is ${showValue(state)} here, and the cas expected ${showValue(from)}`);
   }
   if (sameValue(state, from)) {
-    return new Rejection(() => `the value is ${showValue(state)} here, and the cas from it was refused`);
+    return new Rejection(() => `the value is ${showValue(state)} here, and the cas from that value was refused`);
   }
   return result.current === undefined ? state : expectState(state, result.current, 'refused cas');
 }
@@ -113,7 +113,7 @@ function stepInsert(state: Value, operation: Operation): Value | Rejection {
   const result = insertResult(operation);
   if (result?.inserted !== false) {
     if (state === null) return input;
-    return new Rejection(() => `the value is ${showValue(state)} here, and the insert found none`);
+    return new Rejection(() => `the value is ${showValue(state)} here, and the insert requires that there is none`);
   }
   if (state === null) return new Rejection(() => 'there is no value here, and the insert was refused');
   return result.current === undefined ? state : expectState(state, result.current, 'refused insert');

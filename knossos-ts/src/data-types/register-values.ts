@@ -22,7 +22,7 @@ export function attemptedValue({ f, input }: Operation): Value | undefined {
 /** Returns the value after an operation, which must be a mutator. */
 export function leftValue(mutator: Operation): Value {
   const value = producedValue(mutator);
-  if (value === undefined) throw new Error(`Operation ${mutator.id} (${mutator.f}) leaves no value behind`);
+  if (value === undefined) throw new Error(`Operation ${mutator.id} (${mutator.f}) does not write a value`);
   return value;
 }
 

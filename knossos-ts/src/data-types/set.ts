@@ -165,14 +165,14 @@ export const setWords: Words = {
   noun: (operation) => {
     const { f, type, input, output } = operation;
     if (f === 'read') return type === 'ok' ? `read of ${showMembers(membersSeen(operation))}` : 'read';
-    if (f === 'contains') return `look for ${showValue(input)}`;
-    return `${output === false ? 'idle ' : ''}${f === 'remove' ? 'removal' : f} of ${showValue(input)}`;
+    if (f === 'contains') return `lookup of ${showValue(input)}`;
+    return `${output === false ? 'no-op ' : ''}${f === 'remove' ? 'removal' : f} of ${showValue(input)}`;
   },
   deed: ({ f, input, output, ...rest }, on) => {
     const shown = showValue(input);
     if (f === 'read') return `read ${showMembers(membersSeen({ f, input, output, ...rest }))}${on}`;
     if (f === 'contains') return `${output === true ? 'found' : 'did not find'} ${shown}${on}`;
-    const result = output === false ? ` and was told that it was ${f === 'add' ? 'there already' : 'not there'}` : '';
+    const result = output === false ? ` and found it ${f === 'add' ? 'already present' : 'absent'}` : '';
     return `${f === 'add' ? 'added' : 'removed'} ${shown}${on}${result}`;
   },
 };

@@ -29,7 +29,7 @@ export function textLookahead(operations: readonly Operation[]): Lookahead<strin
   const unseen = `${longest}…`;
   const lookahead: Lookahead<string> = {
     alike: ({ f, input }) =>
-      f === 'append' && typeof input === 'string' && !appearsIn(seen, input) ? 'append of what no get saw' : undefined,
+      f === 'append' && typeof input === 'string' && !appearsIn(seen, input) ? 'unobserved append' : undefined,
     simplest: (text) => (firstFrom(seen, text)?.startsWith(text) === true ? text : unseen),
     isUnread: (text) => text === unseen,
   };

@@ -33,7 +33,7 @@ export function unorderedLookahead(
     return contents.toSpliced(Math.max(index, 0), 1);
   };
   return {
-    alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'enqueue of what nobody returned' : undefined),
+    alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'unobserved enqueue' : undefined),
     after: (state, { f, type }) =>
       isUnique && f === 'dequeue' && type !== 'ok' ? state.map(withoutUntaken) : undefined,
     simplest: (state) => {

@@ -92,7 +92,7 @@ function checkWorkLimit(state: Possibilities): void {
   const [{ length } = []] = state;
   if (state.length * length * length <= maxWork) return;
   throw new TooLarge(
-    `dequeues of unknown outcome may have taken any of ${length} values, which leaves too many possible contents to check; enqueue each value only once to avoid this`,
+    `indeterminate dequeues may have taken any of ${length} values, which leaves too many possible contents to check; enqueue each value only once to avoid this`,
   );
 }
 

@@ -2,9 +2,11 @@ import { expect, test } from 'vitest';
 import { renameHint } from './usual-name.ts';
 
 test('an unknown function with a common alias gets a suggestion', () => {
-  expect(renameHint('Put', 'read, write and cas')).toMatchInlineSnapshot(`"; name it write in the history"`);
-  expect(renameHint('compare-and-set', 'read, write and cas')).toMatchInlineSnapshot(`"; name it cas in the history"`);
-  expect(renameHint('Get', 'get, put and append')).toMatchInlineSnapshot(`"; name it get in the history"`);
+  expect(renameHint('Put', 'read, write and cas')).toMatchInlineSnapshot(`"; rename it to write in the history"`);
+  expect(renameHint('compare-and-set', 'read, write and cas')).toMatchInlineSnapshot(
+    `"; rename it to cas in the history"`,
+  );
+  expect(renameHint('Get', 'get, put and append')).toMatchInlineSnapshot(`"; rename it to get in the history"`);
 });
 
 test('there is no suggestion for a function that the object does not have', () => {

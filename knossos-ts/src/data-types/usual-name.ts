@@ -95,5 +95,5 @@ export function renameHint(f: string, functions: string): string {
   const name = Object.values(vocabularies)
     .map((vocabulary) => canonicalName(f, vocabulary))
     .find((one) => one !== undefined && known.has(one));
-  return name === undefined ? '' : `; name it ${name} in the history`;
+  return name === undefined ? '' : `; rename it to ${name} in the history`;
 }

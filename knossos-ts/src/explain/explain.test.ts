@@ -257,7 +257,7 @@ test.each<[Parameters<typeof checkSync>[1]['model'], Script, string]>([
   [
     'set',
     new Script('a').does(0, 'add', 102, false),
-    'Process 0 added 102 on key a and was told that it was there already, but nothing else ever added 102 there.',
+    'Process 0 added 102 on key a and found it already present, but nothing else ever added 102 there.',
   ],
   [
     'append-string',

@@ -141,7 +141,7 @@ test('a malformed line throws an error with its line number and leaves no tempor
 
   await expect(judged).rejects.toThrow(
     new HistoryError(
-      'Line 402: process 777 completes read without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok',
+      'Line 402: process 777 completes read without having invoked it; is the start of the history missing? Each operation needs an invoke event before its completion',
       { line: 402 },
     ),
   );

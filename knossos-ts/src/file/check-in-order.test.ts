@@ -33,7 +33,7 @@ const judged = async (lines: readonly string[], more: Partial<FileOptions> = {})
 
 /** Each operation was logged when it returned. According to their timestamps, the two overlap. */
 const inPairs = ['0 invoke write 1 @10', '0 ok write 1 @40', '1 invoke read nil @20', '1 ok read nil @30'];
-const disorder = 'Line 3 has the time 20, which is before that of line 2, 40';
+const disorder = 'Line 3 has time 20, which is earlier than time 40 on line 2';
 
 test('without an index, timestamps determine the order', async () => {
   expect(await judged(inPairs)).toEqual({ valid: true, disorder });
@@ -50,7 +50,7 @@ test('a violation in both timestamp order and line order is reported', async () 
   ];
   expect(await judged(lines)).toMatchInlineSnapshot(`
     {
-      "disorder": "Line 5 has the time 35, which is before that of line 4, 40",
+      "disorder": "Line 5 has time 35, which is earlier than time 40 on line 4",
       "valid": false,
     }
   `);
@@ -108,10 +108,10 @@ test('an index takes precedence over lines and times', async () => {
 test('an index on only some events is an error with its line', async () => {
   const [first = '', ...more] = inPairs;
   await expect(judged([`#0 ${first}`, ...more])).rejects.toThrow(
-    'Line 2: expected :index, as before; give it to all events or to none',
+    'Line 2: expected :index, because earlier events have one; set it on all events or on none',
   );
   await expect(judged([first, ...more.map((line, at) => `#${at} ${line}`)])).rejects.toThrow(
-    'Line 2: found :index, which the events before it do not have; give it to all events or to none',
+    'Line 2: found :index, but earlier events have none; set it on all events or on none',
   );
 });
 
@@ -130,6 +130,6 @@ test('a history that is malformed in every order is an error with its line in th
     'Line 1: process 0 completes write without having invoked it',
   );
   await expect(judged(['0 invoke write 1 @20', '0 ok write 1', '1 invoke read nil @10'])).rejects.toThrow(
-    'Line 3 has the time 10, which is before that of line 1, 20, and line 2 has none; give all events a time or an index',
+    'Line 3 has time 10, which is earlier than time 20 on line 1, and line 2 has none; give all events a time or an index',
   );
 });

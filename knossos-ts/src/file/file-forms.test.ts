@@ -132,7 +132,7 @@ describe('a file that is not a history is identified, with advice', () => {
     [
       'an Excel workbook',
       Buffer.concat([Buffer.from('504b0304'.padEnd(60, '0'), 'hex'), Buffer.from('[Content_Types].xml')]),
-      'expected a history, found an Excel workbook; use the text file from which it was made',
+      'expected a history, found an Excel workbook; use the original text file',
     ],
     [
       'Zstandard',

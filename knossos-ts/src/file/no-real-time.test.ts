@@ -101,8 +101,8 @@ test.each([
     'Line 1: process 0 completes txn without',
   ],
   ['a single operation', lines(completion, '{:process 1, :type :ok, :f :read, :value 1}'), 'Line 2: process 1'],
-  ['a truncated last event', `${completion}\n{:process 1, :ty`, 'the file is cut off'],
-  ['a truncated last event in Plume', 'w(1,1,0,0)\nw(1,2', 'the file is cut off'],
+  ['a truncated last event', `${completion}\n{:process 1, :ty`, 'the file is truncated'],
+  ['a truncated last event in Plume', 'w(1,1,0,0)\nw(1,2', 'the file is truncated'],
   [
     'decreasing indices',
     lines(completion.replace('{', '{:index 5, '), completion.replace('{', '{:index 4, ')),

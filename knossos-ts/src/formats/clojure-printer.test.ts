@@ -48,9 +48,9 @@ const read = '{:process 1, :type :invoke, :f :read, :value nil}\n';
 
 describe('an incompletely printed value is rejected, since a checker would compare its placeholder', () => {
   const anObject =
-    'Line 2: expected a value, found the name and address of an object; record its content, for example (vec x) or (str x)';
+    'Line 2: expected a value, found the class and address of an object; record its content, for example (vec x) or (str x)';
   const shortened =
-    'Line 2: expected a whole value, found a shortened one; print the history with *print-length* and *print-level* nil';
+    'Line 2: found a truncated value; print the history with *print-length* and *print-level* set to nil';
   test.each([
     ['#object[a.B 0x1 "a.B@1"]', anObject],
     ['[1 #<B a.B@1>]', anObject],

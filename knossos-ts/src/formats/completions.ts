@@ -69,7 +69,7 @@ export class CompletionsReader implements EventReader {
     const f = keywordName(fields['f']) ?? 'txn';
     if (f !== 'txn' && !hasParts(value)) throw uninvoked(process, f, line);
     if (value === null && type !== 'fail') {
-      const message = `Line ${line}: expected the reads and writes of the transaction, which has no invocation, found none`;
+      const message = `Line ${line}: the transaction has no invocation, so its completion must list its reads and writes`;
       throw new HistoryError(message, { line });
     }
     this.#checkOrder(event, process, fields);
@@ -81,7 +81,7 @@ export class CompletionsReader implements EventReader {
     if (index === -1 && isNoTime(time)) return;
     const [name, position] = index === -1 ? ['time', event.time] : ['index', event.index];
     if (position < (this.#lastPositions.get(process) ?? -Infinity)) {
-      const message = `Line ${line}: the ${name} of process ${process} goes back; sort the transactions by their ${name}`;
+      const message = `Line ${line}: the ${name} of process ${process} decreases; sort the transactions by ${name}`;
       throw new HistoryError(message, { line });
     }
     this.#lastPositions.set(process, position);

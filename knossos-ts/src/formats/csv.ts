@@ -134,6 +134,9 @@ class CsvReader implements EventReader {
 }
 
 const noHeader = (): HistoryError =>
-  new HistoryError(`Line 1: expected a header that names the function and both times, such as ${csvExample}`, {
-    line: 1,
-  });
+  new HistoryError(
+    `Line 1: expected a header with columns for the operation and its start and end times, such as ${csvExample}`,
+    {
+      line: 1,
+    },
+  );

@@ -97,7 +97,8 @@ class EdnReader implements EventReader, LineReader<JepsenMap> {
     const rest = this.#pending === undefined ? cut : { ...this.#pending, text: this.#pending.text + cut.text };
     try {
       yield* this.#eventsOf(readEdn(rest.text, rest.line), cut);
-      if (isOpen) throw new EndOfText(`Line ${line}: expected ] for the list, found the end of the text`, { line });
+      if (isOpen)
+        throw new EndOfText(`Line ${line}: expected ] to close the list, found the end of the text`, { line });
     } catch (error) {
       if (!(error instanceof HistoryError) || !isOpen || rest.text.trim().includes('\n')) throw error;
       this.torn = error;

@@ -128,7 +128,7 @@ class Reader {
     const close = closing[open] ?? '';
     const startLine = this.#line;
     for (this.#at++; ;) {
-      if (this.atEnd()) throw this.#cutOff(`${close} for the ${open} of line ${startLine}`);
+      if (this.atEnd()) throw this.#cutOff(`${close} to close the ${open} from line ${startLine}`);
       if (this.#text.charAt(this.#at) === close) break;
       items.push(this.form());
     }
@@ -141,7 +141,7 @@ class Reader {
     const last = items.at(-1);
     // The printer omits what is beyond *print-length*.
     if (items.length % 2 === 1 && last instanceof Literal && last.text === '...') items.push(null);
-    if (items.length % 2 === 1) throw this.#error(`expected a value for each key of the map of line ${line}`);
+    if (items.length % 2 === 1) throw this.#error(`expected a value for each key of the map on line ${line}`);
     const entries: (readonly [Edn, Edn])[] = [];
     for (let at = 0; at < items.length; at += 2) entries.push([items[at] as Edn, items[at + 1] as Edn]);
     return new EdnMap(entries, line);
@@ -154,7 +154,7 @@ class Reader {
       text += this.#takeLines(plain);
       const char = this.#text.charAt(this.#at++);
       if (char === '"') return text;
-      if (char === '') throw this.#cutOff(`" for the text of line ${startLine}`);
+      if (char === '') throw this.#cutOff(`" to close the string from line ${startLine}`);
       text += this.#escape();
     }
   }
@@ -195,7 +195,7 @@ class Reader {
   #regex(): string {
     const startLine = this.#line;
     const found = this.#takeLines(regex);
-    if (found === '') throw this.#cutOff(`" for the pattern of line ${startLine}`);
+    if (found === '') throw this.#cutOff(`" to close the regex from line ${startLine}`);
     return found.slice(1, -1);
   }
 
@@ -205,7 +205,7 @@ class Reader {
     let depth = 0;
     do {
       const code = this.#text.charCodeAt(this.#at);
-      if (Number.isNaN(code)) throw this.#cutOff(`> for the #< of line ${startLine}`);
+      if (Number.isNaN(code)) throw this.#cutOff(`> to close the #< from line ${startLine}`);
       if (code === newline) this.#line++;
       depth += angleDepthChange(code, this.#text.charCodeAt(this.#at - 1));
       this.#at++;

@@ -133,10 +133,10 @@ test('a single event without its invocation has no input to repeat', () => {
 });
 
 test.each([
-  ['{:process 0\n :type :invoke', 'Line 2: expected } for the { of line 1, found the end of the text', 2],
+  ['{:process 0\n :type :invoke', 'Line 2: expected } to close the { from line 1, found the end of the text', 2],
   [
     '\n{:process 0 :type :begin :f :read}',
-    'Line 2: expected :type to be one of :invoke, :ok, :fail, :info, found ":begin"; an operation begins with invoke and ends with ok, with fail if it definitely did not happen, or with info if that is unknown',
+    'Line 2: expected :type to be one of :invoke, :ok, :fail, :info, found ":begin"; an operation starts with invoke and ends with ok, fail (it did not happen) or info (it may have happened)',
     2,
   ],
   [
@@ -146,10 +146,10 @@ test.each([
   ],
   [
     '{:process :p :type :invoke :f :write :value [1 3]}',
-    'Line 1: expected :process to be a whole number from 0 or :nemesis, found ":p"; give each client a number',
+    'Line 1: expected :process to be a non-negative integer or :nemesis, found ":p"; give each client a number',
     1,
   ],
-  ['{:process}', 'Line 1: expected a value for each key of the map of line 1', 1],
+  ['{:process}', 'Line 1: expected a value for each key of the map on line 1', 1],
 ])('%j is an error with its line number', (text, message, line) => {
   expect(() => parseEdn(text)).toThrow(new HistoryError(message, { line }));
 });

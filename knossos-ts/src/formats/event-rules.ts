@@ -28,12 +28,12 @@ interface Rule {
 }
 
 const rules: readonly Rule[] = [
-  { field: 'index', holds: isCount, expected: 'a whole number from 0' },
+  { field: 'index', holds: isCount, expected: 'a non-negative integer' },
   { field: 'time', holds: (value) => typeof value === 'number', expected: 'a number of nanoseconds' },
   {
     field: 'process',
     holds: (value) => isCount(value) || value === 'nemesis',
-    expected: 'a whole number from 0 or "nemesis"',
+    expected: 'a non-negative integer or "nemesis"',
   },
   { field: 'type', holds: isType, expected: 'one of invoke, ok, fail, info' },
   { field: 'f', holds: (value) => typeof value === 'string' && value !== '', expected: 'the name of a function' },
@@ -42,7 +42,7 @@ const rules: readonly Rule[] = [
   {
     field: 'error',
     holds: (value) => value === undefined || isError(value),
-    expected: '{"code": a number or null, "text": a text}',
+    expected: '{"code": a number or null, "text": a string}',
   },
   {
     field: 'node',
@@ -68,7 +68,7 @@ export function invalidEventError(value: Fields, line: number): HistoryError {
 function missingHint(field: string, names: readonly string[]): string {
   if (field === 'value') return missingValueHint;
   if (field === 'key') return ', found nothing';
-  if (field === 'index' || field === 'time') return ', found nothing; give each event one, or none to any of them';
+  if (field === 'index' || field === 'time') return ', found nothing; set it on all events or on none';
   return missingField(field, names, (name) => `"${name}"`);
 }
 

@@ -64,11 +64,11 @@ test('a line that is not an operation is rejected with its number', () => {
   );
   expect(all(txt.replace('3\t:invoke', '3\t:invoked'))).toThrow('Line 9: expected an operation');
   expect(all('0\t:invoke\t:write\t"[""a"" 1]"\n')).toThrow(
-    'Line 1: expected one value, found "\\"[\\"\\"a\\"\\" 1]\\""; if a spreadsheet put it into quotes, use the original file',
+    'Line 1: expected one value, found "\\"[\\"\\"a\\"\\" 1]\\""; if a spreadsheet added the quotes, use the original file',
   );
   const reading = readHistory('0\t:invoke\t:write\t12\n0\t:ok\t:write\t1');
   expect([...reading]).toHaveLength(1);
   expect(reading.torn).toMatchInlineSnapshot(
-    `"Line 2: expected a line end, found the end of the text; add one if the line is whole"`,
+    `"Line 2: the last line has no newline and may be truncated; add one if the line is complete"`,
   );
 });

@@ -71,7 +71,7 @@ export class HistoryText implements EventReader {
     // A trailing number may be truncated: 12 may be the start of 123.
     if (/(?:[\]"})]|\snil)\s*$/.test(last)) yield* this.#read(last);
     else if (last.trim() !== '')
-      this.torn = this.#error('expected a line end, found the end of the text; add one if the line is whole');
+      this.torn = this.#error('the last line has no newline and may be truncated; add one if the line is complete');
   }
 
   *#read(text: string): Generator<HistoryEvent> {
@@ -86,7 +86,7 @@ export class HistoryText implements EventReader {
     const { form, rest } = readFirst(data, line);
     if (/^\S/.test(rest)) {
       throw this.#error(
-        `expected one value, found ${excerpt(data)}; if a spreadsheet put it into quotes, use the original file`,
+        `expected one value, found ${excerpt(data)}; if a spreadsheet added the quotes, use the original file`,
       );
     }
     this.#isAfterError = rest.trim() !== '';

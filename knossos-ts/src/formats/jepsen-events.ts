@@ -98,7 +98,7 @@ export class JepsenEvents {
   #frame(map: JepsenMap): Frame {
     const position = this.#position++;
     const index = hasIndex(map) ? (map.index ?? null) : position;
-    if (!isCount(index)) throw this.#malformed(map, 'index', 'a whole number from 0');
+    if (!isCount(index)) throw this.#malformed(map, 'index', 'a non-negative integer');
     const time = this.times.at(map.time, index);
     if (time === undefined) throw this.#malformed(map, 'time', 'nanoseconds');
     return { index, time, process: this.#process(map), type: this.#type(map) };
@@ -114,7 +114,7 @@ export class JepsenEvents {
     // The fields are listed explicitly, because object spread is several times slower.
     if (process === 'nemesis') return withRest({ index, time, process, type, f, key: null, value: raw }, map);
     if (type === 'ok' && this.#lacksResult(f, map))
-      throw this.#malformed(map, 'value', 'what was read', missingValueHint);
+      throw this.#malformed(map, 'value', 'the result of the read', missingValueHint);
     if (type === 'invoke') this.#checkInput(f, map);
     const isStep = this.#drains.isStep(process, type, f);
     const { key, value: given } = this.#split(map, f, type, process);
@@ -169,7 +169,7 @@ export class JepsenEvents {
     const { process = null } = map;
     if (isCount(process)) return process;
     if (isNonClient(process, map.f, map.value)) return 'nemesis';
-    throw this.#malformed(map, 'process', `a whole number from 0 or ${this.#label('nemesis')}`);
+    throw this.#malformed(map, 'process', `a non-negative integer or ${this.#label('nemesis')}`);
   }
 
   /** Separates the key from the value. A completion without a key inherits the key of its invocation. */

@@ -6,7 +6,7 @@ const token = /\s*(?:"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|fal
 const foreignTokens: readonly (readonly [RegExp, string])[] = [
   [/^(?:None|True|False)\b|^'/, 'is Python syntax; write JSON with json.dumps'],
   [/^-?(?:NaN|nan|Infinity|inf)\b|^undefined\b/, 'is not JSON; write null or a string'],
-  [/^(?:\/\/|\/\*|#)/, 'begins a comment, which JSON does not have; delete it'],
+  [/^(?:\/\/|\/\*|#)/, 'starts a comment; delete it, because JSON has no comments'],
 ];
 
 /**

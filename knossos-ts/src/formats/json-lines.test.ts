@@ -61,19 +61,19 @@ const malformed: readonly (readonly [string, string])[] = [
   ['[1]\n', 'Line 5: expected a JSON object, found "[1]"'],
   [
     lines[0]!.replace('invoke', 'start'),
-    'Line 5: expected "type" to be one of invoke, ok, fail, info, found "start"; an operation begins with invoke and ends with ok, with fail if it definitely did not happen, or with info if that is unknown',
+    'Line 5: expected "type" to be one of invoke, ok, fail, info, found "start"; an operation starts with invoke and ends with ok, fail (it did not happen) or info (it may have happened)',
   ],
   [
     lines[0]!.replace('"process":0', '"process":-1'),
-    'Line 5: expected "process" to be a whole number from 0 or "nemesis", found "-1"',
+    'Line 5: expected "process" to be a non-negative integer or "nemesis", found "-1"',
   ],
   [
     lines[0]!.replace('"time":12,', ''),
-    'Line 5: expected "time" to be a number of nanoseconds, found nothing; give each event one, or none to any of them',
+    'Line 5: expected "time" to be a number of nanoseconds, found nothing; set it on all events or on none',
   ],
   [
     lines[3]!.replace('"code":null', '"code":"x"'),
-    'Line 5: expected "error" to be {"code": a number or null, "text": a text}, found "{\\"code\\":\\"x\\",\\"text\\":\\"no\\\\nreply\\"}"',
+    'Line 5: expected "error" to be {"code": a number or null, "text": a string}, found "{\\"code\\":\\"x\\",\\"text\\":\\"no\\\\nreply\\"}"',
   ],
 ];
 

@@ -17,7 +17,7 @@ import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { TextLines } from './text-lines.ts';
 
 export const jsonLines: Format = {
-  title: 'one JSON object per line, as harness writes it',
+  title: 'one JSON object per line, as written by harness',
   read: (options) => new JsonLinesReader(new OwnEvents(options)),
   interpret: () => {
     const times = new ExactTimes();

@@ -17,7 +17,7 @@ import type { Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 
 export const json: Format = {
-  title: "a JSON list of Jepsen's maps, as elle-cli takes it",
+  title: "a JSON list of Jepsen's maps, as used by elle-cli",
   read: (options) => new JsonReader(options),
   interpret: (options) => {
     const events = new JepsenEvents(options, quoted);

@@ -51,7 +51,7 @@ export class LineOrder {
     const { time } = event;
     if (time < this.#last) {
       const [written, before] = [writtenTime(event), this.#lastWritten];
-      const what = `Line ${line} has the time ${written}, which is before that of line ${this.#lastLine}, ${before}`;
+      const what = `Line ${line} has time ${written}, which is earlier than time ${before} on line ${this.#lastLine}`;
       this.disorder ??= { line, what };
       return;
     }
@@ -62,7 +62,9 @@ export class LineOrder {
 
   #mixed(has: boolean, line: number): HistoryError {
     const index = this.#label('index');
-    const what = has ? `found ${index}, which the events before it do not have` : `expected ${index}, as before`;
-    return new HistoryError(`Line ${line}: ${what}; give it to all events or to none`, { line });
+    const what = has
+      ? `found ${index}, but earlier events have none`
+      : `expected ${index}, because earlier events have one`;
+    return new HistoryError(`Line ${line}: ${what}; set it on all events or on none`, { line });
   }
 }

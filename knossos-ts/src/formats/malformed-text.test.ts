@@ -27,27 +27,27 @@ describe('a history that is not well-formed is rejected with the line number', (
     [
       'a process that acts after its info',
       ours(0, 1, 'invoke') + ours(5, 1, 'info') + ours(6, 1, 'invoke'),
-      'Line 3: process 1 acts again after its info; a new process must take its place',
+      'Line 3: process 1 acts again after its info; use a new process number after an indeterminate operation',
     ],
     [
       'two invocations by one process',
       ours(0, 1, 'invoke') + ours(1, 1, 'invoke', 'read'),
-      'Line 2: process 1 invokes read while its write is in progress; clients that act at the same time are different processes',
+      'Line 2: process 1 invokes read while its write is in progress; give concurrent clients different process numbers',
     ],
     [
       'a completion without invocation',
       ours(0, 1, 'ok'),
-      'Line 1: process 1 completes write without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok',
+      'Line 1: process 1 completes write without having invoked it; is the start of the history missing? Each operation needs an invoke event before its completion',
     ],
     [
       'a completion without invocation that may or may not have a key',
       '{:process 9, :type :ok, :f :read, :value nil}',
-      'Line 1: process 9 completes read without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok',
+      'Line 1: process 9 completes read without having invoked it; is the start of the history missing? Each operation needs an invoke event before its completion',
     ],
     [
       'a completion of a different function',
       ours(0, 1, 'invoke') + ours(1, 1, 'ok', 'read'),
-      'Line 2: process 1 completes read, but what it invoked is write',
+      'Line 2: process 1 completes read, but invoked write',
     ],
     [
       'a completion on another key',
@@ -57,17 +57,17 @@ describe('a history that is not well-formed is rejected with the line number', (
     [
       'a duplicate index',
       ours(4, 1, 'invoke') + ours(4, 1, 'ok'),
-      'Line 2: found the index 4 again; give each event its own, or none to any of them',
+      'Line 2: duplicate index 4; give each event a unique index, or omit all indices',
     ],
     [
       'EDN whose maps have several lines',
       '[{:process 1\n :type :invoke\n :f :read :value [1 nil]}\n\n{:process 1 :type :info\n :f :read}\n {:process 1 :type :ok :f :read :value [1 2]}]',
-      'Line 7: process 1 acts again after its info; a new process must take its place',
+      'Line 7: process 1 acts again after its info; use a new process number after an indeterminate operation',
     ],
     [
       'a log',
       'INFO  jepsen.util - 0\t:invoke\t:read\tnil\n\nINFO  jepsen.core - Starting up\nINFO  jepsen.util - 0\t:invoke\t:read\tnil\n',
-      'Line 4: process 0 invokes read while its read is in progress; clients that act at the same time are different processes',
+      'Line 4: process 0 invokes read while its read is in progress; give concurrent clients different process numbers',
     ],
   ])('%s', (_, text, message) => {
     expect(refusal(text)).toBe(message);
@@ -84,17 +84,17 @@ describe('a text that is not a history is rejected', () => {
     [
       '\n# exported on Monday\n\n{"index":0}',
       {},
-      'Line 2: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "# exported on Monday"; the history begins in line 4, so delete the lines above it',
+      'Line 2: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "# exported on Monday"; the history starts on line 4, so delete the lines above it',
     ],
     [
       'Process;Type;F;Value\n0;invoke;write;1',
       {},
-      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "Process;Type;F;Value", which is a table without a header that names the function and both times; write one row per operation under a header such as client,op,key,value,start,end,status',
+      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "Process;Type;F;Value", which looks like a table without columns for the operation and its start and end times; write one row per operation under a header such as client,op,key,value,start,end,status',
     ],
     [
       '"{""process"":0,""type"":""invoke""}"',
       {},
-      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "\\"{\\"\\"process\\"\\":0,\\"\\"type\\"\\":\\"\\"invoke\\"\\"}\\"", which a spreadsheet has put into quotes; use the original file',
+      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "\\"{\\"\\"process\\"\\":0,\\"\\"type\\"\\":\\"\\"invoke\\"\\"}\\"", which was quoted by a spreadsheet; use the original file',
     ],
     [
       "{'process': 0, 'type': 'invoke'}",
@@ -114,12 +114,12 @@ describe('a text that is not a history is rejected', () => {
     [
       '{"events": [\n{"index":0,"process":0}]}',
       {},
-      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "{\\"events\\": [", an object with the history in "events"; give only that list',
+      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "{\\"events\\": [", an object with the history in "events"; pass only that list',
     ],
     [
       '{:history [{:process 0}]}',
       {},
-      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "{:history [{:process 0}]}", an object with the history in :history; give only that list',
+      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "{:history [{:process 0}]}", an object with the history in :history; pass only that list',
     ],
     [
       '<html>',
@@ -143,19 +143,19 @@ describe('a text that is not a history is rejected', () => {
     [
       '[{"client": 0, "op": "read"}]',
       {},
-      'Line 1: expected "process" to be a whole number from 0 or "nemesis", found no such field; write two events for each operation, ' +
-        '{"process": 0, "type": "invoke", "f": "write", "value": 1} when it begins and {"process": 0, "type": "ok", "f": "write", "value": 1} when it is done',
+      'Line 1: expected "process" to be a non-negative integer or "nemesis", found no such field; write two events for each operation, ' +
+        '{"process": 0, "type": "invoke", "f": "write", "value": 1} when it starts and {"process": 0, "type": "ok", "f": "write", "value": 1} when it completes',
     ],
     [
       '{:process 0 :f :read}',
       {},
       'Line 1: expected :type to be one of :invoke, :ok, :fail, :info, found no such field; write two events for each operation, ' +
-        '{:process 0, :type :invoke, :f :write, :value 1} when it begins and {:process 0, :type :ok, :f :write, :value 1} when it is done',
+        '{:process 0, :type :invoke, :f :write, :value 1} when it starts and {:process 0, :type :ok, :f :write, :value 1} when it completes',
     ],
     [
       '{"Process": 0, "Type": "invoke", "F": "read"}\n',
       {},
-      'Line 1: expected "process" to be a whole number from 0 or "nemesis", found "Process"; write the name in lower case (with a json tag in Go)',
+      'Line 1: expected "process" to be a non-negative integer or "nemesis", found "Process"; write the name in lower case (with a json tag in Go)',
     ],
     [
       '2026/11/20 09:30:14 {"process": 0, "type": "invoke", "f": "write", "value": 1}\n',
@@ -165,12 +165,12 @@ describe('a text that is not a history is rejected', () => {
     [
       'client,op,key,start\n0,put,x,1\n',
       {},
-      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "client,op,key,start", which is a table without a header that names the function and both times; write one row per operation under a header such as client,op,key,value,start,end,status',
+      'Line 1: expected a history (jsonl, edn, json, porcupine-kv, porcupine-jepsen, operations-json, csv, plume), found "client,op,key,start", which looks like a table without columns for the operation and its start and end times; write one row per operation under a header such as client,op,key,value,start,end,status',
     ],
     [
       '[{"type": "invoke", "f": "read", "process": 1.5}]',
       {},
-      'Line 1: expected "process" to be a whole number from 0 or "nemesis", found 1.5',
+      'Line 1: expected "process" to be a non-negative integer or "nemesis", found 1.5',
     ],
     [
       '[\n{"type": "invoke" "f": "read"}]',
@@ -185,12 +185,12 @@ describe('a text that is not a history is rejected', () => {
     [
       'INFO  jepsen.util - 0\t:invoke\t:raed\n',
       {},
-      'Line 1: expected INFO  jepsen.util - 0 :invoke :read nil or the like, found "INFO  jepsen.util - 0\\t:invoke\\t:raed"',
+      'Line 1: expected a line such as INFO  jepsen.util - 0 :invoke :read nil, found "INFO  jepsen.util - 0\\t:invoke\\t:raed"',
     ],
     [
       'INFO  jepsen.util - 0\t:invoke\t:cas\t[1\n',
       {},
-      'Line 1: expected ] for the [ of line 1, found the end of the text',
+      'Line 1: expected ] to close the [ from line 1, found the end of the text',
     ],
     ['INFO  jepsen.util - 0\t:invoke\t:cas\t[1 2] 3\n', {}, 'Line 1: expected one value, found "[1 2] 3"'],
   ])('%s', (text, options, message) => {
@@ -202,12 +202,12 @@ test.each<[FormatName, string, string]>([
   [
     'edn',
     '{:process 0 :type :invoke :f :read :value nil\n{:process 1 :type :invoke :f :read :value nil}\n',
-    'Line 3: expected } for the { of line 1, found the end of the text',
+    'Line 3: expected } to close the { from line 1, found the end of the text',
   ],
   [
     'edn',
     '{:process 0 :type :invoke :f "read :value nil}\n{:process 1 :type :invoke :f :read :value nil}',
-    'Line 2: expected " for the text of line 1, found the end of the text',
+    'Line 2: expected " to close the string from line 1, found the end of the text',
   ],
   [
     'json',
@@ -271,8 +271,8 @@ describe('an ok read without a value', () => {
   const remedy = 'found no such field; write null if there was no value, and do not omit zeros (no omitempty in Go)';
 
   test('is rejected, since its writer may have omitted a zero', () => {
-    expect(refusal(json)).toBe(`Line 2: expected "value" to be what was read, ${remedy}`);
-    expect(refusal(edn)).toBe(`Line 2: expected :value to be what was read, ${remedy}`);
+    expect(refusal(json)).toBe(`Line 2: expected "value" to be the result of the read, ${remedy}`);
+    expect(refusal(edn)).toBe(`Line 2: expected :value to be the result of the read, ${remedy}`);
   });
 
   test('is ignored if reads of nil match anything', () => {

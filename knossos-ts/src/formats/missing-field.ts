@@ -19,5 +19,5 @@ export function missingField(field: string, names: readonly string[], label: (na
     ]
       .map(([name = '', value = '']) => `${label(name)}${separator} ${value}`)
       .join(', ')}}`;
-  return `, found no such field; write two events for each operation, ${event('invoke')} when it begins and ${event('ok')} when it is done`;
+  return `, found no such field; write two events for each operation, ${event('invoke')} when it starts and ${event('ok')} when it completes`;
 }

@@ -21,15 +21,15 @@ export function notAHistory(head: string, isHistory: (text: string) => boolean):
 
   function fix(): string {
     const wrapper = findWrapperField(head.trimStart());
-    if (wrapper !== undefined) return `, an object with the history in ${wrapper}; give only that list`;
+    if (wrapper !== undefined) return `, an object with the history in ${wrapper}; pass only that list`;
     if (/^[[({]*\s*\{\s*'/.test(found)) return ', which is Python syntax; write JSON with json.dumps';
-    if (/^"[[{(]/.test(found)) return ', which a spreadsheet has put into quotes; use the original file';
+    if (/^"[[{(]/.test(found)) return ', which was quoted by a spreadsheet; use the original file';
     if (/^[^[({]+\{.*\bprocess\b/.test(found)) return `, which has text before the event; keep only the part in {}`;
     if (isTable(found)) return table;
     const start = lines.findIndex(
       (text, at) => at >= line && text.trim() !== '' && isHistory(lines.slice(at).join('\n')),
     );
-    if (start !== -1) return `; the history begins in line ${start + 1}, so delete the lines above it`;
+    if (start !== -1) return `; the history starts on line ${start + 1}, so delete the lines above it`;
     return hasCells(found) ? table : '';
   }
 }
@@ -54,4 +54,4 @@ const isTable = (line: string): boolean =>
 /** Whether a line has cells, with any column names. */
 const hasCells = (line: string): boolean => /^[\w\s"-]+([,;\t|][\w\s"-]*){2,}$/.test(line);
 
-const table = `, which is a table without a header that names the function and both times; write one row per operation under a header such as ${csvExample}`;
+const table = `, which looks like a table without columns for the operation and its start and end times; write one row per operation under a header such as ${csvExample}`;

@@ -43,7 +43,8 @@ export function* toRows(events: Iterable<HistoryEvent>, format: FormatName): Gen
     if (marksNoRealTime(event)) throw needsTimes(format, 'this history has no real time');
     hasSessions &&= !marksOverlap(event);
     if (process === 'nemesis') continue;
-    if (time < last) throw needsTimes(format, `the time of event ${index} is before that of the previous event`);
+    if (time < last)
+      throw needsTimes(format, `the time of event ${index} is earlier than the time of the previous event`);
     last = time;
     const invocation = open.get(process);
     open.delete(process);

@@ -95,12 +95,12 @@ test.each([
   [lines(header, '1,write,x,,10,20,ok'), 'Line 2: expected "value" to be the input of the write'],
   [lines(header, '1,cas,x,[1,2],10,20,ok'), 'Line 2: expected 7 cells as in the header, found 8'],
   [lines(header, '1,write,x,"1,10,20,ok'), 'Line 2: found a quote that is never closed'],
-  [`${table}1,write,x,1,10,2`, 'the file is cut off'],
+  [`${table}1,write,x,1,10,2`, 'the file is truncated'],
   [table.replace('key', 'register'), 'found no field "key", and unknown fields: "register"'],
-  ['[{"op": "read", "value": 1, "call": 1, "return": 2},\n{"op": "wri', 'the file is cut off'],
+  ['[{"op": "read", "value": 1, "call": 1, "return": 2},\n{"op": "wri', 'the file is truncated'],
   ['[{"input": {"op": "get", "key": "k"}, "output": {}, "call": 1, "return": 2}]', 'do not omit zeros'],
   ['[{"input": {"op": 0, "key": "k"}, "call": 1, "return": 2}]', 'expected "op" to be the name of a function'],
-  ['{"operations": [{"client_id": 1, "call": 1}]}', 'an object with the history in "operations"; give only that list'],
+  ['{"operations": [{"client_id": 1, "call": 1}]}', 'an object with the history in "operations"; pass only that list'],
 ])('%j is rejected', (text, message) => {
   expect(() => eventsIn(text)).toThrow(message);
 });

@@ -43,7 +43,7 @@ test.each([
   [{ process: 'client-0' }, 'give each client a number'],
   [{ time: '2026-11-20T09:30:14Z' }, 'write a number, or omit all times and indices'],
   [{ type: 'INVOKE' }, 'write it in lower case'],
-  [{ type: 'timeout' }, 'with info if that is unknown'],
+  [{ type: 'timeout' }, 'info (it may have happened)'],
   [{ type: undefined }, 'write two events for each operation'],
 ])('%j is rejected with a correction, in lines with and without indices', (fields, remedy) => {
   expect(() => read(line(0, 'invoke', { value: 1, ...fields }))).toThrow(remedy);

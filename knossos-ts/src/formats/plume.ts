@@ -84,7 +84,7 @@ class PlumeReader implements EventReader {
 
   #malformed(text: string): HistoryError {
     const line = this.#lines.number;
-    const message = `Line ${line}: expected r(key,value,session,transaction) or w(...) with whole numbers and commas, found ${excerpt(text)}`;
+    const message = `Line ${line}: expected r(key,value,session,transaction) or w(...) with integer arguments, found ${excerpt(text)}`;
     return new HistoryError(message, { line });
   }
 }
@@ -98,7 +98,7 @@ function* formatPlume(events: Iterable<HistoryEvent>): Generator<string> {
   const zeros = new Set<'null read' | '0 written'>();
   for (const [{ process, type, f, value }, invocation] of withInvocations(events)) {
     if (process === 'nemesis') continue;
-    if (f !== 'txn') throw unrepresentable(`a ${f}, only transactions`);
+    if (f !== 'txn') throw unrepresentable(`${f} operations, because it supports only transactions`);
     open += type === 'invoke' ? 1 : -1;
     if (type === 'invoke') continue;
     if (type === 'info') throw unrepresentable(indeterminate);
@@ -110,7 +110,8 @@ function* formatPlume(events: Iterable<HistoryEvent>): Generator<string> {
       const [name, key, data] = isList(part) && part.length === 3 ? part : [];
       if (name === 'r' && isAborted) continue;
       const isKnown = name === 'w' ? isNatural(data) : name === 'r' && hasResult && isNatural(data ?? 0);
-      if (!isKnown || !isNatural(key)) throw unrepresentable(`${showValue(part)}, only reads and writes of numbers`);
+      if (!isKnown || !isNatural(key))
+        throw unrepresentable(`${showValue(part)}, because it supports only reads and writes of non-negative integers`);
       if (data === null) zeros.add('null read');
       else if (name === 'w' && data === 0) zeros.add('0 written');
       if (zeros.size === 2) throw unrepresentable('both a read of null and a write of 0, since keys start at 0');

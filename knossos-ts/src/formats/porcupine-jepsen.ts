@@ -50,7 +50,7 @@ class LogReader implements EventReader {
       // A trailing number may be truncated: 12 may be the start of 123.
       if (/[^\]"})]$/.test(last))
         throw new HistoryError(
-          `Line ${line}: expected a line end, found the end of the text; add one if the line is whole`,
+          `Line ${line}: the last line has no newline and may be truncated; add one if the line is complete`,
           { line },
         );
       yield* this.#read(last);
@@ -65,7 +65,7 @@ class LogReader implements EventReader {
     const [, process = '', type, f = '', data = ''] = operation.exec(text) ?? [];
     if (type !== undefined) yield this.#event(process, type as EventType, f, this.#value(data));
     else if (!other.test(text)) {
-      const message = `Line ${line}: expected INFO  jepsen.util - 0 :invoke :read nil or the like, found ${excerpt(text)}`;
+      const message = `Line ${line}: expected a line such as INFO  jepsen.util - 0 :invoke :read nil, found ${excerpt(text)}`;
       throw new HistoryError(message, { line });
     }
   }

@@ -10,7 +10,7 @@ import { withInvocations } from './jepsen-output.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 
 export const porcupineKv: Format = {
-  title: "Porcupine's key-value logs: get, put and append of texts",
+  title: "Porcupine's key-value logs: get, put and append of strings",
   read: ({ asWritten = false }) => edn.read({ independent: false, asWritten }),
   interpret: () => edn.interpret({ independent: false }),
   write: function* (events) {

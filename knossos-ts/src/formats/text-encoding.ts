@@ -29,7 +29,7 @@ const foreign: readonly Kind[] = [
     magic: '5b436f6e74656e745f54797065735d2e786d6c',
     offset: 30,
     name: 'an Excel workbook',
-    remedy: 'use the text file from which it was made',
+    remedy: 'use the original text file',
   },
   { magic: '504b0304', name: 'a zip archive', remedy: unpackWith('unzip') },
   { magic: '377abcaf271c', name: 'a 7z archive', remedy: unpackWith('7z x') },

@@ -14,7 +14,7 @@ export function invalidFieldHint(field: string, found: Value): string {
     case 'type':
       return types.has(found.toLowerCase())
         ? '; write it in lower case'
-        : '; an operation begins with invoke and ends with ok, with fail if it definitely did not happen, or with info if that is unknown';
+        : '; an operation starts with invoke and ends with ok, fail (it did not happen) or info (it may have happened)';
     default:
       return '';
   }

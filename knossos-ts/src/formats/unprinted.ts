@@ -20,9 +20,8 @@ export function rejectUnprinted({ process, key, value }: HistoryEvent, line: num
 }
 
 const objectMessage =
-  'expected a value, found the name and address of an object; record its content, for example (vec x) or (str x)';
-const truncatedMessage =
-  'expected a whole value, found a shortened one; print the history with *print-length* and *print-level* nil';
+  'expected a value, found the class and address of an object; record its content, for example (vec x) or (str x)';
+const truncatedMessage = 'found a truncated value; print the history with *print-length* and *print-level* set to nil';
 
 function findProblem(value: Value): string | undefined {
   if (typeof value !== 'object' || value === null) return undefined;

@@ -64,8 +64,7 @@ export class WellFormed {
 
   /** Checks that a completion matches its invocation. */
   #compare({ process, type, f, key, value }: HistoryEvent, invocation: HistoryEvent, line: number): void {
-    if (invocation.f !== f)
-      throw broken(line, `process ${process} completes ${f}, but what it invoked is ${invocation.f}`);
+    if (invocation.f !== f) throw broken(line, `process ${process} completes ${f}, but invoked ${invocation.f}`);
     if (key !== null && !sameValue(key, invocation.key)) {
       const [one, other] = [key, invocation.key].map(showKey(key) === showKey(invocation.key) ? showValue : showKey);
       throw broken(line, `process ${process} completes ${f} on key ${one}, but invoked it on key ${other}`);
@@ -84,16 +83,19 @@ const timed = (event: HistoryEvent, written: HistoryEvent): HistoryEvent =>
 
 const outOfOrder = (index: number, last: number, line: number): BrokenRule =>
   index === last
-    ? broken(line, `found the index ${index} again; give each event its own, or none to any of them`)
+    ? broken(line, `duplicate index ${index}; give each event a unique index, or omit all indices`)
     : broken(line, `expected an index above ${last}, found ${index}; indices must increase`);
 
 const retired = (process: number, line: number): BrokenRule =>
-  broken(line, `process ${process} acts again after its info; a new process must take its place`);
+  broken(
+    line,
+    `process ${process} acts again after its info; use a new process number after an indeterminate operation`,
+  );
 
 const busy = (process: number, f: string, invocation: HistoryEvent, line: number): BrokenRule =>
   broken(
     line,
-    `process ${process} invokes ${f} while its ${invocation.f} is in progress; clients that act at the same time are different processes`,
+    `process ${process} invokes ${f} while its ${invocation.f} is in progress; give concurrent clients different process numbers`,
   );
 
 const isCasResult = (value: Value): boolean =>
@@ -103,7 +105,7 @@ const isCasResult = (value: Value): boolean =>
 export const uninvoked = (process: number, f: string, line: number): BrokenRule =>
   broken(
     line,
-    `process ${process} completes ${f} without having invoked it; is the beginning of the history missing? An operation has two events, invoke and then ok`,
+    `process ${process} completes ${f} without having invoked it; is the start of the history missing? Each operation needs an invoke event before its completion`,
   );
 
 const broken = (line: number, message: string): BrokenRule => new BrokenRule(`Line ${line}: ${message}`, { line });

@@ -11,7 +11,7 @@ import { HistoryError } from '../history/history-error.ts';
  */
 export const cutOff = (torn: Error): HistoryError =>
   new HistoryError(
-    `${torn.message}; the file is cut off, and a missing write would make a correct read look wrong, so use the complete file`,
+    `${torn.message}; the file is truncated; use the complete file, because a missing write could make a correct read look wrong`,
     torn instanceof HistoryError && torn.line !== undefined ? { line: torn.line } : {},
   );
 
@@ -24,7 +24,7 @@ export function checkMemory(count: number, line: number): void {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
   if (used < limit / 2) return;
   throw new HistoryError(
-    `Line ${line}: this format is read as a whole, and the file does not fit into memory; give Node more of it (node --max-old-space-size=8192)`,
+    `Line ${line}: this format must be read whole, and the file does not fit in memory; raise the heap limit (node --max-old-space-size=8192)`,
     { line },
   );
 }

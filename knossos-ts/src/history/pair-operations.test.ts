@@ -74,7 +74,7 @@ test('a completion without an invocation is an error', () => {
     new HistoryError('Event 0: process 4 completes read without having invoked it', { index: 0 }),
   );
   expect(thrown(new Script().invoke(4, 'write', 1).ok(4, 'read', 1))).toEqual(
-    new HistoryError('Event 1: process 4 completes read, but what it invoked is write', { index: 1 }),
+    new HistoryError('Event 1: process 4 completes read, but invoked write', { index: 1 }),
   );
 });
 
@@ -87,6 +87,6 @@ test('a process that acts after its info is an error', () => {
 test('an index that does not increase is an error', () => {
   const [first] = new Script().invoke(1, 'read').events;
   expect(() => pairOperations([first!, { ...first!, process: 2 }])).toThrow(
-    new HistoryError('Event 0: its index comes after 0; indices must increase', { index: 0 }),
+    new HistoryError('Event 0: the previous event has index 0; indices must increase', { index: 0 }),
   );
 });

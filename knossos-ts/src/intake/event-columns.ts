@@ -149,7 +149,7 @@ export class EventColumns {
   #join(event: HistoryEvent): void {
     const { index, process } = event;
     if (index <= this.#lastIndex) {
-      throw broken(event, `its index comes after ${this.#lastIndex}; indices must increase`);
+      throw broken(event, `the previous event has index ${this.#lastIndex}; indices must increase`);
     }
     this.#lastIndex = index;
     if (process !== 'nemesis') {
@@ -221,8 +221,7 @@ export class EventColumns {
     if (operation === retired) throw broken(event, `process ${process} acts again after its info`);
     if (operation < 0) throw broken(event, `process ${process} completes ${event.f} without having invoked it`);
     const invoked = this.#f(operation);
-    if (invoked !== event.f)
-      throw broken(event, `process ${process} completes ${event.f}, but what it invoked is ${invoked}`);
+    if (invoked !== event.f) throw broken(event, `process ${process} completes ${event.f}, but invoked ${invoked}`);
     this.#processes.set(number, event.type === 'info' ? retired : idle);
     this.#returned.cells[operation] = this.#read;
     this.#packed?.completed(operation, event, this.#read, this.#reader?.holds?.(event.f) === true);

@@ -59,5 +59,5 @@ test('streamed events that are not well-formed give the usual error messages', (
   const other = new Script().invoke(4, 'read').ok(4, 'write').events;
 
   expect(() => bothWays(twice)).toThrow('Event 1: process 4 invokes write while its read is in progress');
-  expect(() => bothWays(other)).toThrow('Event 1: process 4 completes write, but what it invoked is read');
+  expect(() => bothWays(other)).toThrow('Event 1: process 4 completes write, but invoked read');
 });

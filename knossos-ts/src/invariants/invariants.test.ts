@@ -70,7 +70,11 @@ test.each<[string, Options, true | string]>([
     {},
     'unknown: only one read succeeded, and the total is unknown; specify it with --init',
   ],
-  ['read -> [5]; deposit 1; read -> [6]', {}, 'unknown: The model bank has read and transfer; operation 2 is deposit'],
+  [
+    'read -> [5]; deposit 1; read -> [6]',
+    {},
+    'unknown: The model bank supports only read and transfer, but operation 2 is deposit',
+  ],
   [
     'read -> [0.1 0.2]',
     {},
