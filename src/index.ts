@@ -13,7 +13,7 @@ export type {
 } from './stores/definition.ts';
 export type { Violation } from './protocol/violation.ts';
 export { program } from './stores/program.ts';
-export { Refused } from './stores/refused.ts';
+export { Refused } from './stores/failures.ts';
 export { translateAddress } from './protocol/service.ts';
 
 // Recording a history from existing tests.

@@ -1,4 +1,4 @@
-/** The registry of existing stores: its keys are names for `--system`. Each needs its own program on the machine. */
+/** The registry of third-party stores, by their `--system` names. Each requires its server program to be installed. */
 import type { ServiceSystem } from '../src/protocol/system.ts';
 import { etcd } from './etcd/etcd.ts';
 import { galera } from './galera/galera.ts';

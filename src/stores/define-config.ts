@@ -1,4 +1,4 @@
-/** What a configuration file adds to harness: parts that `--system` and its like can name, and defaults for the flags. */
+/** The configuration file: custom systems, workloads, nemeses and reports, and defaults for flags. */
 import { UsageError } from '../core/errors.ts';
 import { unknownName } from '../core/suggest.ts';
 import type { Workload } from '../generators/workload.ts';
@@ -6,12 +6,12 @@ import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { System } from '../protocol/system.ts';
 import type { Reporter } from '../report/reporter.ts';
 
-/** What `harness matrix` runs, by the names of its flags. Flags that are typed win. */
+/** Defaults for the flags of `harness matrix`. Flags on the command line take precedence. */
 export interface MatrixDefaults {
   readonly systems?: readonly string[];
-  /** One text for each option set: `['defaults', 'reads=lease', 'read=1,write=1']`. */
+  /** One string per option set: `['defaults', 'reads=lease', 'read=1,write=1']`. */
   readonly set?: readonly string[];
-  /** `['partition', 'kill', 'partition+kill']` */
+  /** For example, `['partition', 'kill', 'partition+kill']`. */
   readonly nemeses?: readonly string[];
   readonly workloads?: readonly string[];
   readonly env?: string;
@@ -25,7 +25,7 @@ export interface Configuration {
   readonly workloads?: readonly Workload[];
   readonly nemeses?: readonly Nemesis[];
   readonly reports?: readonly Reporter[];
-  /** Values of flags that are not given, by their names: `{ system: 'mykv', 'time-limit': 30 }`. */
+  /** Default values by flag name: `{ system: 'mykv', 'time-limit': 30 }`. */
   readonly defaults?: { readonly [flag: string]: string | number | boolean };
   readonly matrix?: MatrixDefaults;
 }
@@ -38,7 +38,10 @@ const objects: { readonly [field: string]: string } = {
 const matrixLists = ['systems', 'set', 'nemeses', 'workloads'] as const;
 const matrixValues = ['env', 'time-limit', 'seeds', 'jobs'] as const;
 
-/** @throws UsageError when a field is misspelt or of the wrong type. */
+/**
+ * Validates a configuration and returns it.
+ * @throws UsageError if a field is misspelled or has the wrong type.
+ */
 export function defineConfig(config: Configuration): Configuration {
   for (const [field, value] of Object.entries(config)) {
     const isList = (lists as readonly string[]).includes(field);
@@ -47,7 +50,9 @@ export function defineConfig(config: Configuration): Configuration {
       throw unknownName('field of the configuration', field, [...lists, ...Object.keys(objects)]);
     if (value === undefined) continue;
     if (isList && !(Array.isArray(value) && value.every((part) => typeof part?.name === 'string')))
-      throw new UsageError(`The field ${field} of the configuration must be a list of parts with a name: [mykv].`);
+      throw new UsageError(
+        `The field ${field} of the configuration must be a list of objects that each have a name, such as [mykv].`,
+      );
     if (!isList && (typeof value !== 'object' || value === null || Array.isArray(value)))
       throw new UsageError(`The field ${field} of the configuration must be an object: ${example}.`);
   }
@@ -64,6 +69,6 @@ function checkMatrix(matrix: MatrixDefaults): void {
     if (isList && !(Array.isArray(value) && value.length > 0 && value.every((word) => typeof word === 'string')))
       throw new UsageError(`The field matrix.${field} of the configuration must be a list of names: ['one', 'two'].`);
     if (!isList && typeof value !== 'string' && typeof value !== 'number')
-      throw new UsageError(`The field matrix.${field} of the configuration must be a text or a number.`);
+      throw new UsageError(`The field matrix.${field} of the configuration must be a string or a number.`);
   }
 }

@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, test } from 'vitest';
 import { defineConfig } from './define-config.ts';
-import { defineStore } from './define-store.ts';
+import { defineStore, findLikelyCause } from './define-store.ts';
 import type { StoreDefinition } from './definition.ts';
 
 const plain: StoreDefinition = {
@@ -18,54 +18,54 @@ const refusals: readonly (readonly [change: object, message: string])[] = [
   [{ client: undefined }, 'The field client of the store mykv is missing.'],
   [{ name: 'my kv' }, 'The name of a store must be a word such as my-store; got "my kv".'],
   [{ ports: { client: 0 } }, 'The client port of the store mykv must be a number from 1 to 65535; got 0.'],
-  [{ ports: {} }, 'The ports of the store mykv must name the one for clients: { client: 8080 }.'],
+  [{ ports: {} }, 'The ports of the store mykv must include a client port: { client: 8080 }.'],
   [{ promise: 'linearisable' }, 'Unknown promise of the store mykv "linearisable". Did you mean linearizable?'],
-  [{ promise: [] }, 'The field promise of the store mykv must name at least one model.'],
+  [{ promise: [] }, 'The field promise of the store mykv must list at least one model.'],
   [{ promise: ['causal', 'prm'] }, 'Unknown promise of the store mykv "prm". Did you mean pram?'],
   [{ functions: ['wrte'] }, 'Unknown function of the store mykv "wrte". Did you mean write?'],
   [{ functions: 'read' }, 'The field functions of the store mykv must be a list; got "read".'],
-  [{ functions: [] }, 'The field functions of the store mykv must name at least one.'],
+  [{ functions: [] }, 'The field functions of the store mykv must list at least one function.'],
   [{ functions: [null] }, 'Unknown function of the store mykv "null".'],
   [{ locksExpire: 1 }, 'The field locksExpire of the store mykv must be true or false; got 1.'],
   [
     { members: async () => [] },
-    'The fields members and setMembers of the store mykv need each other. Add the missing one.',
+    'The fields members and setMembers of the store mykv must be defined together. Add the missing one.',
   ],
   [{ isolation: 'serialisable' }, 'Unknown isolation of the store mykv "serialisable". Did you mean serializable?'],
 ];
 
-describe('a definition that cannot be right', () => {
+describe('an invalid definition is rejected', () => {
   it.each(refusals)('%j', (change, message) => {
     expect(() => defineStore({ ...plain, ...change })).toThrow(message);
   });
 });
 
-it('refuses a client without functions when it is made, and names what it may have', async () => {
+it('rejects a client without functions, and lists the supported ones', async () => {
   const misnamed: object = { get: async () => null };
   const store = defineStore({ ...plain, client: () => misnamed });
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   await expect(store.connect('127.0.0.1', 1, place)).rejects.toThrow(
-    /^The client of the store mykv has no functions\. Give it some of these: read, write, cas/,
+    /^The client of the store mykv has no functions\. Implement at least one of: read, write, cas/,
   );
 });
 
-it('knows what the store can do once a client was made', async () => {
+it('narrows the operations once a client has connected', async () => {
   const store = defineStore(plain);
   expect(store.operations).toContain('write');
   await store.connect('127.0.0.1', 1, { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' });
   expect(store.operations).toEqual(['read']);
 });
 
-it('names the functions of its definition before any client was made, and refuses a client that lacks one', async () => {
+it('uses the declared functions before any client connects, and rejects a client that lacks one', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const store = defineStore({ ...plain, functions: ['read'] });
   expect(store.operations).toEqual(['read']);
   await expect(defineStore({ ...plain, functions: ['read', 'write'] }).connect('127.0.0.1', 1, place)).rejects.toThrow(
-    'The client of the store mykv has no function write, which the field functions names. Add it, or correct the field.',
+    'The client of the store mykv has no function write, which is listed in the field functions. Implement it or remove it from the list.',
   );
 });
 
-it('promises locks that expire only while there are no faults', () => {
+it('claims expiring locks only for runs without faults', () => {
   const store = defineStore({ ...plain, functions: ['read', 'acquire', 'release'], locksExpire: true });
   const claims = store.claims({ bug: null, values: {} }, []);
   expect(claims.map(({ model, operations, assumes }) => ({ model, operations, assumes }))).toEqual([
@@ -74,47 +74,47 @@ it('promises locks that expire only while there are no faults', () => {
   ]);
 });
 
-it('refuses a clock in seconds, and members that are no names', async () => {
+it('rejects a clock in seconds, and members that are not node names', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const all = [{ name: 'n1' as never, client: 'a:1', peer: 'a:2' }];
   const [clock, members] = [async () => 1.8e9, async () => ['a:1']];
   const store = defineStore({ ...plain, clock, members, setMembers: async () => {} });
   const connection = await store.connect('127.0.0.1', 1, place);
-  await expect(store.clock?.(connection)).rejects.toThrow('clock must return milliseconds since 1970, and returned 18');
+  await expect(store.clock?.(connection)).rejects.toThrow('clock must return milliseconds since 1970; got 18');
   await expect(store.membership?.members(connection, all)).rejects.toThrow(
-    'members must return names such as n1 in a list, and returned ["a:1"]',
+    'members must return a list of node names such as n1; got ["a:1"]',
   );
 });
 
-it('promises of transactions only what the definition says of them', async () => {
-  const promised = async (change: object) => {
+it('makes claims about transactions only if the definition does', async () => {
+  const claimed = async (change: object) => {
     const store = defineStore({ ...plain, client: () => ({ read: async () => null, txn: async () => [] }), ...change });
     await store.connect('127.0.0.1', 1, { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' });
     return store.claims({ bug: null, values: {} }, []).map(({ model, operations }) => [model, ...operations]);
   };
-  expect(await promised({})).toEqual([['linearizable', 'read']]);
-  expect(await promised({ isolation: 'serializable' })).toEqual([
+  expect(await claimed({})).toEqual([['linearizable', 'read']]);
+  expect(await claimed({ isolation: 'serializable' })).toEqual([
     ['linearizable', 'read'],
     ['serializable', 'txn'],
   ]);
-  expect(await promised({ promise: 'serializable' })).toEqual([['serializable', 'read', 'txn']]);
+  expect(await claimed({ promise: 'serializable' })).toEqual([['serializable', 'read', 'txn']]);
 });
 
-it('refuses a misspelt field of the configuration', () => {
+it('rejects a misspelled field of the configuration', () => {
   expect(() => defineConfig({ system: [] } as object)).toThrow(
     'Unknown field of the configuration "system". Did you mean systems?',
   );
-  expect(() => defineConfig({ systems: [{}] } as object)).toThrow(/must be a list of parts with a name/);
+  expect(() => defineConfig({ systems: [{}] } as object)).toThrow(/must be a list of objects that each have a name/);
 });
 
-it('returns the number that was written where a node itself holds it as text', async () => {
+it('restores a number that peek returns as a string', async () => {
   const store = defineStore({ ...plain, peek: async () => '5' });
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const connection = await store.connect('127.0.0.1', 1, place);
   expect(await store.peek?.(connection, 'k1')).toBe(5);
 });
 
-it('may promise less under some options, which say what they mean', () => {
+it('supports described options, and claims that depend on them', () => {
   const store = defineStore({
     ...plain,
     options: { reads: { value: 'any', choices: ['any', 'leader'], summary: 'Who answers.' }, batch: 5 },
@@ -124,11 +124,11 @@ it('may promise less under some options, which say what they mean', () => {
     { name: 'reads', fallback: 'any', choices: ['any', 'leader'], summary: 'Who answers.' },
     { name: 'batch', fallback: 5, summary: '' },
   ]);
-  const promised = (reads: string) => store.claims({ bug: null, values: { reads } }, []).map(({ model }) => model);
-  expect([promised('any'), promised('leader')]).toEqual([['sequential'], ['linearizable']]);
+  const claimed = (reads: string) => store.claims({ bug: null, values: { reads } }, []).map(({ model }) => model);
+  expect([claimed('any'), claimed('leader')]).toEqual([['sequential'], ['linearizable']]);
 });
 
-it('says how to install the package that its client needs', async () => {
+it('explains how to install a missing client package', async () => {
   const missing = Object.assign(new Error("Cannot find package 'no-such-client' imported from store.mjs"), {
     code: 'ERR_MODULE_NOT_FOUND',
   });
@@ -139,7 +139,7 @@ it('says how to install the package that its client needs', async () => {
   );
 });
 
-it('is ready by its own account, also when nobody knows who leads', async () => {
+it('uses `ready` to inspect a node if the store has no `status`', async () => {
   const place = { node: 'n1' as never, options: { bug: null, values: {} }, run: 'r' };
   const states = [false, true];
   const client = () => ({ read: () => Promise.reject(new Error('there is no table yet')) });
@@ -153,4 +153,27 @@ it('claims each model of a list', () => {
   const store = defineStore({ ...plain, promise: () => ['monotonic-reads', 'monotonic-writes'] });
   const claims = store.claims({ bug: null, values: {} }, []);
   expect(claims.map(({ model }) => model)).toEqual(['monotonic-reads', 'monotonic-writes']);
+});
+
+const violation = { model: 'linearizable', functions: ['read'], faults: ['pause'], failover: false };
+const cause = (likelyCause: (...given: never[]) => unknown) =>
+  findLikelyCause({ name: 'mykv', likelyCause: likelyCause as () => string }, violation, { lease: 2 });
+
+test('likelyCause receives the violation and the options', () => {
+  expect(cause((...given) => JSON.stringify(given))).toBe(JSON.stringify([violation, { lease: 2 }]));
+});
+
+test.each([undefined, null, false, ''])('%j means no cause', (nothing) => {
+  expect(cause(() => nothing)).toBeUndefined();
+});
+
+test('a faulty likelyCause is reported and does not throw', () => {
+  expect(
+    cause(() => {
+      throw new Error('oops');
+    }),
+  ).toMatchInlineSnapshot(`"Unknown: likelyCause of the store mykv failed: oops"`);
+  expect(cause(() => Promise.reject(new Error('oops')))).toMatchInlineSnapshot(
+    `"Unknown: likelyCause of the store mykv must return a text or nothing, and must not be async."`,
+  );
 });

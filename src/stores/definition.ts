@@ -1,4 +1,4 @@
-/** What somebody says of a store of their own, in plain values and async functions. `defineStore` makes a system of it. */
+/** The types with which users describe their own store. `defineStore` turns a definition into a system. */
 import type { Json } from '../core/json.ts';
 import type { TransactionPart } from '../protocol/transactions.ts';
 import type { AddressMap } from '../protocol/service.ts';
@@ -7,36 +7,36 @@ import type { Violation } from '../protocol/violation.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
 
-/** An option for which `harness list` says more than its default. */
+/** An option with a description for `harness list`. */
 export interface DescribedOption {
-  /** The default. */
+  /** The default value. */
   readonly value: string | number | boolean;
   readonly summary: string;
-  /** The allowed values of a text. */
+  /** The allowed values of a string option. */
   readonly choices?: readonly string[];
-  /** The allowed range of a number. */
-  readonly range?: readonly [least: number, most: number];
+  /** The allowed range of a numeric option, inclusive. */
+  readonly range?: readonly [min: number, max: number];
 }
 
-/** A node as its command and the commands of the others need to know it. */
+/** A node's name and addresses, for use in commands and configuration files. */
 export interface StoreNode {
   /** `n1`, `n2`, ... */
   readonly name: string;
-  /** `host:port` on which it takes clients, as the other nodes reach it. */
+  /** The `host:port` on which the node accepts clients, as seen from the other nodes. */
   readonly client: string;
-  /** `host:port` on which it takes the other nodes. */
+  /** The `host:port` on which the node accepts connections from its peers. */
   readonly peer: string;
 }
 
 /** The node that a command starts. */
 export interface StartedNode extends StoreNode {
-  /** The only folder that it may rely on to be writable, and to be there after a restart. */
+  /** The node's data folder. No other folder is guaranteed to be writable or to survive a restart. */
   readonly folder: string;
-  /** 1 for its first start. */
+  /** The node's incarnation: 1 on its first start, and one more after each restart. */
   readonly life: number;
   /**
-   * Whether it joins a cluster that was there before it: it was taken out (`setMembers`), and came back with an empty folder.
-   * The command then gets only the members.
+   * Whether the node is rejoining an existing cluster with an empty folder, after `setMembers` removed it. In that
+   * case, the `all` argument of `command` lists only the current members.
    */
   readonly joins: boolean;
   readonly options: Options;
@@ -46,9 +46,9 @@ export interface StartedNode extends StoreNode {
 export type NodeCommand = readonly string[] | { readonly [name: string]: readonly string[] };
 
 /** One consistency model, or several that all hold. */
-export type Promised = AnyConsistencyModel | readonly AnyConsistencyModel[];
+export type ClaimedModels = AnyConsistencyModel | readonly AnyConsistencyModel[];
 
-/** Where a client connects to. */
+/** The node that a client connects to. */
 export interface StoreAddress {
   readonly host: string;
   readonly port: number;
@@ -57,141 +57,148 @@ export interface StoreAddress {
   /** `n1`, `n2`, ... */
   readonly node: string;
   readonly options: Options;
-  /** A file for what a client wants to log. It is kept with the run. */
+  /** The path of a log file for the client. It is saved with the run. */
   readonly log?: string;
   /**
-   * Where clients reach each node, by its `client` address in `command`; see `translateAddress`. Missing for a cluster that
-   * harness did not start (`--nodes`).
+   * Maps each node's `client` address, as passed to `command`, to the address at which clients can reach it; see
+   * `translateAddress`. Undefined for a cluster that harness did not start (`--nodes`).
    */
   readonly addresses?: AddressMap;
 }
 
 /**
- * What clients can ask of the store. Which of these functions there are decides which workloads run. A returned value
- * means that the operation happened; `throw new Refused(reason)`, that it surely did not and will not. Any other error,
- * and no answer in time, means that nobody knows.
+ * The operations of a store. The functions that a client implements determine which workloads can run.
+ *
+ * Returning means that the operation took effect. `throw new Refused(reason)` means that it definitely did not and
+ * never will. Any other error, or a timeout, leaves the outcome unknown.
  */
 export interface StoreClient {
-  /** Null where the key does not exist. */
+  /** Returns the value, or null if the key does not exist. */
   read?(key: string): Promise<Json>;
   write?(key: string, value: Json): Promise<unknown>;
-  /** Whether it swapped. */
+  /** Compare-and-set. Returns whether the value was swapped. */
   cas?(key: string, from: Json, to: Json): Promise<boolean>;
-  /** Writes a key that does not exist; whether it did. */
+  /** Writes the value if the key does not exist. Returns whether it was written. */
   insert?(key: string, value: Json): Promise<boolean>;
   /** Adds an element to a set. */
   add?(key: string, element: Json): Promise<unknown>;
-  /** All elements of a set, in any order. */
+  /** Returns all elements of a set, in any order. */
   elements?(key: string): Promise<readonly Json[]>;
-  /** Adds a whole number to a counter, which begins at 0. */
+  /** Adds an integer to a counter, which starts at 0. */
   increment?(key: string, by: number): Promise<unknown>;
   count?(key: string): Promise<number>;
-  /** Puts a value into a queue. */
+  /** Adds a value to a queue. */
   enqueue?(key: string, value: Json): Promise<unknown>;
-  /** Takes a value out of a queue; null if it is empty. */
+  /** Removes and returns a value from a queue, or returns null if it is empty. */
   dequeue?(key: string): Promise<Json>;
-  /** Takes all values out of a queue. */
+  /** Removes and returns all values of a queue. */
   drain?(key: string): Promise<readonly Json[]>;
   /**
-   * Tries to get a lock, which must not expire during a run without faults, nor when a connection ends. True or a fencing
-   * token if it did; false if not.
+   * Tries to acquire a lock. Returns true or a fencing token on success, and false otherwise. The lock must not expire
+   * during a run without faults, or when a connection closes.
    */
   acquire?(key: string, owner: string): Promise<boolean | number>;
-  /** False if the owner did not hold the lock. Anything else means that it is released. */
+  /** Releases a lock. Returns false if the owner did not hold it; any other result except 0 means it was released. */
   release?(key: string, owner: string): Promise<unknown>;
   /**
-   * Carries out all parts in one transaction, in their order: `['append', key, element]` adds to the end of a list,
-   * `['write', key, value]` replaces a value, and `['read', key, null]` reads either. Returns the parts, each read with what it
-   * found in place of null. A transaction never has both lists and single values.
+   * Executes the parts in order, in one transaction: `['append', key, element]` appends to a list, `['write', key,
+   * value]` replaces a value, and `['read', key, null]` reads either. Returns the parts, with the null of each read
+   * replaced by its result. A transaction never mixes lists and single values.
    */
   txn?(parts: readonly TransactionPart[]): Promise<readonly (readonly Json[])[]>;
   close?(): unknown;
 }
 
 export interface StoreDefinition<C extends StoreClient = StoreClient> {
-  /** What `--system` calls it. */
+  /** The name to pass to `--system`. */
   readonly name: string;
-  /** How reports spell it. Default: the name with a capital. */
+  /** The name shown in reports. Default: `name`, capitalized. */
   readonly title?: string;
   readonly summary?: string;
-  /** On these it listens where each node has an address of its own. Elsewhere harness assigns free ports. */
+  /** The ports to listen on when each node has its own IP address. Otherwise, harness assigns free ports. */
   readonly ports?: { readonly client: number; readonly peer?: number };
   /**
-   * The program of a node and its arguments. Default: harness cannot start the store, and tests a cluster that runs
-   * already (`--nodes`). It needs `ports`. Several programs start together and need `sh`; faults reach all of them, and the
-   * node ends when any of them does. Programs should listen on `me.client` and `me.peer` only.
+   * Returns the program and arguments that start a node. Requires `ports`. Without a command, harness can only test a
+   * cluster that is already running (`--nodes`).
+   *
+   * Several programs start together under `sh`. Faults affect all of them, and the node stops when any of them exits.
+   * Programs should listen only on `me.client` and `me.peer`.
    */
   command?(me: StartedNode, all: readonly StoreNode[]): NodeCommand;
-  /** Has the program, for containers. Default: the command runs in the image of our own nodes. */
+  /** The container image that provides the program. Default: the image used for the built-in systems. */
   readonly image?: string;
   /**
-   * Debian packages with the program. If `image` is missing or cannot be pulled, harness makes an image from them, which
-   * needs root and a mirror of Debian's packages.
+   * The Debian packages that provide the program. If `image` is not set or cannot be pulled, harness builds an image
+   * from them, which requires root and a Debian mirror.
    */
   readonly packages?: readonly string[];
-  /** In containers: the user that runs the command. Default: that of the image. */
+  /** The user that runs the command in a container. Default: the image's user. */
   readonly user?: string;
-  /** Variables of the environment in which the command runs. */
+  /** Returns the environment variables for the command. */
   environment?(me: StartedNode, all: readonly StoreNode[]): { readonly [name: string]: string };
-  /** Texts that are written into the node's folder before its first start, by their paths in it. */
+  /** Returns the files to write into the node's folder before its first start, as contents by relative path. */
   files?(me: StartedNode, all: readonly StoreNode[]): { readonly [path: string]: string };
-  /** Seconds that a node may take to start. Default 30. */
+  /** The startup timeout of a node, in seconds. Default: 30. */
   readonly startWithin?: number;
-  /** Connects to one node. Each client of a run has one at a time. */
+  /** Connects to one node. Each client of a run has one connection at a time. */
   client(address: StoreAddress): C | Promise<C>;
   /**
-   * The functions that its clients have. Default: known when the nodes serve, so that harness refuses a workload that needs
-   * others only then.
+   * The functions that the client implements. If omitted, they are detected once the nodes are running, so an
+   * unsupported workload is only rejected at that point.
    */
   readonly functions?: readonly Exclude<keyof StoreClient, 'close'>[];
   /**
-   * Whether a lock is free again when its owner was silent for some time. Locks are then promised only while there are
-   * no faults. Default: false.
+   * Whether a lock expires when its owner is unresponsive for some time. If so, the claims about locks apply only to
+   * runs without faults. Default: false.
    */
   readonly locksExpire?: boolean;
-  /** Names of nodes that start first, one after the other: `['n1']`. The others then start together. */
+  /** The nodes to start first, one at a time, such as `['n1']`. The remaining nodes then start together. */
   readonly order?: readonly string[];
-  /** Called once, with a client of the first node, when all nodes serve: to create a table, for example. */
+  /** Prepares the store, for example by creating a table. Called once, on the first node, when all nodes are ready. */
   setup?(client: C, address: StoreAddress): Promise<unknown>;
-  /** Whether the node serves; asked until it does, and only after its first start. Default: it answers a read. */
+  /** Returns whether the node is ready. Polled until it is, after the first start only. Default: a read succeeds. */
   ready?(client: C, address: StoreAddress): Promise<boolean>;
-  /** The version of the program that the node runs. Each node is asked once before the test; all reports name the answer. */
+  /** Returns the version of the node's program. Called once per node before the test, and shown in all reports. */
   version?(client: C, address: StoreAddress): Promise<string>;
-  /** Shown in the report, and used to aim faults at the leader. */
+  /** Returns the node's role, which is shown in reports and used to aim faults at the leader. */
   status?(client: C, address: StoreAddress): Promise<{ readonly leader: boolean; readonly term?: number }>;
   /**
-   * For clients that are led from their node to another one, such as its primary: the address of the node that has
-   * answered the last call of this function. Reports then name that one. Default: the node of the client.
+   * Returns the address of the node that answered the last call of function `f`, so that reports can name it. Useful if
+   * the client is redirected, for example to a primary. Default: the node that the client connected to.
    */
   answeredBy?(client: C, f: string): { readonly host: string; readonly port: number } | undefined;
-  /** What this node has for the key by itself, without asking others. */
+  /** Returns this node's local value of the key, without contacting other nodes. */
   peek?(client: C, key: string): Promise<Json>;
   /**
-   * The names of those nodes that belong to the cluster, as this node knows. With `setMembers`, it allows
+   * Returns the names of the cluster's members, as this node sees them. Together with `setMembers`, it enables
    * `--nemesis membership`.
    */
   members?(client: C, all: readonly StoreNode[]): Promise<readonly string[]>;
   /**
-   * Takes nodes out or in, until exactly these belong to the cluster. Called again until `members` shows it. A node that was
-   * taken out is stopped. It is taken in before it starts again, with an empty folder.
+   * Adds and removes nodes so that the cluster consists of exactly `members`. Called repeatedly until the `members`
+   * function reports the change. A removed node is stopped. A returning node is added first and then started with an
+   * empty folder.
    */
   setMembers?(client: C, members: readonly StoreNode[], all: readonly StoreNode[]): Promise<unknown>;
   /**
-   * The wall clock of the node, in milliseconds since 1970, as its program sees it. It allows `--nemesis clock` for local
-   * processes, if the program works with libfaketime. Those in Go do not.
+   * Returns the wall-clock time that the node's program sees, in milliseconds since 1970. It enables `--nemesis clock`
+   * for local processes if the program works with libfaketime, which Go programs do not.
    */
   clock?(client: C): Promise<number>;
-  /** What `--set` can change, with the defaults. Handed to every function. */
+  /** The options that `--set` can change, with their defaults. Functions receive the values as `options`. */
   readonly options?: { readonly [name: string]: string | number | boolean | DescribedOption };
-  /** What transactions can change. Default: `['list-append']`; `key-value` stands for single values. */
+  /**
+   * The kinds of transaction that `txn` supports: on lists, or on single values (`key-value`). Default:
+   * `['list-append']`.
+   */
   readonly transactions?: readonly ('list-append' | 'key-value')[];
-  /** What clients may rely on. A function, if it depends on the options. */
-  readonly promise: Promised | ((options: Options) => Promised);
-  /** What transactions may rely on, if `promise` is about single operations. Default: nothing. */
+  /** The consistency model that the store claims. Use a function if it depends on the options. */
+  readonly promise: ClaimedModels | ((options: Options) => ClaimedModels);
+  /** The isolation level claimed for transactions, if `promise` covers only single operations. Default: none. */
   readonly isolation?: AnyTransactionModel | ((options: Options) => AnyTransactionModel | undefined);
   /**
-   * What is known about the store that would explain a violation, in whole sentences. Reports show it as the likely cause.
-   * It has no effect on the verdict.
+   * Explains a violation from known behavior of the store, in full sentences. Reports show the text as the likely
+   * cause. It does not affect the verdict.
    */
   likelyCause?(violation: Violation, options: Options): string | undefined;
 }

@@ -1,18 +1,20 @@
 /**
- * The command of a node. Several programs run under one POSIX shell that exits as soon as any of them does. They share its
- * process group or container, so faults reach all of them, and the environment kills the others when the shell has exited.
+ * Builds the command that starts a node. Several programs run under one POSIX shell, which exits as soon as any of them
+ * does. They share its process group or container, so faults affect all of them, and the environment kills the
+ * remaining programs after the shell has exited.
  */
 import { UsageError } from '../core/errors.ts';
 import type { NodeCommand } from './definition.ts';
 
-/** Quotes the words for a POSIX shell. */
-const line = (words: readonly unknown[]): string =>
-  words.map((word) => `'${String(word).replaceAll("'", String.raw`'\''`)}'`).join(' ');
+/** Quotes arguments for a POSIX shell. */
+const shellQuote = (args: readonly unknown[]): string =>
+  args.map((word) => `'${String(word).replaceAll("'", String.raw`'\''`)}'`).join(' ');
 
 /**
- * POSIX has no `wait -n`. So each program has a subshell that waits for it and signals the main shell, which terminates the
- * other subshells (status 143) to find the exit status. A fatal signal is raised again, because it tells a crash from a
- * kill by another process. In a container the shell is process 1 and ignores that signal; the exit status names it instead.
+ * POSIX has no `wait -n`, so each program runs in a subshell that waits for it and then signals the main shell. The
+ * main shell terminates the other subshells (status 143) to find the real exit status. It re-raises a fatal signal,
+ * because the signal distinguishes a crash from a kill by another process. In a container, the shell is PID 1 and
+ * ignores that signal, so the exit status reports it instead.
  */
 const supervise = `
 require() {
@@ -48,25 +50,25 @@ subshells= exited=
 trap exited=yes USR1
 `;
 
-/** The traps change only when `subshells` is complete. */
+/** Installs the `finish` trap only after `subshells` is complete. */
 const waitForExit = `trap finish USR1
 [ -n "$exited" ] || wait
 finish`;
 
-const isProgram = (words: unknown): words is readonly string[] => Array.isArray(words) && words.length > 0;
+const isProgram = (args: unknown): args is readonly string[] => Array.isArray(args) && args.length > 0;
 
-/** @throws UsageError if `command` is neither one program nor programs by name. */
+/** @throws UsageError if `command` is neither an argument list nor an object of argument lists. */
 export function nodeCommand(store: string, command: NodeCommand): readonly string[] {
   if (isProgram(command)) return command;
   const programs = typeof command === 'object' && command !== null ? Object.entries(command) : [];
-  if (programs.length === 0 || !programs.every(([, words]) => isProgram(words)))
+  if (programs.length === 0 || !programs.every(([, args]) => isProgram(args)))
     throw new UsageError(
-      `The command of the store ${store} must return a program and its arguments as a list, or several such lists by name; got ${JSON.stringify(command)}.`,
+      `The command of the store ${store} must return a program and its arguments as a list, or an object of such lists; got ${JSON.stringify(command)}.`,
     );
   const script = [
     supervise,
-    ...programs.map(([, words]) => `require ${line(words.slice(0, 1))}`),
-    ...programs.map(([name, words]) => `start ${line([name, ...words])}`),
+    ...programs.map(([, args]) => `require ${shellQuote(args.slice(0, 1))}`),
+    ...programs.map(([name, args]) => `start ${shellQuote([name, ...args])}`),
     waitForExit,
   ];
   return ['sh', '-c', script.join('\n')];

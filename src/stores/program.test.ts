@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StoreAddress, StoreClient } from './definition.ts';
-import { program } from './program.ts';
+import { program, ProgramPool } from './program.ts';
 
 let folder: string;
 let server: Server;
@@ -21,7 +21,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A client whose program answers with what `answer` returns for a request, as text. */
+/** Creates a client whose program prints `first`, then replies using the function whose source code is `answer`. */
 async function clientOf(answer: string, first = '{"functions": ["read", "write", "cas"]}'): Promise<StoreClient> {
   const path = join(folder, 'client.mjs');
   writeFileSync(
@@ -42,7 +42,7 @@ const failure = async (action: Promise<unknown> | undefined): Promise<string> =>
   return `${error?.name}: ${error?.message.replaceAll(process.execPath, 'node').replaceAll(`${folder}/`, '')}`;
 };
 
-it('passes each call to the program as a line, and returns the value of its answer', async () => {
+it('sends each call to the program as one line, and returns the value of the response', async () => {
   const client = await clientOf('({ id }, line) => JSON.stringify({ id, type: "ok", value: line })');
   const node = `127.0.0.1:${address.port}`;
   expect(Object.keys(client)).toEqual(['read', 'write', 'cas', 'close']);
@@ -59,7 +59,7 @@ it('passes each call to the program as a line, and returns the value of its answ
   client.close?.();
 });
 
-it('passes the parts of a transaction on, and returns those of the answer', async () => {
+it('passes the parts of a transaction to the program and back', async () => {
   const client = await clientOf(
     '({ id, key = "none", value }) => JSON.stringify({ id, type: "ok", value: [...value, key] })',
     '{"functions": ["txn"]}',
@@ -68,7 +68,7 @@ it('passes the parts of a transaction on, and returns those of the answer', asyn
   client.close?.();
 });
 
-it('takes fail for an operation that did not happen, and info for one that may have', async () => {
+it('maps fail to Refused, and info to an ordinary error', async () => {
   const client = await clientOf(
     '({ id, f }) => JSON.stringify({ id, type: f === "read" ? "fail" : "info", error: "because" })',
   );
@@ -77,14 +77,16 @@ it('takes fail for an operation that did not happen, and info for one that may h
   client.close?.();
 });
 
-describe('one sentence says what to do about a program that', () => {
+describe('the error explains what to do about a program that', () => {
   it('does not exist, or is not executable', () => {
-    expect(() => program('./no-client.py')).toThrow(/^There is no client program \/.*no-client\.py\. To name it from/);
+    expect(() => program('./no-client.py')).toThrow(
+      /^The client program \/.*no-client\.py does not exist\. For a path/,
+    );
     const path = join(folder, 'client.py');
     writeFileSync(path, '');
     chmodSync(path, 0o644);
     expect(() => program(path)).toThrow(
-      `The client program ${path} is not executable. Run chmod +x ${path}, or name its interpreter: program('python3', '${path}').`,
+      `The client program ${path} is not executable. Run chmod +x ${path}, or specify its interpreter: program('python3', '${path}').`,
     );
   });
 
@@ -94,7 +96,7 @@ describe('one sentence says what to do about a program that', () => {
     );
   });
 
-  it('ends early, with its last words, which are also in the log', async () => {
+  it('exits early, quoting its last line of stderr, which is also logged', async () => {
     const client = await clientOf('() => { console.error("oh no"); process.exit(3); }');
     expect(await failure(client.read?.('k'))).toMatchInlineSnapshot(
       `"UsageError: The client program node client.mjs ended with exit code 3 ("oh no") before it answered a read. It must catch errors, and run until its input ends."`,
@@ -103,11 +105,11 @@ describe('one sentence says what to do about a program that', () => {
   });
 
   it.each([
-    ['', 'hello', 'wrote hello. Its first line must name its functions, for example {"functions": ["read", "write"]}.'],
+    ['', 'hello', 'wrote hello. Its first line must list its functions, for example {"functions": ["read", "write"]}.'],
     [
       '',
       '{"functions": []}',
-      'wrote {"functions":[]}. Its first line must name its functions, for example {"functions": ["read", "write"]}.',
+      'wrote {"functions":[]}. Its first line must list its functions, for example {"functions": ["read", "write"]}.',
     ],
     [
       '() => "debug"',
@@ -117,26 +119,26 @@ describe('one sentence says what to do about a program that', () => {
     [
       '({ id }) => JSON.stringify({ id, type: "OK" })',
       undefined,
-      'wrote {"id":1,"type":"OK"}. The "type" of an answer must be "ok", "fail" or "info".',
+      'wrote {"id":1,"type":"OK"}. The "type" of a response must be "ok", "fail" or "info".',
     ],
     [
       '({ id }) => JSON.stringify({ id, type: "ok" })',
       undefined,
-      'wrote {"id":1,"type":"ok"}. An "ok" of read needs a "value"; write null if there is none.',
+      'wrote {"id":1,"type":"ok"}. An "ok" response to read needs a "value"; write null if there is none.',
     ],
-  ])('answers nonsense: %s %s', async (answer, first, message) => {
+  ])('writes invalid output: %s %s', async (answer, first, message) => {
     const asked = clientOf(answer || '() => ""', first).then((client) => client.read?.('k'));
     expect(await failure(asked)).toBe(`UsageError: The client program node client.mjs ${message}`);
   });
 
-  it('names a function that harness does not know', async () => {
+  it('lists an unknown function', async () => {
     expect(await failure(clientOf('() => ""', '{"functions": ["wriet"]}'))).toMatch(
       /^UsageError: Unknown function of a client program "wriet"\. Did you mean write\?/,
     );
   });
 });
 
-it('starts no program for a node that takes no connections', async () => {
+it('starts no program for a node that refuses connections', async () => {
   const free = createServer();
   await new Promise<void>((resolve) => free.listen(0, '127.0.0.1', resolve));
   const { port } = free.address() as AddressInfo;
@@ -146,9 +148,45 @@ it('starts no program for a node that takes no connections', async () => {
   );
 });
 
-it('tells the program where to reach nodes whose own addresses it cannot reach', async () => {
+it('passes translated node addresses to the program', async () => {
   const addresses = { '10.0.0.1:80': { host: '127.0.0.1', port: 9 }, '10.0.0.2:80': { host: '10.0.0.2', port: 80 } };
   await clientOf('({ id, addresses }) => JSON.stringify({ id, type: "ok", value: addresses })');
   const client = await program(process.execPath, join(folder, 'client.mjs'))({ ...address, addresses });
   expect(await client.read?.('k')).toEqual({ '10.0.0.1:80': '127.0.0.1:9' });
+});
+
+class Fake {
+  isFresh = true;
+  ended = false;
+  end(): void {
+    this.ended = true;
+  }
+}
+
+it('starts a single process at first, and passes an unused process to the next client', async () => {
+  const started: ((process: Fake) => void)[] = [];
+  const pool = new ProgramPool<Fake>(() => new Promise((resolve) => started.push(resolve)));
+  const [first, second, third] = [pool.take(), pool.take(), pool.take()];
+  expect(started).toHaveLength(1);
+  const process = new Fake();
+  started[0]?.(process);
+  expect(await first).toBe(process);
+  expect(started).toHaveLength(3);
+  // The first client has timed out in the meantime.
+  pool.release(process);
+  expect(await second).toBe(process);
+  process.isFresh = false;
+  pool.release(process);
+  expect(process.ended).toBe(true);
+  const other = new Fake();
+  started[1]?.(other);
+  expect(await third).toBe(other);
+});
+
+it('reports a start failure to all waiting clients', async () => {
+  const pool = new ProgramPool<Fake>(() => Promise.reject(new Error('no python')));
+  expect(await Promise.allSettled([pool.take(), pool.take()])).toMatchObject([
+    { reason: { message: 'no python' } },
+    { reason: { message: 'no python' } },
+  ]);
 });

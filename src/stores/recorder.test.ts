@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Recorder, recorder } from './recorder.ts';
-import { Refused } from './refused.ts';
+import { Refused } from './failures.ts';
 
 let folder: string;
 let path: string;
@@ -12,15 +12,15 @@ beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'harness-recorder-')))
 beforeEach(() => void (path = join(folder, `${files++}`, 'history.jsonl')));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Without times, which differ from run to run. */
+/** Returns the history's lines without timestamps, which differ from run to run. */
 const lines = (): readonly string[] =>
   readFileSync(path, 'utf8')
     .trimEnd()
     .split('\n')
     .map((line) => line.replace(/"time":\d+,/, ''));
 
-describe('each operation is two lines', () => {
-  it('with what was asked and what was answered', async () => {
+describe('each operation is recorded as two lines', () => {
+  it('with its input and its result', async () => {
     const record = recorder(path);
     expect(await record('write', 'x', 1, () => 'OK')).toBe('OK');
     expect(await record('read', 'x', async () => 1)).toBe(1);
@@ -38,7 +38,7 @@ describe('each operation is two lines', () => {
     ]);
   });
 
-  it('where Refused is a failure, and after any other error the client has a new number', async () => {
+  it('with fail for Refused, and with info and a new process for any other error', async () => {
     const [one, other] = [recorder(path), recorder(path)];
     const fails = (record: Recorder, error: Error): Promise<unknown> =>
       record('write', 'x', 1, () => Promise.reject(error)).catch((thrown: unknown) => thrown);
@@ -71,7 +71,7 @@ it('records that a lock was refused', async () => {
   `);
 });
 
-it('does not take the HTTP answer 500 for a write that was done, and returns it', async () => {
+it('records an HTTP 500 response as info, and returns it', async () => {
   const record = recorder(path);
   const full = new Response('full', { status: 500 });
   expect(await record('write', 'x', 1, () => full)).toBe(full);
@@ -80,10 +80,10 @@ it('does not take the HTTP answer 500 for a write that was done, and returns it'
   );
 });
 
-it('refuses a value that a history cannot hold, since a changed copy could accuse a correct store', async () => {
+it('rejects a value that cannot be recorded, since a lossy copy could cause a false positive', async () => {
   const record = recorder(path);
   await expect(record('read', 'x', () => Buffer.from('1'))).rejects.toThrow(
-    'The read of key x returned a Buffer, which a history cannot hold. Use text, numbers, true and false, lists and plain objects.',
+    'The read of key x returned a Buffer, which cannot be recorded in a history. Use strings, numbers, booleans, arrays and plain objects.',
   );
   await expect(record('cas', 'x', 1, 2, () => 'OK' as never)).rejects.toThrow(
     'The cas of key x must return whether it swapped the value, true or false; got string.',
@@ -91,12 +91,12 @@ it('refuses a value that a history cannot hold, since a changed copy could accus
   expect(lines().map((line) => /"type":"(\w+)"/.exec(line)?.[1])).toEqual(['invoke', 'info', 'invoke', 'info']);
 });
 
-it('says so when another program writes to the file, and begins a new one after it was deleted', async () => {
+it('reports a deleted history file, and starts a new one for the next recorder', async () => {
   const record = recorder(path);
   await record('write', 'x', 1, () => null);
   rmSync(path);
   await expect(record('write', 'x', 1, () => null)).rejects.toThrow(
-    `${path} was deleted while it was written. Give each test file its own history file.`,
+    `${path} was deleted during recording. Give each test file its own history file.`,
   );
   await recorder(path)('write', 'x', 2, () => null);
   expect(lines()).toHaveLength(2);

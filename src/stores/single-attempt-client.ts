@@ -1,4 +1,4 @@
-/** The client machine of stores that are described by plain functions: one attempt for each operation, at its own node. */
+/** The client state machine for stores from `defineStore`. It makes one attempt per operation, at its home node. */
 import type { NodeId } from '../core/ids.ts';
 import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
@@ -6,7 +6,7 @@ import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } f
 import { answerOf, changesNothing, requestOf } from '../protocol/key-value.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
 
-const reading: ReadonlySet<string> = new Set(['elements', 'count']);
+const readOnlyFunctions: ReadonlySet<string> = new Set(['elements', 'count']);
 
 export class SingleAttemptClient implements ClientMachine {
   readonly #context: ClientContext;
@@ -18,7 +18,7 @@ export class SingleAttemptClient implements ClientMachine {
   }
 
   step(_now: Now, input: ClientInput, effects: ClientEffects): void {
-    if (input.kind === 'invoke') return this.#begin(input.call, effects);
+    if (input.kind === 'invoke') return this.#start(input.call, effects);
     const call = this.#call;
     if (call === null) return;
     if (input.kind === 'timer')
@@ -35,11 +35,14 @@ export class SingleAttemptClient implements ClientMachine {
     this.#end(this.#attempts.outcome(answer.error), effects);
   }
 
-  #begin(call: Call, effects: ClientEffects): void {
+  #start(call: Call, effects: ClientEffects): void {
     const { home, attemptTimeout } = this.#context;
     this.#call = call;
     this.#attempts.beginOperation();
-    const attempt = this.#attempts.open(home, reading.has(call.f) || changesNothing(call) ? 'harmless' : 'effect');
+    const attempt = this.#attempts.open(
+      home,
+      readOnlyFunctions.has(call.f) || changesNothing(call) ? 'harmless' : 'effect',
+    );
     effects.setTimer('answer', attemptTimeout);
     effects.request(attempt, home, requestOf(call));
   }

@@ -2,9 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { codes } from '../protocol/outcomes.ts';
 import type { RequestBody, ResponseBody } from '../protocol/wire.ts';
 import type { StoreClient } from './definition.ts';
-import { Refused } from './refused.ts';
-import { StoreConnection } from './store-connection.ts';
-import { WrittenNumbers } from './written-numbers.ts';
+import { Refused } from './failures.ts';
+import { StoreConnection, WrittenNumbers } from './store-connection.ts';
 
 const address = { host: 'here', port: 1, url: 'http://here:1', node: 'n1', options: {} };
 
@@ -13,7 +12,7 @@ async function answer(client: StoreClient, body: RequestBody): Promise<ResponseB
   return await connection.request(body);
 }
 
-it('adds elements to a set under a key of this run, and returns them', async () => {
+it('adds and returns set elements under a key with the run prefix', async () => {
   const sets = new Map<string, unknown[]>();
   const client: StoreClient = {
     add: async (key, element) => void sets.set(key, [...(sets.get(key) ?? []), element]),
@@ -26,7 +25,7 @@ it('adds elements to a set under a key of this run, and returns them', async () 
   expect([...sets.keys()]).toEqual(['run-k1']);
 });
 
-it('says what a function must return', async () => {
+it('reports a wrong return type', async () => {
   const client = { elements: async () => new Set([5]) } as unknown as StoreClient;
 
   await expect(answer(client, { type: 'elements', key: 'k1' })).rejects.toThrow('elements must return a list');
@@ -38,20 +37,20 @@ it.each([
   ['acquire', false, false],
   ['release', undefined, true],
   ['release', false, false],
-])('understands what %s of a lock returned: %s', async (type, returned, value) => {
+])('accepts the result of %s: %s', async (type, returned, value) => {
   const client = { [type]: async () => returned };
   expect(await answer(client, { type, key: 'k1', value: 'o1' })).toEqual({ type: `${type}_ok`, value });
 });
 
 it.each([
-  ['acquire', null, 'acquire must return true, false or a fencing token, a whole number, and returned null'],
-  ['release', 0, 'release must return false if it was refused, and returned 0'],
-])('takes no unclear result of %s for a lock: %s', async (type, returned, message) => {
+  ['acquire', null, 'acquire must return true, false or an integer fencing token; got null'],
+  ['release', 0, 'release must return false if it was refused; got 0'],
+])('rejects an ambiguous result of %s: %s', async (type, returned, message) => {
   const client = { [type]: async () => returned } as StoreClient;
   await expect(answer(client, { type, key: 'k1', value: 'o1' })).rejects.toThrow(message);
 });
 
-describe('a store that keeps numbers as text', () => {
+describe('a store that keeps numbers as strings', () => {
   const texts: StoreClient = {
     read: async () => '5',
     write: async () => {},
@@ -69,13 +68,13 @@ describe('a store that keeps numbers as text', () => {
     expect(await answer(texts, { type, key: 'k1' })).toEqual({ type: `${type}_ok`, value });
   });
 
-  it('is not blamed for a client that compares the text with a number', async () => {
+  it('is not blamed when its client compares a string with a number', async () => {
     const client: StoreClient = { ...texts, cas: async (_key, from) => from === '5' };
     const refused = await answer(client, { type: 'cas', key: 'k1', from: 5, to: 6 });
     expect(refused).toMatchObject({ code: codes.abort, text: expect.stringContaining('compare with String(from)') });
   });
 
-  it('is held to a refused cas once another one has swapped', async () => {
+  it('has its failed cas checked once another cas has succeeded', async () => {
     const client: StoreClient = { ...texts, cas: async (_key, from) => JSON.stringify(from) === '5' };
     const connection = await StoreConnection.open(() => client, address, 'run-', new WrittenNumbers());
     expect(await connection.request({ type: 'cas', key: 'k1', from: 5, to: 6 })).toEqual({ type: 'cas_ok' });
@@ -83,7 +82,7 @@ describe('a store that keeps numbers as text', () => {
     expect(refused).toMatchObject({ code: codes.preconditionFailed });
   });
 
-  it('returns text that was written as text, through whichever connection', async () => {
+  it('returns a string if a string was written, through any connection', async () => {
     const numbers = new WrittenNumbers();
     const [one, other] = await Promise.all(
       [1, 2].map(async () => await StoreConnection.open(() => texts, address, 'run-', numbers)),
@@ -94,27 +93,27 @@ describe('a store that keeps numbers as text', () => {
   });
 });
 
-it('does not take the HTTP answer 500 for a write that was done', async () => {
+it('does not treat an HTTP 500 response as a successful write', async () => {
   const client: StoreClient = { write: async () => new Response('full', { status: 500 }) };
   await expect(answer(client, { type: 'write', key: 'k1', value: 5 })).rejects.toThrow(
     'the store answered with HTTP status 500',
   );
 });
 
-describe('a connection that is refused', () => {
+describe('a refused connection', () => {
   const refuse = (): Promise<Response> => fetch('http://127.0.0.1:2/');
 
   it('proves that a write was not sent', async () => {
     expect(await answer({ write: refuse }, { type: 'write', key: 'k1', value: 5 })).toMatchObject({ code: 14 });
   });
 
-  it('proves nothing where the client has made another request before', async () => {
+  it('proves nothing if the client made an earlier request', async () => {
     const write = (): Promise<Response> => refuse().catch(refuse);
     await expect(answer({ write }, { type: 'write', key: 'k1', value: 5 })).rejects.toThrow(/ECONNREFUSED/);
   });
 });
 
-it('does not take a refused release over HTTP for one that was done', async () => {
+it('does not treat an HTTP error response as a successful release', async () => {
   const client: StoreClient = { release: async () => new Response('not yours', { status: 409 }) };
   await expect(answer(client, { type: 'release', key: 'l', value: 'me' })).rejects.toThrow('HTTP status 409');
 });
@@ -126,12 +125,12 @@ describe('a transaction', () => {
     ['read', 'k2', null],
   ] as const;
 
-  it('reaches the client under keys of this run, and comes back with the lists that were read', async () => {
-    const asked: unknown[] = [];
+  it('reaches the client with prefixed keys, and returns the lists that were read', async () => {
+    const received: unknown[] = [];
     const client: StoreClient = {
       txn: async (given) => {
-        asked.push(...given);
-        // As a store does that keeps only text.
+        received.push(...given);
+        // Imitate a store that keeps only strings.
         return given.map(([f, key]) =>
           f === 'append' ? [f, key, '5'] : [f, key, key === 'run-k1' ? ['1', '5'] : null],
         );
@@ -145,7 +144,7 @@ describe('a transaction', () => {
         ['read', 'k2', null],
       ],
     });
-    expect(asked).toEqual(parts.map(([f, key, element]) => [f, `run-${key}`, element]));
+    expect(received).toEqual(parts.map(([f, key, element]) => [f, `run-${key}`, element]));
   });
 
   it('may also write and read single values', async () => {
@@ -159,7 +158,7 @@ describe('a transaction', () => {
     expect(await answer(client, { type: 'txn', txn })).toEqual({ type: 'txn_ok', txn: [txn[0], ['read', 'k1', 7]] });
   });
 
-  it('surely did not happen if the client says so', async () => {
+  it('fails definitely if the client throws Refused', async () => {
     const client: StoreClient = { txn: async () => Promise.reject(new Refused('deadlock')) };
     expect(await answer(client, { type: 'txn', txn: parts })).toMatchObject({ code: codes.abort, text: 'deadlock' });
   });
@@ -172,10 +171,10 @@ describe('a transaction', () => {
       parts.map(([f, key]) => [f, `run-${key}`, 'a']),
       '[["append","run-k1","a"],["read","run-k1","a"],["read","run-k2","a"]]',
     ],
-  ])('that returns something else proves nothing: %j', async (returned, shown) => {
+  ])('is indeterminate if its result is malformed: %j', async (returned, formatted) => {
     const client = { txn: async () => returned } as unknown as StoreClient;
     await expect(answer(client, { type: 'txn', txn: parts })).rejects.toThrow(
-      `txn must return its parts, each read with its list, and returned ${shown}`,
+      `txn must return its parts, with a list for each read; got ${formatted}`,
     );
   });
 });

@@ -1,19 +1,19 @@
-/** etcd: a key-value store on Raft, as Kubernetes uses it. */
+/** etcd: the Raft-based key-value store that Kubernetes uses. */
 import type { Json } from '../../src/core/json.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Refused } from '../../src/stores/refused.ts';
+import { Refused } from '../../src/stores/failures.ts';
 import { acquire, release } from './locks.ts';
 
-const encoded = (value: Json): string => JSON.stringify(value);
-const decoded = (text: string | null | undefined): Json => (text ? (JSON.parse(text) as Json) : null);
+const encode = (value: Json): string => JSON.stringify(value);
+const decode = (text: string | null | undefined): Json => (text ? (JSON.parse(text) as Json) : null);
 
 const isAt = (peer: string, urls: readonly string[]): boolean => urls.includes(`http://${peer}`);
 
 export const etcd: ServiceSystem = defineStore({
   name: 'etcd',
   title: 'etcd',
-  summary: 'A key-value store on Raft: linearizable, unless its reads are serializable.',
+  summary: 'A Raft-based key-value store: linearizable, unless reads are set to serializable.',
   packages: ['etcd-server'],
   ports: { client: 2379, peer: 2380 },
   command: (me, all) => [
@@ -26,16 +26,20 @@ export const etcd: ServiceSystem = defineStore({
     `--initial-advertise-peer-urls=http://${me.peer}`,
     `--initial-cluster=${all.map(({ name, peer }) => `${name}=http://${peer}`).join()}`,
     `--initial-cluster-state=${me.joins ? 'existing' : 'new'}`,
-    // It refuses to change members for five seconds after any other fault.
+    // Otherwise etcd rejects membership changes for five seconds after any other fault.
     '--strict-reconfig-check=false',
   ],
   options: {
     reads: {
       value: 'linearizable',
       choices: ['linearizable', 'serializable'],
-      summary: 'serializable: the node that is asked answers from what it has.',
+      summary: 'Read mode. With serializable, a node serves reads from its local state.',
     },
-    lease: { value: 60, range: [2, 600], summary: 'Seconds until a lock is free again if its owner is silent.' },
+    lease: {
+      value: 60,
+      range: [2, 600],
+      summary: 'Seconds until a lock expires if its owner does not renew the lease.',
+    },
   },
   functions: ['read', 'write', 'cas', 'insert', 'add', 'elements', 'acquire', 'release', 'txn'],
   locksExpire: true,
@@ -46,47 +50,49 @@ export const etcd: ServiceSystem = defineStore({
     const why =
       failover && faults.includes('pause')
         ? `When a paused leader resumes, it may revoke leases that it wrongly considers expired. A lease also ends if its owner cannot renew it for ${lease} s.`
-        : `That happens if it is not renewed for ${lease} s, because the owner's node is paused, down or cut off.`;
+        : `A lease expires if it is not renewed for ${lease} s, because the owner's node is paused, down or partitioned.`;
     if (functions.includes('acquire') && faults.length > 0)
-      return `The first owner lost its lease without being told. ${why}`;
+      return `The first owner lost its lease without being notified. ${why}`;
     if (model !== 'linearizable' || reads !== 'serializable' || !functions.includes('read')) return undefined;
-    return 'With serializable reads, a node answers from its own copy, also if it is behind or cut off.';
+    return 'With serializable reads, a node serves its local state even if it is lagging or partitioned.';
   },
   async client({ url, options }) {
     const [{ Etcd3 }, { noop }] = await Promise.all([import('etcd3'), import('cockatiel')]);
-    // By itself, the client repeats a write that may have happened, and then it may happen twice.
+    // Disable retries. By default, the client retries indeterminate writes, which may then be applied twice.
     const open = () => new Etcd3({ hosts: url, faultHandling: { host: () => noop, global: noop } });
     const connection = open();
-    // A request that cannot be sent would count as one that may have happened.
+    // Check the connection now, because a later request that cannot be sent would count as indeterminate.
     await connection.maintenance.status();
-    const isOld = options['reads'] === 'serializable';
-    const get = (key: string) => connection.get(key).serializable(isOld);
+    const isSerializable = options['reads'] === 'serializable';
+    const get = (key: string) => connection.get(key).serializable(isSerializable);
     const lastChange = async (key: string) => (await connection.get(key).exec()).kvs[0];
     return {
       connection,
-      read: async (key) => decoded(await get(key)),
-      write: async (key, value) => await connection.put(key).value(encoded(value)),
+      read: async (key) => decode(await get(key)),
+      write: async (key, value) => await connection.put(key).value(encode(value)),
       async cas(key, from, to) {
-        const swap = connection.if(key, 'Value', '==', encoded(from)).then(connection.put(key).value(encoded(to)));
+        const swap = connection.if(key, 'Value', '==', encode(from)).then(connection.put(key).value(encode(to)));
         return (await swap.commit()).succeeded;
       },
       insert: async (key, value) =>
         (
           await connection
             .if(key, 'Create', '==', 0)
-            .then(connection.put(key).value(encoded(value)))
+            .then(connection.put(key).value(encode(value)))
             .commit()
         ).succeeded,
-      add: async (key, element) => await connection.put(`${key}/${encoded(element)}`).value(encoded(element)),
+      add: async (key, element) => await connection.put(`${key}/${encode(element)}`).value(encode(element)),
       elements: async (key) =>
-        Object.values(await connection.getAll().serializable(isOld).prefix(`${key}/`).strings()).map(decoded),
+        Object.values(await connection.getAll().serializable(isSerializable).prefix(`${key}/`).strings()).map(decode),
       acquire: (key, owner) => acquire(connection, { key, owner }, { url, seconds: Number(options['lease']), open }),
       release: (key, owner) => release(connection, key, owner),
-      /** Computes the new values first, and writes them if none has changed since. */
+      /**
+       * An optimistic transaction: reads the keys, computes the new values, and commits if no key has changed since.
+       */
       async txn(parts) {
         const keys = [...new Set(parts.map(([, key]) => key))];
         const found = await Promise.all(keys.map(lastChange));
-        const values = new Map(keys.map((key, at) => [key, decoded(found[at]?.value.toString())]));
+        const values = new Map(keys.map((key, at) => [key, decode(found[at]?.value.toString())]));
         const done = parts.map(([f, key, value]) => {
           const before = values.get(key) ?? null;
           if (f === 'append') values.set(key, [...((before ?? []) as Json[]), value]);
@@ -97,9 +103,9 @@ export const etcd: ServiceSystem = defineStore({
         const [first = '', ...others] = keys;
         const unchanged = connection.if(first, 'Mod', '==', found[0]?.mod_revision ?? 0);
         for (const [at, key] of others.entries()) unchanged.and(key, 'Mod', '==', found[at + 1]?.mod_revision ?? 0);
-        const puts = changed.map((key) => connection.put(key).value(encoded(values.get(key) ?? null)));
+        const puts = changed.map((key) => connection.put(key).value(encode(values.get(key) ?? null)));
         if (!(await unchanged.then(...puts).commit()).succeeded)
-          throw new Refused('another transaction has changed a value');
+          throw new Refused('another transaction changed one of the keys');
         return done;
       },
       close: () => connection.close(),
@@ -108,9 +114,10 @@ export const etcd: ServiceSystem = defineStore({
   version: async ({ connection }) => (await connection.maintenance.status()).version,
   async status({ connection }) {
     const { header, leader, raftTerm } = await connection.maintenance.status();
-    // It answers, and serves nobody.
-    if (leader === '0') throw new Error('it knows no leader');
-    // After a partition, heartbeats may arrive for seconds before TCP repeats what a follower asks its leader.
+    // A node without a leader responds to status requests but cannot serve clients.
+    if (leader === 'it has no leader') throw new Error('it knows no leader');
+    // Check that a follower can reach its leader. After a partition, heartbeats may arrive for seconds before TCP
+    // retransmits the follower's own requests.
     if (leader !== header.member_id) await connection.get('status');
     return { leader: leader === header.member_id, term: Number(raftTerm) };
   },
@@ -126,5 +133,5 @@ export const etcd: ServiceSystem = defineStore({
       if (!members.some(({ peerURLs }) => isAt(peer, peerURLs)))
         await cluster.memberAdd({ peerURLs: [`http://${peer}`] });
   },
-  peek: async ({ connection }, key) => decoded(await connection.get(key).serializable(true)),
+  peek: async ({ connection }, key) => decode(await connection.get(key).serializable(true)),
 });

@@ -1,22 +1,24 @@
-/** MariaDB with Galera: every node takes writes, which are certified in one order for all before they are committed. */
+/** MariaDB with Galera: every node accepts writes, which are certified in a global order before they commit. */
 import { setTimeout } from 'node:timers/promises';
 import type { Json } from '../../src/core/json.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Refused } from '../../src/stores/refused.ts';
+import { Refused } from '../../src/stores/failures.ts';
 import { isStartedByHarness, password } from '../password.ts';
 import { settings, startScript } from './server.ts';
 
 const put = 'insert into harness.registers values (?, ?) on duplicate key update value = values(value)';
 const change = 'update harness.registers set value = ? where id = ? and value = ?';
-/** Codes for a deadlock, which is also how a refused certificate is reported, and for a row that has changed meanwhile. */
+/**
+ * The error codes for a deadlock (also used for certification failures) and for a row that changed since it was read.
+ */
 const aborted = [1213, 1020];
 
 const parsed = (text: string | undefined): Json => (text === undefined ? null : (JSON.parse(text) as Json));
 
 export const galera: ServiceSystem = defineStore({
   name: 'galera',
-  summary: 'MariaDB with Galera: all nodes take writes. At its defaults, reads may be stale and updates lost.',
+  summary: 'MariaDB with Galera: all nodes accept writes. Its own defaults allow stale reads and lost updates.',
   packages: ['mariadb-server', 'galera-4', 'rsync'],
   user: 'mysql',
   ports: { client: 3306, peer: 4567 },
@@ -32,7 +34,7 @@ export const galera: ServiceSystem = defineStore({
     syncWait: {
       value: 15,
       range: [0, 15],
-      summary: 'wsrep_sync_wait: 15 lets reads wait for all earlier commits; its default is 0.',
+      summary: 'wsrep_sync_wait: 15 makes reads wait for all earlier commits. MariaDB defaults to 0.',
     },
     snapshots: {
       value: true,
@@ -41,20 +43,20 @@ export const galera: ServiceSystem = defineStore({
   },
   transactions: ['list-append', 'key-value'],
   promise: ({ syncWait }) => (syncWait === 15 ? 'linearizable' : 'sequential'),
-  // Without it, an update may replace another one that it has not seen.
+  // Without innodb_snapshot_isolation, a transaction may overwrite an update that it has not seen.
   isolation: ({ snapshots }) => (snapshots === true ? 'snapshot-isolation' : undefined),
   likelyCause({ model, functions }, { syncWait, snapshots }) {
     if (functions.includes('txn') && snapshots !== true)
-      return 'Without innodb_snapshot_isolation, a transaction may overwrite a row that has changed since it read it, so that an update is lost.';
+      return 'Without innodb_snapshot_isolation, a transaction may overwrite a row that changed after it was read, which loses an update.';
     if (model !== 'linearizable' || syncWait !== 0 || !functions.includes('read')) return undefined;
-    return 'With wsrep_sync_wait=0, a node answers reads before it has applied the commits of the others.';
+    return 'With wsrep_sync_wait=0, a node serves reads before it has applied the commits of other nodes.';
   },
   functions: ['read', 'write', 'cas', 'txn'],
   async client(address) {
     const { createConnection } = await import('mariadb');
     const login = isStartedByHarness(address) ? { user: 'harness', password } : { user: 'root' };
     const connection = await createConnection({ host: address.host, port: address.port, ...login });
-    // Each failed call says so itself.
+    // Ignore error events, since each failed call also rejects.
     connection.on('error', () => {});
     const query = async (text: string, values: readonly string[]) => {
       try {
@@ -106,7 +108,7 @@ export const galera: ServiceSystem = defineStore({
       'create database if not exists harness',
       'create table if not exists harness.registers (id varchar(99) primary key, value text)',
     ];
-    // A node that hands its data to others takes no writes meanwhile.
+    // Retry, because a node rejects writes while it is the donor of a state transfer.
     for (let tries = 0; statements.length > 0; tries++)
       try {
         await connection.query(statements[0] ?? '');

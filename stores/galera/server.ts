@@ -1,8 +1,9 @@
-/** How a node of MariaDB with Galera starts. */
+/** The configuration and start script of a MariaDB Galera node. */
 import type { StartedNode, StoreNode } from '../../src/stores/definition.ts';
 
-/** `host:port`, with a port for another purpose. */
-const beside = (address: string, by: number): string => address.replace(/\d+$/, (port) => String(Number(port) + by));
+/** Returns `host:port` with the port increased by `by`. */
+const offsetPort = (address: string, by: number): string =>
+  address.replace(/\d+$/, (port) => String(Number(port) + by));
 
 export const settings = (me: StartedNode, all: readonly StoreNode[]): string => `[mariadbd]
 datadir=${me.folder}/data
@@ -19,11 +20,11 @@ wsrep-node-name=${me.name}
 wsrep-node-address=${me.peer}
 wsrep-sync-wait=${me.options['syncWait']}
 wsrep-sst-method=rsync
-wsrep-sst-receive-address=${beside(me.peer, 1000)}
-wsrep-provider-options="gmcast.listen_addr=tcp://${me.peer};ist.recv_addr=${beside(me.peer, 2000)};evs.keepalive_period=PT0.2S;evs.suspect_timeout=PT4S;evs.inactive_timeout=PT8S;evs.install_timeout=PT8S"
+wsrep-sst-receive-address=${offsetPort(me.peer, 1000)}
+wsrep-provider-options="gmcast.listen_addr=tcp://${me.peer};ist.recv_addr=${offsetPort(me.peer, 2000)};evs.keepalive_period=PT0.2S;evs.suspect_timeout=PT4S;evs.inactive_timeout=PT8S;evs.install_timeout=PT8S"
 `;
 
-/** Expects the password of the clients in HARNESS_PASSWORD. Their account may only use its own database. */
+/** Expects the client password in HARNESS_PASSWORD. The client account can access only its own database. */
 export const startScript: string = `set -e
 export TMPDIR="$PWD"
 PATH="$PATH:/usr/sbin:/usr/libexec"
@@ -42,7 +43,7 @@ grant all on harness.* to harness identified by '$HARNESS_PASSWORD';" >account.s
   rm account.sql
 fi
 set -- --defaults-file="$PWD/my.cnf" --wsrep-provider="$WSREP_PROVIDER" $as "$@"
-# Where it was before it was killed, so that nodes with different data are told apart.
+# Recover the position from before the kill, so that the cluster can tell which nodes have different data.
 position=$(mariadbd "$@" --wsrep-recover --disable-log-error 2>&1 | sed -n 's/.*Recovered position: *//p' | tail -n 1)
 exec mariadbd "$@" \${position:+--wsrep-start-position="$position"}
 `;

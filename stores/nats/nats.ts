@@ -1,9 +1,9 @@
-/** The key-value buckets of NATS JetStream, which are streams that Raft replicates. */
+/** NATS JetStream key-value buckets, which are streams replicated with Raft. */
 import { UsageError } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Refused } from '../../src/stores/refused.ts';
+import { Refused } from '../../src/stores/failures.ts';
 
 const bucket = 'harness';
 const replicas = 3;
@@ -12,12 +12,12 @@ const isOutdated = (error: unknown): boolean => /wrong last sequence/.test(Strin
 export const nats: ServiceSystem = defineStore({
   name: 'nats',
   title: 'NATS',
-  summary: 'Key-value buckets of NATS JetStream: writes have one order, and reads may be old after a failover.',
+  summary: 'NATS JetStream key-value buckets: writes are totally ordered, but reads may be stale after a failover.',
   packages: ['nats-server'],
   ports: { client: 4222, peer: 6222 },
   files(me, all) {
     if (all.length < replicas)
-      throw new UsageError(`nats keeps ${replicas} copies. Set --node-count to ${replicas} or more.`);
+      throw new UsageError(`nats needs ${replicas} replicas. Set --node-count to ${replicas} or more.`);
     const routes = all.map(({ peer }) => `"nats://${peer}"`).join();
     return {
       'nats.conf': `server_name: ${me.name}
@@ -32,7 +32,7 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
     reads: {
       value: 'leader',
       choices: ['leader', 'any'],
-      summary: 'any: every replica answers reads (allow_direct, the default of NATS).',
+      summary: 'Which nodes serve reads. With any, every replica does (allow_direct, the NATS default).',
     },
   },
   promise: ({ reads }) => (reads === 'any' ? ['monotonic-reads', 'monotonic-writes'] : 'sequential'),
@@ -40,13 +40,13 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
     if (faults.includes('power')) return 'NATS acknowledges writes up to two minutes before it flushes them to disk.';
     const isRead = functions.includes('read');
     if (model === 'monotonic-reads' && reads === 'any')
-      return 'Each direct get may be answered by another replica. The user guide of NATS promises monotonic reads all the same, while its design document (ADR-8) allows this.';
+      return 'Each direct get may be served by a different replica. The NATS user guide still guarantees monotonic reads, but its design document (ADR-8) allows this anomaly.';
     if (isRead && reads === 'any')
-      return 'With direct gets, any replica answers from its own copy, also if it is behind.';
+      return 'With direct gets, any replica serves its local state, even if it is lagging.';
     if (functions.includes('cas') && !failover)
       return 'NATS 2.9 may accept an update for a revision that a concurrent update has already replaced.';
     return isRead && faults.length > 0
-      ? 'A leader answers reads without checking that it has not been replaced.'
+      ? 'A leader serves reads without checking that it is still the leader.'
       : undefined;
   },
   functions: ['read', 'write', 'cas'],
@@ -59,7 +59,7 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
     const connection = await connect({ servers: `${host}:${port}`, ignoreClusterUpdates: true, reconnect: false });
     const streams = jetstream(connection, { checkAPI: false });
     const buckets = new Kvm(streams);
-    // The library changes what it is given.
+    // The library mutates its options, so each call gets a copy.
     const settings = { replicas, allow_direct: reads === 'any' };
     const values = await buckets.open(bucket, { ...settings });
     const read = async (key: string): Promise<Json> => (await values.get(key))?.json() ?? null;
@@ -77,7 +77,7 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
           await values.update(key, JSON.stringify(to), found.revision);
           return true;
         } catch (error) {
-          throw isOutdated(error) ? new Refused('another client has changed it') : error;
+          throw isOutdated(error) ? new Refused('another client changed the key') : error;
         }
       },
       close: () => connection.close(),
@@ -87,7 +87,7 @@ cluster { name: harness, listen: "${me.peer}", no_advertise: true, routes: [${ro
   version: async ({ version }) => version,
   async status({ manager, node, create }) {
     const { cluster } = await manager.streams.info(`KV_${bucket}`).catch(async (error: unknown) => {
-      // A power failure may lose the bucket itself. Applications create theirs when they start.
+      // A power failure can lose the bucket itself. Recreate it, as an application would on startup.
       if (/stream not found/.test(String(error))) await create();
       throw error;
     });

@@ -1,12 +1,12 @@
-/** PostgreSQL with a synchronous standby: a primary waits until one of its copies has each commit. */
+/** PostgreSQL with synchronous replication: the primary waits until one standby has each commit. */
 import type { Client } from 'pg';
 import { messageOf } from '../../src/core/errors.ts';
 import type { Json } from '../../src/core/json.ts';
 import type { AnyTransactionModel, ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Refused } from '../../src/stores/refused.ts';
+import { Refused } from '../../src/stores/failures.ts';
 import { password } from '../password.ts';
-import { membersOf, setMembers } from './failover.ts';
+import { listMembers, setMembers } from './failover.ts';
 import { connector, followed, startScript } from './server.ts';
 
 const add = `insert into registers values ($1, jsonb_build_array($2::jsonb))
@@ -16,20 +16,20 @@ const put = 'insert into registers values ($1, $2) on conflict (key) do update s
 const valueOf = async (connection: Client, key: string): Promise<Json> =>
   (await connection.query('select value from registers where key = $1', [key])).rows[0]?.value ?? null;
 
-/** What the levels of PostgreSQL promise. */
+/** The consistency model that each PostgreSQL isolation level guarantees. */
 const levels: { readonly [level: string]: AnyTransactionModel } = {
   serializable: 'serializable',
   'repeatable read': 'snapshot-isolation',
   'read committed': 'read-committed',
 };
 
-/** Another transaction was in the way, so that this one was rolled back. */
+/** Whether the transaction was rolled back because of a serialization failure or a deadlock. */
 const isAborted = (error: unknown): boolean => ['40001', '40P01'].includes((error as { code?: string }).code ?? '');
 
 export const postgres: ServiceSystem = defineStore({
   name: 'postgres',
   title: 'PostgreSQL',
-  summary: 'PostgreSQL with synchronous standbys: serializable at the primary, which only an operator replaces.',
+  summary: 'PostgreSQL with synchronous standbys: serializable on the primary, with manual failover.',
   packages: ['postgresql-15'],
   user: 'postgres',
   ports: { client: 5432 },
@@ -41,7 +41,7 @@ export const postgres: ServiceSystem = defineStore({
     reads: {
       value: 'primary',
       choices: ['primary', 'standby'],
-      summary: 'standby: each node answers reads of single keys.',
+      summary: 'Which nodes serve single-key reads. With standby, every node does.',
     },
     level: {
       value: 'serializable',
@@ -54,11 +54,11 @@ export const postgres: ServiceSystem = defineStore({
   isolation: ({ level }) => levels[String(level)],
   likelyCause({ model, functions }, { reads, level }) {
     if (functions.includes('txn') && level === 'read committed' && !model.endsWith('committed'))
-      return 'At the level read committed, each statement of a transaction sees the commits of others up to its own start.';
+      return 'Under read committed, each statement sees all commits made before that statement started.';
     if (functions.includes('txn') && level === 'repeatable read' && model.endsWith('serializable'))
-      return 'At the level repeatable read, two transactions may each miss what the other writes (write skew).';
+      return 'Under repeatable read, two transactions may each miss the writes of the other (write skew).';
     if (reads !== 'standby' || !functions.includes('read')) return undefined;
-    return 'A standby confirms a commit when it has stored it, and shows it to readers only after it has replayed it.';
+    return 'A standby acknowledges a commit once it is stored, but readers see it only after it is replayed.';
   },
   functions: ['read', 'write', 'cas', 'txn'],
   async client(address) {
@@ -66,7 +66,9 @@ export const postgres: ServiceSystem = defineStore({
     const connect = connector(address);
     const own = await connect(address);
     let known: Client | undefined;
-    /** A standby may be without one for a while. Nothing has been sent then. */
+    /**
+     * Connects to the primary. A standby may temporarily have none; that failure is definite, since nothing was sent.
+     */
     async function findPrimary(): Promise<Client> {
       try {
         const primary = known === undefined ? await followed(own) : null;
@@ -115,7 +117,7 @@ export const postgres: ServiceSystem = defineStore({
   },
   clock: async ({ own }) =>
     Number((await own.query('select extract(epoch from clock_timestamp()) * 1000 as now')).rows[0].now),
-  members: async ({ findPrimary }) => await membersOf(await findPrimary()),
+  members: async ({ findPrimary }) => await listMembers(await findPrimary()),
   setMembers: ({ connect }, wanted, all) => setMembers(connect, wanted, all),
   answeredBy: ({ used }, f) => used(f),
   status: async ({ own }) => ({ leader: (await followed(own)) === null }),

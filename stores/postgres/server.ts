@@ -1,15 +1,15 @@
-/** How a node of PostgreSQL starts, and how to reach it. */
+/** The start script of a PostgreSQL node, and connections to it. */
 import type { Client, ClientConfig } from 'pg';
 import { type Endpoint, translateAddress } from '../../src/protocol/service.ts';
 import type { StartedNode, StoreAddress, StoreNode } from '../../src/stores/definition.ts';
 import { isStartedByHarness, password } from '../password.ts';
 
-export function addressOf({ client }: StoreNode): Endpoint {
+export function clientEndpoint({ client }: StoreNode): Endpoint {
   const [host = '', port] = client.split(':');
   return { host, port: Number(port) };
 }
 
-/** Connects to a node, by the address that the other nodes have for it. */
+/** Connects to a node, given the address that the other nodes use for it. */
 export type Connect = (node: Endpoint, limits?: ClientConfig) => Promise<Client>;
 
 export const connector =
@@ -23,23 +23,23 @@ export const connector =
     return connection;
   };
 
-/** The setting with which a primary waits for one of the other members. */
-export function standbysOf(primary: string, members: readonly StoreNode[]): string {
+/** Returns the `synchronous_standby_names` value that makes the primary wait for any one of the other members. */
+export function standbyNames(primary: string, members: readonly StoreNode[]): string {
   const others = members.map(({ name }) => name).filter((name) => name !== primary);
   return others.length === 0 ? '' : `ANY 1 (${others.join()})`;
 }
 
-/** A standby follows whichever of the other nodes is the primary. */
-function firstData(me: StartedNode, all: readonly StoreNode[]): string {
+/** Returns the commands that create the data folder. A standby copies it from whichever node is the primary. */
+function initDataCommands(me: StartedNode, all: readonly StoreNode[]): string {
   if (me.name === all[0]?.name && !me.joins)
     return `$as sh -c 'umask 077 && echo "$PGPASSWORD" >password'
   $as initdb --pgdata data --auth scram-sha-256 --username harness --pwfile password --no-sync
   rm password
   echo 'host all,replication harness samenet scram-sha-256' >data/pg_hba.conf
-  echo "synchronous_standby_names = '${standbysOf(me.name, all)}'" >>data/postgresql.conf`;
-  const others = all.filter(({ name }) => name !== me.name).map(addressOf);
+  echo "synchronous_standby_names = '${standbyNames(me.name, all)}'" >>data/postgresql.conf`;
+  const others = all.filter(({ name }) => name !== me.name).map(clientEndpoint);
   const source = `host=${others.map(({ host }) => host).join()} port=${others.map(({ port }) => port).join()}`;
-  // Only a whole copy gets the name, because a node may be killed meanwhile.
+  // Rename the copy only when it is complete, because the node may be killed during the backup.
   return `rm -rf copy
   $as pg_basebackup --pgdata copy --write-recovery-conf --checkpoint fast --no-sync \\
     --dbname '${source} target_session_attrs=primary connect_timeout=2 user=harness application_name=${me.name}'
@@ -63,22 +63,22 @@ if [ "$(id -u)" = 0 ]; then
   as="setpriv --reuid $owner --regid $(id -g $owner) --clear-groups"
 fi
 if [ ! -s data/PG_VERSION ]; then
-  ${firstData(me, all)}
+  ${initDataCommands(me, all)}
 fi
 # A server that was killed may not have been reaped yet, and would then count as running.
 rm -f data/postmaster.pid data/demoted
-set -- $as env LD_PRELOAD="$clock" postgres -D data -p ${addressOf(me).port} -c cluster_name=${me.name} \\
-  -c listen_addresses=${addressOf(me).host} -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
+set -- $as env LD_PRELOAD="$clock" postgres -D data -p ${clientEndpoint(me).port} -c cluster_name=${me.name} \\
+  -c listen_addresses=${clientEndpoint(me).host} -c unix_socket_directories= -c dynamic_shared_memory_type=mmap \\
   -c wal_receiver_timeout=3s -c wal_retrieve_retry_interval=200ms -c wal_keep_size=1GB
 "$@"
-# A primary that was stopped for a failover goes on as a standby. Any other exit ends the node.
+# A primary that was stopped for a failover restarts as a standby. Any other exit stops the node.
 if [ -e data/demoted ]; then exec "$@"; fi
 `;
 
 const role = `select pg_is_in_recovery() as follows, sender_host as host, sender_port as port
   from (select) as one left join pg_stat_wal_receiver on true`;
 
-/** The address of the primary that this node follows. Null if it is the primary itself. */
+/** Returns the address of the primary that this node follows, or null if this node is the primary. */
 export async function followed(own: Client): Promise<Endpoint | null> {
   const { follows, host, port } = (await own.query(role)).rows[0];
   if (follows && host === null) throw new Error('the standby has no connection to its primary');

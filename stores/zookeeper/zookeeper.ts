@@ -1,4 +1,4 @@
-/** ZooKeeper: writes go through a leader, and every node answers reads from what it has. */
+/** ZooKeeper: writes go through a leader, and every node serves reads from its local state. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
@@ -7,20 +7,23 @@ import type { Json } from '../../src/core/json.ts';
 import type { Endpoint } from '../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
 import { defineStore } from '../../src/stores/define-store.ts';
-import { Refused } from '../../src/stores/refused.ts';
+import { Refused } from '../../src/stores/failures.ts';
 
-const encoded = (value: Json): Buffer => Buffer.from(JSON.stringify(value));
-const codeOf = (error: unknown): string => (error as { name?: string }).name ?? '';
+const encode = (value: Json): Buffer => Buffer.from(JSON.stringify(value));
+const errorCode = (error: unknown): string => (error as { name?: string }).name ?? '';
 
-/** Only the leader listens on the first port. All listen on the second one, where they elect it. */
+/**
+ * Returns `host:quorumPort:electionPort`. Only the leader listens on the quorum port; all nodes listen on the election
+ * port.
+ */
 function peerPorts(address: string): string {
   const [host, port] = address.split(':');
   return `${host}:${Number(port) + 1000}:${port}`;
 }
 
 /**
- * Finds the jars in ZOOKEEPER_HOME, or beside the zkServer.sh on the PATH, or where Debian keeps them. It does not run
- * zkServer.sh, which enables JMX on a port of all interfaces.
+ * Looks for the jars in ZOOKEEPER_HOME, then next to the zkServer.sh on the PATH, then in Debian's location. It avoids
+ * running zkServer.sh, which opens a JMX port on all interfaces.
  */
 const startScript = `script=$(command -v zkServer.sh || command -v zkServer)
 home=\${ZOOKEEPER_HOME:-\${script:+$(dirname "$(readlink -f "$script")")/..}}
@@ -36,7 +39,7 @@ exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" -Xmx128m -cp "$jars" "-Dlog4j.configur
   "-Dlogback.configurationFile=$1/logback.xml" org.apache.zookeeper.server.quorum.QuorumPeerMain "$1/zoo.cfg"
 `;
 
-/** The answer to the four-letter command `srvr`. */
+/** Returns the output of the four-letter command `srvr`. */
 async function serverInfo({ host, port }: Endpoint): Promise<string> {
   const socket = connect(port, host);
   socket.write('srvr');
@@ -46,7 +49,7 @@ async function serverInfo({ host, port }: Endpoint): Promise<string> {
 export const zookeeper: ServiceSystem = defineStore({
   name: 'zookeeper',
   title: 'ZooKeeper',
-  summary: 'ZooKeeper: writes are linearizable, and reads may be old but never go back.',
+  summary: 'ZooKeeper: writes are linearizable; reads may be stale but are monotonic.',
   packages: ['zookeeper', 'default-jre-headless'],
   ports: { client: 2181, peer: 3888 },
   files: (me, all) => ({
@@ -77,14 +80,14 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
   promise: 'sequential',
   likelyCause: ({ model, functions }) =>
     model === 'linearizable' && (functions.includes('read') || functions.includes('cas'))
-      ? 'Every ZooKeeper node answers reads from its own copy, also if it is behind or cut off.'
+      ? 'Every ZooKeeper node serves reads from its local state, even if it is lagging or partitioned.'
       : undefined,
   functions: ['read', 'write', 'cas', 'insert'],
   async client({ host, port }) {
     const { createClient } = (await import('node-zookeeper-client')).default;
     const connection = createClient(`${host}:${port}`, { sessionTimeout: 5000, retries: 0 });
     connection.connect();
-    // The library would try for ever.
+    // Without a timeout, the library would keep trying to connect forever.
     await once(connection, 'connected', { signal: AbortSignal.timeout(1000) }).catch((error: unknown) => {
       connection.close();
       throw error;
@@ -95,16 +98,16 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
       new Promise((resolve, reject) =>
         connection.getData(path, (error, data, stat) => {
           if (error === null) resolve({ value: JSON.parse(data.toString()) as Json, version: stat.version });
-          else if (codeOf(error) === 'NO_NODE') resolve(null);
+          else if (errorCode(error) === 'NO_NODE') resolve(null);
           else reject(error);
         }),
       );
     const insert = async (key: string, value: Json): Promise<boolean> => {
       try {
-        await create(`/${key}`, encoded(value));
+        await create(`/${key}`, encode(value));
         return true;
       } catch (error) {
-        if (codeOf(error) === 'NODE_EXISTS') return false;
+        if (errorCode(error) === 'NODE_EXISTS') return false;
         throw error;
       }
     };
@@ -112,17 +115,17 @@ ${all.map(({ peer }, at) => `server.${at + 1}=${peerPorts(peer)}`).join('\n')}
       insert,
       read: async (key) => (await get(`/${key}`))?.value ?? null,
       async write(key, value) {
-        if ((await get(`/${key}`)) !== null || !(await insert(key, value))) await set(`/${key}`, encoded(value), -1);
+        if ((await get(`/${key}`)) !== null || !(await insert(key, value))) await set(`/${key}`, encode(value), -1);
       },
       async cas(key, from, to) {
         const found = await get(`/${key}`);
-        // Not false, which would be an observation of the newest value. This node may not have it yet.
-        if (JSON.stringify(found?.value) !== JSON.stringify(from)) throw new Refused('the node has another value');
+        // Returning false would assert that the latest value differs, but this node may be stale.
+        if (JSON.stringify(found?.value) !== JSON.stringify(from)) throw new Refused('the node has a different value');
         try {
-          await set(`/${key}`, encoded(to), found?.version ?? -1);
+          await set(`/${key}`, encode(to), found?.version ?? -1);
           return true;
         } catch (error) {
-          throw codeOf(error) === 'BAD_VERSION' ? new Refused('another client has changed it') : error;
+          throw errorCode(error) === 'BAD_VERSION' ? new Refused('another client changed the key') : error;
         }
       },
       close: () => connection.close(),

@@ -5,17 +5,17 @@ import { read, stamp, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 import { runBugScript, type BugScript } from '../testing/bug-scripts.ts';
 
-/** Everything by which replicas are brought up to date behind the requests. */
-const alone = { antiEntropy: 'off', handoff: 'off', readRepair: 'off' };
+/** Turns off all repair mechanisms. */
+const noRepair = { antiEntropy: 'off', handoff: 'off', readRepair: 'off' };
 
-const plays: readonly BugScript<TestCluster, BugName>[] = [
+const scripts: readonly BugScript<TestCluster, BugName>[] = [
   {
     bug: 'no-write-back',
-    claim: 'a read sees a write that is under way, and the next one does not',
-    options: { values: alone },
+    claim: 'a read sees a write in progress, and a later read does not',
+    options: { values: noRepair },
     script(cluster) {
       cluster.write('n2', 1);
-      // The client of n1 waits; nobody else has heard of 2.
+      // The write is still pending, and only n1 has stored 2.
       cluster.isolate('n1');
       cluster.request('n1', write(2, 2));
       cluster.settle();
@@ -31,7 +31,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'ack-before-quorum',
-    claim: 'a write is acknowledged that only its coordinator holds, and a later read misses it',
+    claim: 'a write stored only on its coordinator is acknowledged, and a later read misses it',
     script(cluster) {
       cluster.write('n2', 1);
       const given = cluster.ask('n1', stamp);
@@ -44,7 +44,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'stale-quorum',
-    claim: 'a replica that missed a write answers a read alone',
+    claim: 'a replica that missed a write serves a read without a quorum',
     script(cluster) {
       cluster.write('n1', 1);
       cluster.isolate('n3');
@@ -57,7 +57,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'wall-clock-versions',
-    claim: 'a write through a node whose clock is behind is acknowledged and never seen',
+    claim: 'a write through a node with a slow clock is acknowledged but never visible',
     script(cluster) {
       cluster.bump('n1', 5_000);
       cluster.write('n1', 1);
@@ -68,7 +68,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'forget-on-restart',
-    claim: 'a majority that restarts has forgotten what it acknowledged',
+    claim: 'an acknowledged write is lost when a majority restarts',
     script(cluster) {
       cluster.isolate('n3');
       const answer = cluster.write('n1', 1)?.type ?? null;
@@ -84,7 +84,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'lost-hint',
-    claim: 'a replica that was cut off never gets what it missed',
+    claim: 'a partitioned replica never receives the write it missed',
     options: { values: { resend: 150 } },
     script(cluster) {
       cluster.isolate('n3');
@@ -104,7 +104,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
       cluster.isolate('n3');
       cluster.write('n1', 1);
       cluster.heal();
-      // n2 sends n3 what it lacks; before that arrives, n3 has newer.
+      // n2 sends a repair to n3, but n3 stores a newer version before it arrives.
       const repaired = cluster.request('n2', read);
       for (const [from, to] of ['n2 n1', 'n1 n2', 'n2 n3', 'n3 n2'].map((way) => way.split(' ')))
         cluster.deliver(from ?? '', to ?? '');
@@ -121,7 +121,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'reused-stamp',
-    claim: 'two writes get the same stamp, and each replica keeps the one that came first',
+    claim: 'two writes get the same stamp, and each replica keeps the first to arrive',
     script(cluster) {
       const requests = [cluster.request('n1', stamp), cluster.request('n1', stamp)];
       cluster.settle();
@@ -136,16 +136,16 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
 ];
 
-test.each(plays.map((play) => [play.bug, play.claim, play] as const))(
-  '%s: %s, and the correct twin does not',
-  async (bug, _claim, play) => {
-    const { right, wrong, trace } = runBugScript(play, bugs, TestCluster);
+test.each(scripts.map((script) => [script.bug, script.claim, script] as const))(
+  '%s: %s (only with the bug)',
+  async (bug, _claim, script) => {
+    const { right, wrong, trace } = runBugScript(script, bugs, TestCluster);
 
-    expect([right, wrong]).toEqual([play.right, play.wrong]);
+    expect([right, wrong]).toEqual([script.right, script.wrong]);
     await expect(trace).toMatchFileSnapshot(`testdata/bug-${bug}.txt`);
   },
 );
 
-test('every planted bug has such a play', () => {
-  expect(plays.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
+test('every planted bug has a script', () => {
+  expect(scripts.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
 });

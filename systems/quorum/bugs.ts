@@ -1,6 +1,6 @@
 /**
- * The planted bugs of the quorum store: each is one condition, which asks for the bug by its name. The README says
- * which fault exposes each of them, and how.
+ * The planted bugs of the quorum store. Each is a single `bugs.has(name)` condition in the protocol. The README
+ * explains which fault exposes each bug, and how.
  */
 import type { Bug } from '../../src/protocol/system.ts';
 
@@ -14,58 +14,57 @@ export type BugName =
   | 'repair-with-older'
   | 'reused-stamp';
 
-/** The nemeses that reveal them. The catalogue checks that they exist. */
+/** The nemeses that expose the bugs. The catalog checks that they exist. */
 type NemesisName = 'clock' | 'kill' | 'packets' | 'partition';
 
 export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = [
   {
     name: 'no-write-back',
-    summary: 'A read answers the newest version that it found, and leaves it where it is: the next read may miss it.',
+    summary: 'Reads skip the write-back phase, so a later read can return an older value.',
     nemeses: ['partition', 'packets'],
     options: { readRepair: 'off', antiEntropy: 'off', resend: 1000 },
   },
   {
     name: 'ack-before-quorum',
-    summary: 'A write is acknowledged when its coordinator holds it, before W replicas do.',
+    summary: 'A write is acknowledged once the coordinator has stored it, without waiting for W replicas.',
     nemeses: ['partition'],
     options: {},
   },
   {
     name: 'stale-quorum',
-    summary: 'A read asks N - W replicas where it needs more than N - W: those that a write did not reach may be all.',
+    summary: 'Reads wait for only N - W replicas, so read and write quorums may not overlap.',
     nemeses: ['partition'],
     options: {},
     nodeCount: 5,
   },
   {
     name: 'wall-clock-versions',
-    summary: 'The wall clock of the coordinator decides which version is newer: a slow clock writes into the past.',
+    summary: 'Versions are ordered by wall clock, so writes through a node with a slow clock are lost.',
     nemeses: ['clock:bump', 'clock:strobe'],
     options: {},
   },
   {
     name: 'forget-on-restart',
-    summary: 'A replica begins its next life without the versions that it has acknowledged.',
+    summary: 'Acknowledged versions are lost on restart.',
     nemeses: ['kill'],
     options: {},
   },
   {
     name: 'lost-hint',
-    summary: 'A hint is dropped when it was sent, not when it was answered: a replica that is cut off never gets it.',
+    summary: 'Hints are dropped when sent instead of when acknowledged, so a partitioned replica never catches up.',
     nemeses: ['partition'],
     options: { antiEntropy: 'off', readRepair: 'off', writeBack: 'off', timeout: 300, repairInterval: 100 },
     workload: 'converge',
   },
   {
     name: 'repair-with-older',
-    summary: 'What a repair brings replaces what a replica holds, although that may be newer by now.',
+    summary: 'Read repair and anti-entropy overwrite the stored version even if it is newer.',
     nemeses: ['partition', 'packets'],
     options: {},
   },
   {
     name: 'reused-stamp',
-    summary:
-      'Stamps carry only the name of the coordinator as their id, so that two of its writes can get the same one.',
+    summary: 'Stamps use only the node name as their id, so two writes can get the same stamp.',
     nemeses: ['partition', 'kill'],
     options: {},
   },

@@ -1,24 +1,22 @@
 import { expect, test } from 'vitest';
 import { countUpTo } from '../testing/count-up-to.ts';
 import type { BugName } from './bugs.ts';
-import { Chaos } from './testing/chaos.ts';
-import type { ChaosOptions } from './testing/chaos.ts';
-import { all, type Claims, linearizable, wrong } from './testing/trial.ts';
+import { Chaos, type ChaosOptions, all, type Claims, linearizable, findViolation } from './testing/chaos.ts';
 
 const seeds = Array.from({ length: 60 }, (_, index) => index + 1);
 
-test('R = W = 1 is not linearizable, and that shows', () => {
+test('random faults show that R = W = 1 is not linearizable', () => {
   const isRefuted = (seed: number): boolean => {
     const chaos = new Chaos(seed, { values: { read: 1, write: 1 } });
-    return wrong(chaos, { linearizable: true, converges: true }) !== null;
+    return findViolation(chaos, { linearizable: true, converges: true }) !== null;
   };
-  const most = seeds.length / 2 + 1;
-  expect(countUpTo(most, seeds, isRefuted)).toBe(most);
+  const majority = seeds.length / 2 + 1;
+  expect(countUpTo(majority, seeds, isRefuted)).toBe(majority);
 });
 
 const unrepaired = { antiEntropy: 'off', readRepair: 'off' };
 
-/** Of the planted bugs, those that so small a world shows; with how many of the seeds, at least. */
+/** The planted bugs that such a small cluster exposes, each with the minimum number of seeds that must find it. */
 test.each<[BugName, ChaosOptions, Claims, number]>([
   ['ack-before-quorum', {}, all, 4],
   ['stale-quorum', {}, all, 10],
@@ -27,15 +25,15 @@ test.each<[BugName, ChaosOptions, Claims, number]>([
   ['lost-hint', { values: { ...unrepaired, timeout: 300, repairInterval: 100 }, crashes: false }, all, 2],
   ['repair-with-older', {}, all, 10],
   ['reused-stamp', {}, all, 5],
-])('chaos finds the bug %s', (bug, options, claims, least) => {
-  const isFound = (seed: number): boolean => wrong(new Chaos(seed, { ...options, bug }), claims) !== null;
-  expect(countUpTo(least, seeds, isFound)).toBe(least);
+])('chaos finds the bug %s', (bug, options, claims, minimum) => {
+  const isFound = (seed: number): boolean => findViolation(new Chaos(seed, { ...options, bug }), claims) !== null;
+  expect(countUpTo(minimum, seeds, isFound)).toBe(minimum);
 });
 
-test('and finds nothing in the correct twins with the options of these bugs', () => {
-  const handsOff = { values: { ...unrepaired, timeout: 300, repairInterval: 100 }, crashes: false };
+test('chaos finds nothing with the same options when the bugs are off', () => {
+  const handoffOnly = { values: { ...unrepaired, timeout: 300, repairInterval: 100 }, crashes: false };
   for (const seed of seeds) {
-    expect([seed, wrong(new Chaos(seed, { values: unrepaired }), linearizable)]).toEqual([seed, null]);
-    expect([seed, wrong(new Chaos(seed, handsOff), all)]).toEqual([seed, null]);
+    expect([seed, findViolation(new Chaos(seed, { values: unrepaired }), linearizable)]).toEqual([seed, null]);
+    expect([seed, findViolation(new Chaos(seed, handoffOnly), all)]).toEqual([seed, null]);
   }
 });

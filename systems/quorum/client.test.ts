@@ -15,13 +15,13 @@ let client: QuorumClient;
 let lines: string[];
 let timers: Set<string>;
 
-const textOf = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 const effects: ClientEffects = {
   request: (attempt, node, { type, ...rest }) =>
-    void lines.push([`#${attempt} to ${node}: ${type}`, ...Object.values(rest).map(textOf)].join(' ')),
+    void lines.push([`#${attempt} to ${node}: ${type}`, ...Object.values(rest).map(formatValue)].join(' ')),
   complete: ({ type, ...rest }, node) => {
-    const what = 'value' in rest ? textOf(rest.value) : `${rest.error.code ?? '-'} ${rest.error.text}`;
+    const what = 'value' in rest ? formatValue(rest.value) : `${rest.error.code ?? '-'} ${rest.error.text}`;
     lines.push(`${type} ${what}${node === undefined ? '' : ` from ${node}`}`);
   },
   setTimer: (timer) => void timers.add(timer),
@@ -42,7 +42,7 @@ beforeEach(() => {
   });
 });
 
-/** What the client says to this. */
+/** Feeds the input to the client and returns its output. */
 function on(input: ClientInput): string[] {
   lines = [];
   client.step({ wall: instant(0), monotonic: instant(0) }, input, effects);
@@ -51,7 +51,7 @@ function on(input: ClientInput): string[] {
 
 const invoke = (f: string, value: Json = null): string[] => on({ kind: 'invoke', call: { f, key: 'a', value } });
 const reply = (attempt: number, body: ResponseBody): string[] => on({ kind: 'reply', attempt, body });
-const ring = (timer: string): string[] => {
+const fire = (timer: string): string[] => {
   expect([...timers]).toContain(timer);
   timers.delete(timer);
   return on({ kind: 'timer', timer });
@@ -64,17 +64,17 @@ const written: ResponseBody = { type: 'write_ok' };
 const noQuorum = errorBody(11, 'too few');
 const timeout = errorBody(0, 'too few in time');
 
-test('a write asks for a stamp first, and sends it with the value', () => {
+test('a write requests a stamp first and sends it with the value', () => {
   expect(invoke('write', 5)).toEqual(['#1 to n1: stamp a']);
   expect(reply(1, given(7))).toEqual(['#2 to n1: write a 5 {"counter":7,"id":"x"}']);
   expect(reply(2, written)).toEqual(['ok 5 from n1']);
   expect([...timers]).toEqual([]);
 });
 
-test('a read needs no stamp, and starts at home again each time', () => {
+test('a read needs no stamp, and each operation starts at the home node', () => {
   expect(invoke('read')).toEqual(['#1 to n1: read a']);
   expect(reply(1, noQuorum)).toEqual([]);
-  expect(ring('pause')).toEqual(['#2 to n2: read a']);
+  expect(fire('pause')).toEqual(['#2 to n2: read a']);
   expect(reply(2, { type: 'read_ok', value: 4 })).toEqual(['ok 4 from n2']);
   expect(invoke('read')).toEqual(['#3 to n1: read a']);
   expect(reply(3, errorBody(20, 'no such key'))).toMatchInlineSnapshot(`
@@ -84,34 +84,34 @@ test('a read needs no stamp, and starts at home again each time', () => {
   `);
 });
 
-test('every attempt of a write carries the same stamp, at any node, and a late answer counts', () => {
+test('every attempt of a write carries the same stamp, and a late reply completes it', () => {
   invoke('write', 5);
   reply(1, given(7));
-  expect(ring('attempt')).toEqual(['#3 to n2: write a 5 {"counter":7,"id":"x"}']);
+  expect(fire('attempt')).toEqual(['#3 to n2: write a 5 {"counter":7,"id":"x"}']);
   expect(reply(3, timeout)).toEqual([]);
-  expect(ring('pause')).toEqual(['#4 to n3: write a 5 {"counter":7,"id":"x"}']);
+  expect(fire('pause')).toEqual(['#4 to n3: write a 5 {"counter":7,"id":"x"}']);
   expect(reply(2, written)).toEqual(['ok 5 from n1']);
   expect(reply(4, written)).toEqual([]);
 });
 
-test('a late refusal of an earlier attempt leaves the later one alone', () => {
+test('a late error from an earlier attempt does not affect the current attempt', () => {
   invoke('read');
-  expect(ring('attempt')).toEqual(['#2 to n2: read a']);
+  expect(fire('attempt')).toEqual(['#2 to n2: read a']);
   expect(reply(1, noQuorum)).toEqual([]);
   expect([...timers]).toEqual(['operation', 'attempt']);
   expect(lost(2, 'after')).toEqual([]);
   expect([...timers]).toEqual(['operation', 'pause']);
 });
 
-test('the first stamp that comes is taken, and no other one after it', () => {
+test('a write uses the first stamp that arrives and ignores later ones', () => {
   invoke('write', 5);
-  expect(ring('attempt')).toEqual(['#2 to n2: stamp a']);
+  expect(fire('attempt')).toEqual(['#2 to n2: stamp a']);
   expect(reply(1, given(7))).toEqual(['#3 to n1: write a 5 {"counter":7,"id":"x"}']);
   expect(reply(2, given(8))).toEqual([]);
-  expect(ring('attempt')).toEqual(['#4 to n2: write a 5 {"counter":7,"id":"x"}']);
+  expect(fire('attempt')).toEqual(['#4 to n2: write a 5 {"counter":7,"id":"x"}']);
 });
 
-test('the next write asks for another stamp', () => {
+test('each write requests a new stamp', () => {
   invoke('write', 5);
   reply(1, given(7));
   reply(2, written);
@@ -119,35 +119,35 @@ test('the next write asks for another stamp', () => {
   expect(reply(1, given(9))).toEqual([]);
 });
 
-test('a write that got no stamp surely did not happen; one that was sent may have', () => {
+test('a write that times out fails if it has no stamp yet, and is indeterminate once sent', () => {
   invoke('write', 5);
   reply(1, noQuorum);
-  expect(ring('operation')).toEqual(['fail 11 No result within 5 s; the last answer: too few']);
+  expect(fire('operation')).toEqual(['fail 11 No result within 5 s; last error: too few']);
 
   invoke('write', 6);
   reply(2, given(7));
-  expect(ring('operation')).toEqual(['info - No result within 5 s']);
+  expect(fire('operation')).toEqual(['info - No result within 5 s']);
 });
 
-test('a write that reached no socket surely did not happen', () => {
+test('a write fails if it was never sent, and is indeterminate if the connection broke afterwards', () => {
   invoke('write', 5);
   reply(1, given(7));
   expect(lost(2, 'before')).toEqual([]);
-  expect(ring('operation')).toEqual(['fail - No result within 5 s; the last answer: gone']);
+  expect(fire('operation')).toEqual(['fail - No result within 5 s; last error: gone']);
 
   invoke('write', 6);
   reply(3, given(8));
   expect(lost(4, 'after')).toEqual([]);
-  expect(ring('operation')).toEqual(['info - No result within 5 s; the last answer: gone']);
+  expect(fire('operation')).toEqual(['info - No result within 5 s; last error: gone']);
 });
 
-test('what the store does not support is given up at once', () => {
+test('an unsupported operation fails immediately', () => {
   expect(invoke('cas', [1, 2])).toEqual(['#1 to n1: cas a 1 2']);
   expect(reply(1, errorBody(10, 'no cas'))).toEqual(['fail 10 no cas']);
 });
 
-test('a read that nobody answers fails: it has no effect', () => {
+test('an unanswered read fails, because it has no effect', () => {
   invoke('read');
-  expect(ring('attempt')).toEqual(['#2 to n2: read a']);
-  expect(ring('operation')).toEqual(['fail - No result within 5 s']);
+  expect(fire('attempt')).toEqual(['#2 to n2: read a']);
+  expect(fire('operation')).toEqual(['fail - No result within 5 s']);
 });

@@ -1,10 +1,10 @@
 import { beforeEach, expect, test } from 'vitest';
 import { nodeId } from '../../src/core/ids.ts';
-import type { QuorumRecord, Version } from './dialect.ts';
-import { Replica } from './replica.ts';
-import { settingsOf } from './settings.ts';
+import type { QuorumRecord, Version } from './messages.ts';
+import { Replica, SortedKeys } from './replica.ts';
+import { parseSettings } from './settings.ts';
 
-const settings = settingsOf({ bug: null, values: { compactEvery: 4 } }, 3);
+const settings = parseSettings({ bug: null, values: { compactEvery: 4 } }, 3);
 const n2 = nodeId('n2');
 const n3 = nodeId('n3');
 
@@ -28,7 +28,7 @@ beforeEach(() => {
   replica = new Replica(settings, []);
 });
 
-test('a newer version replaces an older one, in any order of arrival; only changes are written', () => {
+test('the newest version wins in any arrival order, and only changes are persisted', () => {
   for (const [counter, id] of [
     [2, 'x'],
     [1, 'z'],
@@ -36,51 +36,65 @@ test('a newer version replaces an older one, in any order of arrival; only chang
     [2, 'w'],
     [2, 'y'],
   ] as const)
-    replica.take(version('a', counter, id), effects);
+    replica.store(version('a', counter, id), effects);
 
-  expect(replica.versionOf('a')?.stamp).toEqual({ counter: 2, id: 'y' });
+  expect(replica.get('a')?.stamp).toEqual({ counter: 2, id: 'y' });
   expect(disk).toHaveLength(2);
 });
 
-test('a repair is taken as anything else is: not if it is older', () => {
-  replica.take(version('a', 2), effects);
-  replica.takeRepair(version('a', 1), effects);
-  replica.takeRepair(version('b', 1), effects);
+test('a repair does not replace a newer version', () => {
+  replica.store(version('a', 2), effects);
+  replica.storeRepair(version('a', 1), effects);
+  replica.storeRepair(version('b', 1), effects);
 
-  expect(['a', 'b'].map((key) => replica.versionOf(key)?.value)).toEqual([2, 1]);
+  expect(['a', 'b'].map((key) => replica.get(key)?.value)).toEqual([2, 1]);
 });
 
-test('of several hints for the same node and key the newest counts, and settling an older one leaves it', () => {
-  for (const counter of [1, 3, 2]) replica.hint(n2, version('a', counter), effects);
-  replica.take(version('a', 3), effects);
-  replica.settleHint(n2, version('a', 2), effects);
-  expect([replica.hintCount, replica.owedTo(n2, 9), replica.owedTo(n3, 9)]).toEqual([1, [version('a', 3)], []]);
+test('only the newest hint per node and key is kept, and acknowledging an older version does not drop it', () => {
+  for (const counter of [1, 3, 2]) replica.addHint(n2, version('a', counter), effects);
+  replica.store(version('a', 3), effects);
+  replica.dropHint(n2, version('a', 2), effects);
+  expect([replica.hintCount, replica.hintedVersions(n2, 9), replica.hintedVersions(n3, 9)]).toEqual([
+    1,
+    [version('a', 3)],
+    [],
+  ]);
 
-  replica.settleHint(n2, version('a', 3), effects);
-  replica.settleHint(n2, version('a', 3), effects);
+  replica.dropHint(n2, version('a', 3), effects);
+  replica.dropHint(n2, version('a', 3), effects);
   expect([replica.hintCount, disk.length]).toEqual([0, 4]);
 });
 
-test('the log is compacted when it has grown by `compactEvery` records, and a restart reads the same from it', () => {
+test('the log is compacted after `compactEvery` obsolete records, and recovers to the same state', () => {
   const state = (of: Replica) => [
-    ...['a', 'b'].map((key) => of.versionOf(key)),
-    ...[n2, n3].map((node) => of.owedTo(node, 9)),
+    ...['a', 'b'].map((key) => of.get(key)),
+    ...[n2, n3].map((node) => of.hintedVersions(node, 9)),
     of.hintCount,
   ];
   const same = (): void => {
     expect(state(new Replica(settings, disk))).toEqual(state(replica));
     expect(disk.length).toBeLessThan(4 + 4);
   };
-  replica.take(version('b', 1), effects);
-  replica.hint(n3, version('b', 1), effects);
+  replica.store(version('b', 1), effects);
+  replica.addHint(n3, version('b', 1), effects);
   for (let counter = 1; counter <= 40; counter++) {
-    replica.take(version('a', counter), effects);
+    replica.store(version('a', counter), effects);
     same();
-    replica.hint(n2, version('a', counter), effects);
+    replica.addHint(n2, version('a', counter), effects);
     same();
-    if (counter % 3 === 0) replica.settleHint(n2, version('a', counter), effects);
+    if (counter % 3 === 0) replica.dropHint(n2, version('a', counter), effects);
     same();
   }
   expect(compactions).toBeGreaterThan(10);
   expect(compactions).toBeLessThan(30);
+});
+
+test('a range excludes its lower bound and includes its upper bound, regardless of insertion order', () => {
+  const keys = new SortedKeys(['d', 'b']);
+  for (const key of ['e', 'a', 'c']) keys.add(key);
+
+  expect(keys.between(null, null)).toEqual(['a', 'b', 'c', 'd', 'e']);
+  expect(keys.between('b', 'd')).toEqual(['c', 'd']);
+  expect(keys.between('bb', null, 2)).toEqual(['c', 'd']);
+  expect(keys.between('e', null)).toEqual([]);
 });

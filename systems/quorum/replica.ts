@@ -1,33 +1,39 @@
 /**
- * What a node holds: of each key the newest version that it has heard of, and hints for the replicas that may have
- * missed one. Both survive a crash: they are persisted in the step that changes them, and the host releases nothing
- * that the step says before that is durable.
+ * A node's durable state: the newest known version of each key, and hints for replicas that may have missed a version.
+ * Both are persisted in the step that changes them, and the host holds back the step's messages until its records are
+ * durable.
  *
- * That is also why a coordinator may count its own replica at once: whoever learns of the quorum learns of it when this
- * node's part is on disk; and if the crash comes first, nobody ever heard of it.
+ * A coordinator may therefore count its own replica toward a quorum immediately: if it crashes before the record is on
+ * disk, no message from that step has been sent.
  *
- * A version is only ever replaced by a newer one. So it does not matter how late, how often or in which order stores
- * arrive, nor who sends them: retries, hand-off, anti-entropy and read repair can all say the same thing twice.
+ * A version is only ever replaced by a newer one, so stores are idempotent and commutative. Retries, handoff,
+ * anti-entropy and read repair may deliver the same version late, repeatedly and in any order.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
-import type { Held, QuorumDialect, QuorumRecord, Version } from './dialect.ts';
-import { replacement, stampText } from './events.ts';
+import {
+  type KeyStamp,
+  type QuorumDialect,
+  type QuorumRecord,
+  type Version,
+  formatStore,
+  formatStamp,
+  compareStamps,
+  isNewer,
+} from './messages.ts';
 import type { Settings } from './settings.ts';
-import { SortedKeys } from './sorted-keys.ts';
-import { compare, isNewer } from './stamps.ts';
 
 type Disk = Pick<Effects<QuorumDialect>, 'persist' | 'compact' | 'log'>;
 
-const manyKeys = 1_000;
+const largeLogKeys = 1_000;
 
 export class Replica {
   readonly #settings: Settings;
   readonly #versions = new Map<string, Version>();
   readonly #keys: SortedKeys;
-  /** By the node that they are for, then by key. */
-  readonly #hints = new Map<NodeId, Map<string, Held>>();
-  /** How many records the log holds. */
+  /** Hints by target node, then by key. */
+  readonly #hints = new Map<NodeId, Map<string, KeyStamp>>();
+  /** The number of records in the log. */
   #records = 0;
 
   constructor(settings: Settings, records: Iterable<QuorumRecord>) {
@@ -44,7 +50,7 @@ export class Replica {
     this.#keys = new SortedKeys(this.#versions.keys());
   }
 
-  versionOf(key: string): Version | null {
+  get(key: string): Version | null {
     return this.#versions.get(key) ?? null;
   }
 
@@ -52,9 +58,9 @@ export class Replica {
     return this.#versions.size;
   }
 
-  /** See `SortedKeys.between`. Default: all. */
-  keys(after: string | null = null, until: string | null = null, most: number = Infinity): readonly string[] {
-    return this.#keys.between(after, until, most);
+  /** Returns up to `limit` keys k with after < k <= until, in sorted order. By default, it returns all keys. */
+  keys(after: string | null = null, until: string | null = null, limit: number = Infinity): readonly string[] {
+    return this.#keys.between(after, until, limit);
   }
 
   get hintCount(): number {
@@ -63,70 +69,100 @@ export class Replica {
     return count;
   }
 
-  /** Takes the version in unless it has a newer one, or just this. */
-  take(version: Version, disk: Disk): void {
-    if (isNewer(version, this.versionOf(version.key))) this.#replace(version, disk);
+  /** Stores the version if it is newer than the current one. */
+  store(version: Version, disk: Disk): void {
+    if (isNewer(version, this.get(version.key))) this.#replace(version, disk);
   }
 
-  /** The same for what read repair and anti-entropy bring. */
-  takeRepair(version: Version, disk: Disk): void {
+  /** Like `store`, for versions that arrive through read repair or anti-entropy. */
+  storeRepair(version: Version, disk: Disk): void {
     if (this.#settings.bugs.has('repair-with-older')) this.#replace(version, disk);
-    else this.take(version, disk);
+    else this.store(version, disk);
   }
 
-  /** Remembers that the node may lack this version of the key; of several the newest is enough. */
-  hint(to: NodeId, { key, stamp }: Held, disk: Disk): void {
+  /** Records that node `to` may lack this version. Only the newest hint per node and key is kept. */
+  addHint(to: NodeId, { key, stamp }: KeyStamp, disk: Disk): void {
     const hints = this.#hintsFor(to);
     if (!isNewer({ stamp }, hints.get(key) ?? null)) return;
-    disk.log?.(`keeps a hint that ${to} may lack ${key}, ${stampText(stamp)}`);
+    disk.log?.(`records a hint that ${to} may lack ${key}, ${formatStamp(stamp)}`);
     hints.set(key, { key, stamp });
     this.#write({ kind: 'hint', to, key, stamp }, disk);
   }
 
-  /** The node holds this version or a newer one. A hint for a still newer one stays. */
-  settleHint(to: NodeId, { key, stamp }: Held, disk: Disk): void {
+  /** Drops the hint once node `to` has acknowledged this stamp. A hint for a newer version is kept. */
+  dropHint(to: NodeId, { key, stamp }: KeyStamp, disk: Disk): void {
     const hints = this.#hints.get(to);
     const hint = hints?.get(key);
-    if (hints === undefined || hint === undefined || compare(hint.stamp, stamp) > 0) return;
-    disk.log?.(`drops the hint that ${to} may lack ${key}, ${stampText(hint.stamp)}`);
+    if (hints === undefined || hint === undefined || compareStamps(hint.stamp, stamp) > 0) return;
+    disk.log?.(`drops the hint that ${to} may lack ${key}, ${formatStamp(hint.stamp)}`);
     hints.delete(key);
     this.#write({ kind: 'handed-off', to, key }, disk);
   }
 
   /**
-   * Some of the versions that the node may lack. Every node is a replica of every key, so that the holder of a hint
-   * holds the version, too, or a newer one, which will do as well.
+   * Returns up to `limit` versions to hand off to node `to`. Every node replicates every key, so this node has the
+   * hinted version or a newer one, which serves equally well.
    */
-  owedTo(to: NodeId, most: number): readonly Version[] {
-    const keys = [...(this.#hints.get(to)?.keys() ?? [])].slice(0, most);
-    return keys.flatMap((key) => this.versionOf(key) ?? []);
+  hintedVersions(to: NodeId, limit: number): readonly Version[] {
+    const keys = [...(this.#hints.get(to)?.keys() ?? [])].slice(0, limit);
+    return keys.flatMap((key) => this.get(key) ?? []);
   }
 
   #replace(version: Version, disk: Disk): void {
     if (!this.#versions.has(version.key)) this.#keys.add(version.key);
-    disk.log?.(replacement(version, this.versionOf(version.key)));
+    disk.log?.(formatStore(version, this.get(version.key)));
     this.#versions.set(version.key, version);
     this.#write({ kind: 'version', ...version }, disk);
   }
 
-  #hintsFor(to: NodeId): Map<string, Held> {
-    const hints = this.#hints.get(to) ?? new Map<string, Held>();
+  #hintsFor(to: NodeId): Map<string, KeyStamp> {
+    const hints = this.#hints.get(to) ?? new Map<string, KeyStamp>();
     this.#hints.set(to, hints);
     return hints;
   }
 
-  /** Compacts the log when it has grown by `compactEvery` records beyond those that count. */
+  /** Appends a record, and compacts the log once it contains `compactEvery` obsolete records. */
   #write(record: QuorumRecord, disk: Disk): void {
     disk.persist(record);
     this.#records++;
     if (this.#records < this.keyCount + this.hintCount + this.#settings.compactEvery) return;
-    // A large log has to double first, or a long run would mostly rewrite it.
-    if (this.#records < 2 * this.keyCount - manyKeys) return;
+    // A large log must also have roughly doubled, or a long run would spend most of its time compacting.
+    if (this.#records < 2 * this.keyCount - largeLogKeys) return;
     const versions = [...this.#versions.values()].map((version): QuorumRecord => ({ kind: 'version', ...version }));
     const hints = [...this.#hints].flatMap(([to, held]) =>
       [...held.values()].map(({ key, stamp }): QuorumRecord => ({ kind: 'hint', to, key, stamp })),
     );
     disk.compact([...versions, ...hints]);
     this.#records = versions.length + hints.length;
+  }
+}
+
+/** A replica's keys in sorted order, so that anti-entropy can compare replicas range by range. */
+export class SortedKeys {
+  readonly #keys: string[];
+
+  constructor(keys: Iterable<string>) {
+    this.#keys = [...keys].toSorted();
+  }
+
+  /** Adds a key, which must not be present yet. */
+  add(key: string): void {
+    this.#keys.splice(this.#countUpTo(key), 0, key);
+  }
+
+  /** Returns the first `limit` keys k with after < k <= until. A null bound is open. */
+  between(after: string | null, until: string | null, limit: number = Infinity): readonly string[] {
+    const from = after === null ? 0 : this.#countUpTo(after);
+    return this.#keys.slice(from, Math.min(from + limit, until === null ? Infinity : this.#countUpTo(until)));
+  }
+
+  #countUpTo(key: string): number {
+    let [low, high] = [0, this.#keys.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#keys[middle] as string) <= key) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { read, stamp, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-test('a write takes two rounds: a stamp above what a majority holds, and a majority that stores the version', async () => {
+test('a write takes two rounds: one to obtain a stamp, and one to store the version on a majority', async () => {
   const cluster = new TestCluster();
 
   const given = cluster.ask('n1', stamp);
@@ -14,7 +14,7 @@ test('a write takes two rounds: a stamp above what a majority holds, and a major
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/write.txt');
 });
 
-test('a write is answered when W replicas have stored it, and not before', () => {
+test('a write is acknowledged only when W replicas have stored it', () => {
   const cluster = new TestCluster({ nodes: 5 });
   const request = cluster.request('n1', write(5, 1));
 
@@ -26,10 +26,10 @@ test('a write is answered when W replicas have stored it, and not before', () =>
   expect(cluster.response(request)).toEqual({ type: 'write_ok' });
 });
 
-test('a read writes back what only some of the replicas hold, and answers when W hold it', async () => {
+test('a read writes back a partially stored version, and returns once W replicas have it', async () => {
   const cluster = new TestCluster({ nodes: 5, values: { readRepair: 'off' } });
   cluster.write('n1', 1);
-  // n1 has stored 2 for a client that nobody has answered, and then its words are lost.
+  // n1 has stored 2 for a pending write, and its store messages are lost.
   cluster.isolate('n1');
   cluster.request('n1', write(2, 2));
   cluster.settle();
@@ -47,7 +47,7 @@ test('a read writes back what only some of the replicas hold, and answers when W
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/write-back.txt');
 });
 
-test('a read of what W replicas hold writes nothing', () => {
+test('a read skips the write-back if W replicas already have the version', () => {
   const cluster = new TestCluster();
   cluster.write('n1', 1);
   cluster.takeTrace();
@@ -63,7 +63,7 @@ test('a read of what W replicas hold writes nothing', () => {
   ]);
 });
 
-test('a round is forgotten when every replica has answered it, or after the timeout', () => {
+test('a round is closed when every replica has replied or the round times out', () => {
   const cluster = new TestCluster({ values: { handoff: 'off' } });
   cluster.write('n1', 1);
   cluster.read('n1');
@@ -77,29 +77,29 @@ test('a round is forgotten when every replica has answered it, or after the time
   expect(cluster.machine('n1').inspect()).toEqual({ role: 'replica', keys: 1, hints: 0, rounds: 0 });
 });
 
-test('a key that nobody has written is an observation', () => {
+test('reading an unwritten key reports that it does not exist', () => {
   expect(new TestCluster().read('n3')).toBe('code 20');
 });
 
-test('the same version may arrive any number of times, through any coordinator, in any life', () => {
+test('redelivering a version is harmless, through any coordinator and across restarts', () => {
   const cluster = new TestCluster();
   const given = cluster.ask('n1', stamp);
   const body = cluster.bodyWith(given, 5);
   cluster.ask('n1', body);
   const late = cluster.request('n1', body);
-  const letters = cluster.intercept('n1', 'n2');
+  const messages = cluster.intercept('n1', 'n2');
   cluster.settle();
   expect(cluster.response(late)).toEqual({ type: 'write_ok' });
   cluster.write('n3', 6);
   cluster.crash('n2');
   cluster.start('n2');
 
-  cluster.release(letters);
+  cluster.release(messages);
   expect(cluster.ask('n2', body)).toEqual({ type: 'write_ok' });
   expect(cluster.held('n1', 'n2', 'n3')).toEqual([6, 6, 6]);
 });
 
-test('two writes that ask for a stamp at the same time get different ones, and all replicas keep the same', () => {
+test('concurrent writes get different stamps, and all replicas keep the same version', () => {
   const cluster = new TestCluster();
   const one = cluster.request('n1', stamp);
   const other = cluster.request('n1', stamp);
@@ -113,7 +113,7 @@ test('two writes that ask for a stamp at the same time get different ones, and a
   expect(new Set(cluster.held('n1', 'n2', 'n3')).size).toBe(1);
 });
 
-test('a restarted node gives none of the stamps again that it gave before', () => {
+test('a restarted node never reissues a stamp', () => {
   const cluster = new TestCluster();
   const before = cluster.ask('n1', stamp);
   cluster.crash('n1');
@@ -125,7 +125,7 @@ test('a restarted node gives none of the stamps again that it gave before', () =
   ]);
 });
 
-test('an answer to a round of an earlier life is not taken for one to a round of this life', () => {
+test('a reply to a round of an earlier incarnation is ignored', () => {
   const cluster = new TestCluster();
   cluster.request('n1', read);
   cluster.deliver('n1', 'n2', 'query');
@@ -141,17 +141,17 @@ test('an answer to a round of an earlier life is not taken for one to a round of
   expect(cluster.response(request)).toBe(null);
 });
 
-test('an answer that comes twice counts once', () => {
+test('a duplicate reply counts once', () => {
   const cluster = new TestCluster({ nodes: 5 });
   const request = cluster.request('n1', read);
   cluster.deliver('n1', 'n2', 'query');
-  const letters = cluster.intercept('n2', 'n1');
+  const messages = cluster.intercept('n2', 'n1');
 
-  cluster.release([...letters, ...letters]);
+  cluster.release([...messages, ...messages]);
   expect(cluster.response(request)).toBe(null);
 });
 
-test('who is silent is asked again, until the coordinator gives up: a write may have happened, the rest has not', () => {
+test('rounds are retransmitted until they time out; a write is then indeterminate, and other requests fail', () => {
   const cluster = new TestCluster();
   cluster.isolate('n1');
   const requests = [write(5, 1), stamp, read].map((body) => cluster.request('n1', body));
@@ -173,7 +173,7 @@ test('who is silent is asked again, until the coordinator gives up: a write may 
   expect(cluster.machine('n1').inspect()).toEqual({ role: 'replica', keys: 1, hints: 2, rounds: 0 });
 });
 
-test('a crash before a write is on disk takes it back completely: nobody has heard of it', () => {
+test('a crash before a write is durable leaves no trace of it', () => {
   const cluster = new TestCluster({ values: { write: 1 } });
   const request = cluster.request('n1', write(5, 1));
   expect(cluster.response(request)).toEqual({ type: 'write_ok' });
@@ -183,7 +183,7 @@ test('a crash before a write is on disk takes it back completely: nobody has hea
   expect([cluster.inFlight, cluster.held('n1', 'n2', 'n3')]).toEqual([[], [null, null, null]]);
 });
 
-test('where versions go by the clock, the node that is asked for a stamp asks nobody', () => {
+test('with wall-clock versions, a node issues a stamp without a query round', () => {
   const cluster = new TestCluster({ values: { versions: 'wall-clock' } });
   cluster.bump('n1', 5_000);
 
@@ -193,7 +193,7 @@ test('where versions go by the clock, the node that is asked for a stamp asks no
   expect(cluster.held('n1', 'n2', 'n3')).toEqual([1, 1, 1]);
 });
 
-test('a key can still be written after a client has made up the last of all counters', () => {
+test('a key remains writable after a client has used the maximum counter', () => {
   const cluster = new TestCluster();
   expect(cluster.ask('n1', write(1, Number.MAX_SAFE_INTEGER))).toEqual({ type: 'write_ok' });
 
@@ -207,7 +207,7 @@ test('a key can still be written after a client has made up the last of all coun
   }
 });
 
-test('what cannot be understood is refused, and has no effect', () => {
+test('malformed and unsupported requests are rejected without effect', () => {
   const cluster = new TestCluster();
   const refused = [
     { type: 'cas', key: 'a', from: 1, to: 2 },
@@ -219,12 +219,12 @@ test('what cannot be understood is refused, and has no effect', () => {
   ].map((body) => cluster.ask('n1', body));
 
   expect(refused.map((answer) => [answer?.['code'], answer?.['text']])).toEqual([
-    [10, 'quorum does not know cas; it knows read, stamp, write'],
-    [12, 'read needs a key that is text'],
+    [10, 'quorum does not support cas; use read, stamp or write'],
+    [12, 'read needs a string key'],
     [12, 'write needs a value'],
-    [12, 'write needs the stamp that the request stamp gave'],
-    [12, 'write needs the stamp that the request stamp gave'],
-    [12, 'write needs the stamp that the request stamp gave'],
+    [12, 'write needs the stamp returned by a stamp request'],
+    [12, 'write needs the stamp returned by a stamp request'],
+    [12, 'write needs the stamp returned by a stamp request'],
   ]);
   expect(cluster.inFlight).toEqual([]);
 });

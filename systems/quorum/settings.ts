@@ -15,56 +15,56 @@ const onOff = (name: string, summary: string): OptionDefinition => ({
 });
 
 export const options: readonly OptionDefinition[] = [
-  { name: 'read', summary: 'R: how many replicas a read asks. 0: a majority.', fallback: 0, range: [0, 99] },
-  { name: 'write', summary: 'W: how many replicas must hold a write. 0: a majority.', fallback: 0, range: [0, 99] },
+  { name: 'read', summary: 'Read quorum size R; 0 means a majority.', fallback: 0, range: [0, 99] },
+  { name: 'write', summary: 'Write quorum size W; 0 means a majority.', fallback: 0, range: [0, 99] },
   {
     name: 'versions',
-    summary: 'What stamps count: stamp goes on from the newest version of R replicas, wall-clock is last write wins.',
+    summary: "How versions are ordered: stamp uses ABD's logical timestamps, wall-clock is last-write-wins.",
     fallback: 'stamp',
     choices: ['stamp', 'wall-clock'],
   },
-  onOff('writeBack', 'Whether a read makes sure that W replicas hold what it is about to answer.'),
-  onOff('readRepair', 'Whether a read sends the newest version to replicas that showed it an older one.'),
-  onOff('handoff', 'Whether a coordinator keeps hints for replicas that did not answer a store, and hands off later.'),
-  onOff('antiEntropy', 'Whether replicas compare what they hold, two at a time, over and over.'),
+  onOff('writeBack', 'Whether a read writes its result back to W replicas before returning it.'),
+  onOff('readRepair', 'Whether a read sends the newest version to replicas that returned an older one.'),
+  onOff('handoff', 'Whether a coordinator keeps hints for unreachable replicas and delivers missed writes later.'),
+  onOff('antiEntropy', 'Whether pairs of replicas periodically compare and exchange their versions.'),
   {
     name: 'resend',
-    summary: 'Milliseconds before a coordinator asks again those that are silent.',
+    summary: 'Retransmission interval in milliseconds.',
     fallback: 100,
     unit: 'ms',
     range: [1, 60_000],
   },
   {
     name: 'timeout',
-    summary: 'Milliseconds before a coordinator gives a request up.',
+    summary: 'Milliseconds that a coordinator waits for a quorum.',
     fallback: 1000,
     unit: 'ms',
     range: [1, 600_000],
   },
   {
     name: 'repairInterval',
-    summary: 'Milliseconds between two rounds of hand-off and anti-entropy.',
+    summary: 'Interval of hinted handoff and anti-entropy, in milliseconds.',
     fallback: 200,
     unit: 'ms',
     range: [1, 600_000],
   },
   {
     name: 'batch',
-    summary: 'Keys in one message of hand-off or anti-entropy.',
+    summary: 'Maximum number of keys in a handoff or anti-entropy message.',
     fallback: 100,
     range: [1, 10_000],
     explored: [20],
   },
   {
     name: 'compactEvery',
-    summary: 'Records after which a node compacts its log.',
+    summary: 'Number of obsolete records after which a node compacts its log.',
     fallback: 1000,
     range: [1, 1_000_000],
     explored: [5, 50],
   },
 ];
 
-/** The options of a run, read and checked once. R, W and N are Dynamo's (4.5). */
+/** The parsed options of a run. N, R and W are defined as in Dynamo, section 4.5. */
 export interface Settings {
   readonly n: number;
   readonly r: number;
@@ -76,14 +76,14 @@ export interface Settings {
   readonly antiEntropy: boolean;
   readonly resend: Duration;
   readonly timeout: Duration;
-  readonly upkeep: Duration;
+  readonly repairInterval: Duration;
   readonly batch: number;
   readonly compactEvery: number;
   readonly bugs: PlantedBugs<BugName>;
 }
 
-/** Throws a UsageError on quorums that are larger than the number of nodes. */
-export function settingsOf(given: SystemOptions, n: number): Settings {
+/** @throws UsageError if a quorum is larger than the cluster. */
+export function parseSettings(given: SystemOptions, n: number): Settings {
   const valueOf = (name: string) =>
     given.values[name] ?? options.find((option) => option.name === name)?.fallback ?? null;
   const number = numbersIn(options, given);
@@ -92,7 +92,7 @@ export function settingsOf(given: SystemOptions, n: number): Settings {
     const size = number(name);
     if (size <= n) return size === 0 ? Math.floor(n / 2) + 1 : size;
     throw new UsageError(
-      `quorum: ${name}=${size} asks for more replicas than there are nodes (${n}). Set it to ${n} or less, or raise --node-count.`,
+      `quorum: ${name}=${size} exceeds the number of nodes (${n}). Set it to ${n} or less, or raise --node-count.`,
     );
   };
   return {
@@ -106,12 +106,12 @@ export function settingsOf(given: SystemOptions, n: number): Settings {
     antiEntropy: isOn('antiEntropy'),
     resend: milliseconds(number('resend')),
     timeout: milliseconds(number('timeout')),
-    upkeep: milliseconds(number('repairInterval')),
+    repairInterval: milliseconds(number('repairInterval')),
     batch: number('batch'),
     compactEvery: number('compactEvery'),
     bugs: plantedBugs(given),
   };
 }
 
-/** Whether every read quorum meets every write quorum, and with it the latest write (Gifford 1979). */
-export const quorumsMeet = ({ n, r, w }: Pick<Settings, 'n' | 'r' | 'w'>): boolean => r > n - w;
+/** Whether every read quorum overlaps every write quorum, and so includes the latest write (Gifford 1979). */
+export const quorumsOverlap = ({ n, r, w }: Pick<Settings, 'n' | 'r' | 'w'>): boolean => r > n - w;

@@ -10,7 +10,7 @@ const claimed = (values: Values, count = 5) =>
 const linearizable = [{ model: 'linearizable', assumes: {} }];
 const eventual = [{ model: 'eventual', assumes: {} }];
 
-test('it is linearizable where R > N - W, reads write back, and stamps go on from the newest', () => {
+test('claims linearizability with R > N - W, write-back and logical stamps', () => {
   expect(claimed({})).toEqual(linearizable);
   for (let count = 1; count <= 7; count++) expect([count, claimed({}, count)]).toEqual([count, linearizable]);
   expect(claimed({ read: 5, write: 1 })).toEqual(linearizable);
@@ -22,8 +22,8 @@ test.each<[string, Values]>([
   ['R + W <= N', { read: 2, write: 3 }],
   ['R = W = 1', { read: 1, write: 1 }],
   ['no write-back', { writeBack: 'off' }],
-  ['the last write wins', { versions: 'wall-clock' }],
-])('with %s it is eventual while something brings replicas up to date', (_what, values) => {
+  ['last-write-wins', { versions: 'wall-clock' }],
+])('with %s, claims eventual consistency if handoff or anti-entropy is on', (_what, values) => {
   expect(claimed(values)).toEqual(eventual);
   expect(claimed({ ...values, handoff: 'off', readRepair: 'off' })).toEqual(eventual);
   expect(claimed({ ...values, antiEntropy: 'off' })).toEqual([{ model: 'eventual', assumes: { noCrash: true } }]);
@@ -31,7 +31,7 @@ test.each<[string, Values]>([
   expect(claimed({ ...values, antiEntropy: 'off', handoff: 'off', readRepair: 'off' })).toEqual([]);
 });
 
-test('how long replicas may take to agree follows from upkeep, batch, the nodes, and when it gives up', () => {
+test('the convergence bound depends on the repair interval, batch size, cluster size and timeouts', () => {
   const within = (values: Values) => quorum.claims({ bug: null, values }, nodeNames(5))[0]?.convergesWithin?.(10);
 
   expect(within({})).toBeUndefined();
@@ -42,7 +42,7 @@ test('how long replicas may take to agree follows from upkeep, batch, the nodes,
   expect(within({ read: 1, write: 1, resend: 60_000 })).toBe(69e9);
 });
 
-test('it serves again later where it looks less often at what is lost or late, and never says when if it hardly waits', () => {
+test('the recovery bound grows with resend and timeout, and is not claimed for a very short timeout', () => {
   const recovers = (values: Values) => quorum.claims({ bug: null, values }, nodeNames(5))[0]?.recoversWithin;
 
   expect(recovers({})).toBe(5e9);
@@ -51,7 +51,7 @@ test('it serves again later where it looks less often at what is lost or late, a
   expect(recovers({ timeout: 1, resend: 1 })).toBeUndefined();
 });
 
-test('an operation must succeed while as many nodes are well as its rounds ask for', () => {
+test('an operation must succeed while enough nodes are healthy for its quorums', () => {
   const nodes = nodeNames(5);
   const live = (values: Values) => {
     const [claim] = quorum.claims({ bug: null, values }, nodes);
@@ -70,7 +70,7 @@ test('an operation must succeed while as many nodes are well as its rounds ask f
   ]);
 });
 
-test('the report says whether R > N - W holds for the numbers of the run', () => {
+test('the report states whether R > N - W holds for the run', () => {
   const remarks = (values: Values, count: number) => quorum.remarks?.({ bug: null, values }, nodeNames(count));
 
   expect(remarks({}, 3)).toMatchInlineSnapshot(`
@@ -83,7 +83,7 @@ test('the report says whether R > N - W holds for the numbers of the run', () =>
       "R = 1 is not above N - W = 5 - 1: a read can miss all the replicas that hold the latest write.",
     ]
   `);
-  // A clock that is behind makes the latest write an old one: an acknowledged write that no replica need hold.
+  // With a slow clock, the latest acknowledged write can have an old stamp, so no replica has to keep it.
   expect(remarks({ versions: 'wall-clock' }, 3)).toMatchInlineSnapshot(`
     [
       "R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the write with the latest stamp, by some clock.",
@@ -91,13 +91,13 @@ test('the report says whether R > N - W holds for the numbers of the run', () =>
   `);
 });
 
-test('a quorum that the nodes do not have is refused with what to do', () => {
+test('a quorum larger than the cluster is rejected with advice', () => {
   expect(() => claimed({ read: 4 }, 3)).toThrow(
-    'quorum: read=4 asks for more replicas than there are nodes (3). Set it to 3 or less, or raise --node-count.',
+    'quorum: read=4 exceeds the number of nodes (3). Set it to 3 or less, or raise --node-count.',
   );
 });
 
-test('every bug names options that exist and are in range, and under which the correct twin claims something', () => {
+test('every bug uses valid options, under which the correct system makes a claim', () => {
   for (const { options } of quorum.bugs) {
     for (const [name, value] of Object.entries(options)) {
       const definition = quorum.options.find((option) => option.name === name);

@@ -11,47 +11,46 @@ const restart = (cluster: TestCluster, name: string): void => {
   cluster.start(name);
 };
 
-/** What became of the parts of a transaction, or why nothing did. */
+/** Returns the executed parts of a transaction, or its error code. */
 const done = (cluster: TestCluster, request: number): Json =>
-  cluster.response(request)?.['txn'] ?? cluster.saidTo(request);
+  cluster.response(request)?.['txn'] ?? cluster.resultOf(request);
 
-const plays: readonly BugScript<TestCluster, BugName>[] = [
+const scripts: readonly BugScript<TestCluster, BugName>[] = [
   {
     bug: 'vote-not-logged',
-    claim: 'a worker that crashes between its vote and the decision never does what it promised',
+    claim: 'a participant that crashes between its vote and the decision never applies the write',
     script(cluster) {
-      cluster.says('n1', write(1));
+      cluster.perform('n1', write(1));
       const request = cluster.request('n1', write(2));
       cluster.settle('prepare');
       restart(cluster, 'n3');
       cluster.settle();
-      return [cluster.saidTo(request), cluster.read('n2'), cluster.read('n3')];
+      return [cluster.resultOf(request), cluster.read('n2'), cluster.read('n3')];
     },
     right: ['write_ok', 2, 2],
     wrong: ['write_ok', 2, 1],
   },
   {
     bug: 'decision-not-logged',
-    claim:
-      'a coordinator that crashes after an acknowledged write aborts it, and takes it from those that had not heard',
+    claim: 'a coordinator that crashes after acknowledging a write aborts it at the nodes that missed the commit',
     script(cluster) {
-      cluster.says('n1', write(1));
+      cluster.perform('n1', write(1));
       const request = cluster.request('n1', write(2));
       cluster.settle('prepare', 'vote-commit');
       cluster.deliver('n1', 'n2', 'global-commit');
       cluster.inFlight.length = 0;
       restart(cluster, 'n1');
       cluster.settle();
-      return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
+      return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n2'), cluster.read('n3')];
     },
     right: ['write_ok', 2, 2, 2],
     wrong: ['write_ok', 1, 2, 1],
   },
   {
     bug: 'unilateral-abort',
-    claim: 'a worker that is cut off after its vote gives up what the others have committed',
+    claim: 'a participant that is partitioned after voting aborts a transaction that the others committed',
     script(cluster) {
-      cluster.says('n1', write(1));
+      cluster.perform('n1', write(1));
       const request = cluster.request('n1', write(2));
       cluster.settle('prepare', 'vote-commit');
       cluster.isolate('n3');
@@ -59,75 +58,75 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
       const reading = cluster.request('n3', read());
       cluster.heal();
       cluster.advance(200);
-      return [cluster.saidTo(request), cluster.read('n2'), cluster.saidTo(reading)];
+      return [cluster.resultOf(request), cluster.read('n2'), cluster.resultOf(reading)];
     },
     right: ['write_ok', 2, 2],
     wrong: ['write_ok', 2, 1],
   },
   {
     bug: 'presume-commit-on-timeout',
-    claim: 'a worker that never heard of a transaction is taken to agree',
+    claim: 'a participant that never received PREPARE is counted as voting commit',
     script(cluster) {
-      cluster.says('n1', write(1));
+      cluster.perform('n1', write(1));
       cluster.isolate('n3');
       const request = cluster.request('n1', write(2));
       cluster.advance(700);
-      return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
+      return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n3')];
     },
     right: ['code 11', 1, 1],
     wrong: ['write_ok', 2, 1],
   },
   {
     bug: 'read-ignores-lock',
-    claim: 'a worker that has voted commit still shows the old value when the new one is acknowledged',
+    claim: 'a prepared participant returns the old value after the new one was acknowledged',
     script(cluster) {
-      cluster.says('n1', write(1));
+      cluster.perform('n1', write(1));
       const request = cluster.request('n1', write(2));
       cluster.settle('prepare', 'vote-commit');
       const reading = cluster.request('n3', read());
-      const early = cluster.saidTo(reading);
+      const early = cluster.resultOf(reading);
       cluster.settle();
-      return [cluster.saidTo(request), early, cluster.saidTo(reading)];
+      return [cluster.resultOf(request), early, cluster.resultOf(reading)];
     },
     right: ['write_ok', null, 2],
     wrong: ['write_ok', 1, 1],
   },
   {
     bug: 'release-lock-on-prepare',
-    claim: 'two transactions on one key commit at once, and workers do them in different orders',
+    claim: 'two concurrent transactions on one key both commit, and nodes apply them in different orders',
     script(cluster) {
       const requests = [cluster.request('n1', write(1)), cluster.request('n2', write(2))];
       cluster.settle('prepare', 'vote-commit', 'vote-abort');
       cluster.settle();
-      return [...requests.map((request) => cluster.saidTo(request)), cluster.read('n1'), cluster.read('n2')];
+      return [...requests.map((request) => cluster.resultOf(request)), cluster.read('n1'), cluster.read('n2')];
     },
     right: ['code 30', 'code 30', 'code 20', 'code 20'],
     wrong: ['write_ok', 'write_ok', 2, 1],
   },
   {
     bug: 'ack-before-decision',
-    claim: 'a write is acknowledged that is then aborted',
+    claim: 'a write is acknowledged and then aborted',
     script(cluster) {
       cluster.isolate('n3');
       const request = cluster.request('n1', write(2));
-      const early = cluster.saidTo(request);
+      const early = cluster.resultOf(request);
       cluster.advance(700);
-      return [early, cluster.saidTo(request), cluster.read('n1')];
+      return [early, cluster.resultOf(request), cluster.read('n1')];
     },
     right: [null, 'code 11', 'code 20'],
     wrong: ['write_ok', 'write_ok', 'code 20'],
   },
   {
     bug: 'accept-old-prepare',
-    claim: 'a PREPARE that comes late undoes the write that came after it',
+    claim: 'a late PREPARE undoes a later write',
     script(cluster) {
       cluster.request('n1', write(1));
       const late = cluster.intercept('n1', 'n3');
       cluster.fire('n1', 'upkeep');
-      // All have committed, but the coordinator has not heard so of n2, and sends its decision to any node that asks.
+      // All nodes have committed, but n2's ACK is withheld, so the coordinator still answers decision requests.
       cluster.settle('prepare', 'vote-commit', 'global-commit');
       cluster.intercept('n2', 'n1');
-      const second = cluster.says('n2', write(2));
+      const second = cluster.perform('n2', write(2));
       cluster.note('the first PREPARE arrives at n3');
       cluster.release(late);
       cluster.settle();
@@ -138,7 +137,7 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'unlocked-reads',
-    claim: 'two transactions commit of which each has read what the other changes',
+    claim: 'two transactions both commit although each read a key that the other writes',
     script(cluster) {
       const one = cluster.request('n1', txn(['read', 'a', null], ['append', 'b', 1]));
       const other = cluster.request('n2', txn(['read', 'b', null], ['append', 'a', 2]));
@@ -159,12 +158,12 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'audit-ignores-locks',
-    claim: 'a transaction that only reads misses an append that was acknowledged before',
+    claim: 'a read-only transaction misses an acknowledged append',
     script(cluster) {
       const append = cluster.request('n1', txn(['append', 'a', 1]));
       cluster.settle('prepare', 'vote-commit');
       const audit = cluster.request('n3', txn(['read', 'a', null], ['read', 'b', null]));
-      return [cluster.saidTo(append), done(cluster, audit)];
+      return [cluster.resultOf(append), done(cluster, audit)];
     },
     right: ['txn_ok', 'code 30'],
     wrong: [
@@ -177,9 +176,9 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
   {
     bug: 'redo-first-write',
-    claim: 'a node that restarts has half of a transaction',
+    claim: 'a restarted node has only half of a transaction',
     script(cluster) {
-      const both = cluster.says('n1', txn(['append', 'a', 1], ['append', 'b', 1]));
+      const both = cluster.perform('n1', txn(['append', 'a', 1], ['append', 'b', 1]));
       restart(cluster, 'n3');
       return [both, cluster.read('n3', 'a'), cluster.read('n3', 'b')];
     },
@@ -188,16 +187,16 @@ const plays: readonly BugScript<TestCluster, BugName>[] = [
   },
 ];
 
-test.each(plays.map((play) => [play.bug, play.claim, play] as const))(
-  '%s: %s, and the correct twin does not',
-  async (bug, _claim, play) => {
-    const { right, wrong, trace } = runBugScript(play, bugs, TestCluster);
+test.each(scripts.map((script) => [script.bug, script.claim, script] as const))(
+  '%s: %s (only with the bug)',
+  async (bug, _claim, script) => {
+    const { right, wrong, trace } = runBugScript(script, bugs, TestCluster);
 
-    expect([right, wrong]).toEqual([play.right, play.wrong]);
+    expect([right, wrong]).toEqual([script.right, script.wrong]);
     await expect(trace).toMatchFileSnapshot(`testdata/bug-${bug}.txt`);
   },
 );
 
-test('every planted bug has such a play', () => {
-  expect(plays.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
+test('every planted bug has a script', () => {
+  expect(scripts.map(({ bug }) => bug)).toEqual(bugs.map(({ name }) => name));
 });

@@ -1,6 +1,6 @@
 /**
- * The planted bugs of two-phase commit: each is one condition, which asks for the bug by its name. The README says
- * which fault exposes each of them, and how.
+ * The planted bugs of two-phase commit. Each is a `bugs.has(name)` condition in the protocol. The README explains which
+ * fault exposes each bug, and how.
  */
 import type { Bug } from '../../src/protocol/system.ts';
 
@@ -17,79 +17,77 @@ export type BugName =
   | 'audit-ignores-locks'
   | 'redo-first-write';
 
-/** The nemeses that reveal them. The catalogue checks that they exist. */
+/** The nemeses that expose the bugs. The catalog checks that they exist. */
 type NemesisName = 'kill' | 'packets' | 'partition' | 'pause';
 
 export const bugs: readonly (Bug<NemesisName> & { readonly name: BugName })[] = [
   {
     name: 'vote-not-logged',
-    summary:
-      'A worker logs its vote to commit only with the decision: after a crash in between it knows of no promise.',
+    summary: 'A participant does not log its commit vote until the decision arrives, so a crash in between loses it.',
     nemeses: ['kill'],
     options: {},
   },
   {
     name: 'decision-not-logged',
     summary:
-      'A coordinator logs its decision only when all have acknowledged: after a crash it aborts what was committed.',
+      'The coordinator logs its decision only after all ACKs, so after a crash it aborts committed transactions.',
     nemeses: ['kill'],
     options: {},
   },
   {
     name: 'unilateral-abort',
-    summary: 'A worker that has voted commit gives up when it hears nothing, although the others may have committed.',
+    summary: 'A prepared participant aborts on a timeout, although the others may have committed.',
     nemeses: ['partition', 'kill'],
     options: {},
   },
   {
     name: 'presume-commit-on-timeout',
-    summary: 'A coordinator counts votes that are missing after the timeout as votes to commit.',
+    summary: 'After a timeout, the coordinator counts missing votes as votes to commit.',
     nemeses: ['partition', 'pause'],
     options: {},
   },
   {
     name: 'read-ignores-lock',
-    summary: 'A read answers what the replica holds although a transaction that may have committed has the lock.',
+    summary: 'Reads ignore the locks of in-doubt transactions, so they can be stale.',
     nemeses: ['packets', 'partition'],
     options: {},
   },
   {
     name: 'release-lock-on-prepare',
-    summary: 'A worker holds the lock only while it decides its vote, not until it hears the decision.',
+    summary: 'A participant releases its locks when it votes instead of holding them until the decision.',
     nemeses: ['packets', 'partition'],
     options: {},
   },
   {
     name: 'ack-before-decision',
-    summary: 'A write is acknowledged when the workers are asked to prepare: they may still vote against it.',
+    summary: 'A write is acknowledged when PREPARE is sent, although the transaction may still abort.',
     nemeses: ['partition', 'pause'],
     options: {},
   },
   {
     name: 'accept-old-prepare',
     summary:
-      'A worker takes a late PREPARE for a new one: it commits it a second time, or has the keys locked for ever.',
+      'A participant treats a late PREPARE as new, so it commits the transaction twice or locks its keys forever.',
     nemeses: ['packets', 'partition'],
     options: {},
   },
   {
     name: 'unlocked-reads',
-    summary: 'A transaction locks only the keys that it writes: others may change what it has read before it commits.',
+    summary: 'A transaction locks only the keys it writes, so the keys it reads can change before it commits.',
     nemeses: ['packets', 'partition'],
     options: {},
     workload: 'append',
   },
   {
     name: 'audit-ignores-locks',
-    summary:
-      'A transaction that only reads answers what the replica holds although others that may have committed have the locks.',
+    summary: 'Read-only transactions ignore the locks of in-doubt transactions, so they can read stale values.',
     nemeses: ['packets', 'partition'],
     options: {},
     workload: 'append',
   },
   {
     name: 'redo-first-write',
-    summary: 'A node that restarts redoes only the first write of each transaction that it finds in its journal.',
+    summary: 'Recovery redoes only the first write of each logged transaction.',
     nemeses: ['kill'],
     options: {},
     workload: 'append',

@@ -13,16 +13,16 @@ const [n1, n2, n3] = nodeNames(3) as [NodeId, NodeId, NodeId];
 
 let client: TwoPhaseClient;
 let lines: string[];
-/** Milliseconds, by name. */
+/** The delay of each running timer, in milliseconds. */
 let timers: Map<string, number>;
 
-const textOf = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: Json): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 const effects: ClientEffects = {
   request: (attempt, node, { type, ...rest }) =>
-    void lines.push([`#${attempt} to ${node}: ${type}`, ...Object.values(rest).map(textOf)].join(' ')),
+    void lines.push([`#${attempt} to ${node}: ${type}`, ...Object.values(rest).map(formatValue)].join(' ')),
   complete: ({ type, ...rest }, node) => {
-    const what = 'value' in rest ? textOf(rest.value) : `${rest.error.code ?? '-'} ${rest.error.text}`;
+    const what = 'value' in rest ? formatValue(rest.value) : `${rest.error.code ?? '-'} ${rest.error.text}`;
     lines.push(`${type} ${what}${node === undefined ? '' : ` from ${node}`}`);
   },
   setTimer: (timer, after) => void timers.set(timer, inMilliseconds(after)),
@@ -43,7 +43,7 @@ beforeEach(() => {
   });
 });
 
-/** What the client says to this. */
+/** Feeds the input to the client and returns its output. */
 function on(input: ClientInput): string[] {
   lines = [];
   client.step({ wall: instant(0), monotonic: instant(0) }, input, effects);
@@ -52,7 +52,7 @@ function on(input: ClientInput): string[] {
 
 const invoke = (f: string, value: Json = null): string[] => on({ kind: 'invoke', call: { f, key: 'a', value } });
 const reply = (attempt: number, body: ResponseBody): string[] => on({ kind: 'reply', attempt, body });
-const ring = (timer: string): string[] => {
+const fire = (timer: string): string[] => {
   expect([...timers.keys()]).toContain(timer);
   timers.delete(timer);
   return on({ kind: 'timer', timer });
@@ -62,75 +62,75 @@ const lost = (attempt: number, when: 'before' | 'after'): string[] =>
 
 const conflict = errorBody(30, 'locked');
 
-test('a write that is aborted for a lock is tried at the next node, after a pause', () => {
+test('a write that hits a lock conflict is retried at the next node after a backoff', () => {
   expect(invoke('write', 5)).toEqual(['#1 to n1: write a 5']);
   expect(reply(1, conflict)).toEqual([]);
-  expect(ring('pause')).toEqual(['#2 to n2: write a 5']);
+  expect(fire('pause')).toEqual(['#2 to n2: write a 5']);
   expect(reply(2, { type: 'write_ok' })).toEqual(['ok 5 from n2']);
   expect([...timers.keys()]).toEqual([]);
 });
 
-test('the pauses grow, up to a limit, and are never the same for two clients for long', () => {
+test('the backoff doubles up to a limit and has jitter', () => {
   invoke('write', 5);
   const pauses: number[] = [];
   for (let attempt = 1; attempt <= 9; attempt++) {
     reply(attempt, conflict);
     pauses.push(timers.get('pause') ?? 0);
-    ring('pause');
+    fire('pause');
   }
-  const least = [10, 20, 40, 80, 160, 320, 320, 320, 320];
+  const minimum = [10, 20, 40, 80, 160, 320, 320, 320, 320];
   for (const [index, pause] of pauses.entries()) {
-    expect(pause).toBeGreaterThanOrEqual(least[index] ?? 0);
-    expect(pause).toBeLessThan(2 * (least[index] ?? 0));
+    expect(pause).toBeGreaterThanOrEqual(minimum[index] ?? 0);
+    expect(pause).toBeLessThan(2 * (minimum[index] ?? 0));
   }
   expect(new Set(pauses.slice(-4)).size).toBe(4);
 });
 
-test('a write that was always aborted surely did not happen', () => {
+test('a write fails if every attempt was aborted', () => {
   invoke('write', 5);
   reply(1, conflict);
-  expect(ring('operation')).toEqual(['fail 30 No result within 5 s; the last answer: locked']);
+  expect(fire('operation')).toEqual(['fail 30 No result within 5 s; last error: locked']);
 });
 
-test('a write that nobody has answered is not tried again, since nobody would notice that it is the same', () => {
+test('an unanswered write is not retried, because nodes do not deduplicate requests', () => {
   invoke('write', 5);
   expect([...timers.keys()]).toEqual(['operation']);
-  expect(ring('operation')).toEqual(['info - No result within 5 s']);
+  expect(fire('operation')).toEqual(['info - No result within 5 s']);
 });
 
-test('a write whose node was lost may have happened, and nobody will say', () => {
+test('a write is indeterminate if its node is lost or crashes', () => {
   invoke('write', 5);
   expect(lost(1, 'after')).toEqual(['info - gone']);
   invoke('cas', [5, 6]);
   expect(reply(2, errorBody(13, 'crashed'))).toEqual(['info 13 crashed']);
 });
 
-test('a write that reached no socket is tried at the next node', () => {
+test('a write that was never sent is retried at the next node', () => {
   invoke('write', 5);
   expect(lost(1, 'before')).toEqual([]);
-  expect(ring('pause')).toEqual(['#2 to n2: write a 5']);
+  expect(fire('pause')).toEqual(['#2 to n2: write a 5']);
 });
 
-test('a read goes to the next node when the first is silent, and a late answer counts', () => {
+test('a read that times out is retried at the next node, and a late reply completes it', () => {
   expect(invoke('read')).toEqual(['#1 to n1: read a']);
-  expect(ring('attempt')).toEqual(['#2 to n2: read a']);
+  expect(fire('attempt')).toEqual(['#2 to n2: read a']);
   expect(lost(2, 'after')).toEqual([]);
   expect(reply(1, { type: 'read_ok', value: 4 })).toEqual(['ok 4 from n1']);
   expect(invoke('read')).toEqual(['#3 to n1: read a']);
 });
 
-test('a late refusal of an earlier read leaves the later one alone', () => {
+test('a late error from an earlier attempt does not affect the current attempt', () => {
   invoke('read');
-  ring('attempt');
+  fire('attempt');
   expect(reply(1, errorBody(11, 'locked'))).toEqual([]);
   expect([...timers.keys()]).toEqual(['operation', 'attempt']);
 });
 
-test('so does a transaction that writes nothing, and not one that writes', () => {
+test('a read-only transaction is retried, but a transaction that writes is not', () => {
   invoke('txn', [['r', 'a', null]]);
-  expect(ring('attempt')).toEqual(['#2 to n2: txn [["r","a",null]]']);
+  expect(fire('attempt')).toEqual(['#2 to n2: txn [["r","a",null]]']);
   expect(lost(2, 'after')).toEqual([]);
-  expect(ring('operation')).toEqual(['fail - No result within 5 s; the last answer: gone']);
+  expect(fire('operation')).toEqual(['fail - No result within 5 s; last error: gone']);
 
   invoke('txn', [
     ['c', 'a', 1],
@@ -139,13 +139,13 @@ test('so does a transaction that writes nothing, and not one that writes', () =>
   expect(lost(3, 'after')).toEqual(['info - gone']);
 });
 
-test('a read that nobody answers fails: it has no effect', () => {
+test('an unanswered read fails, because it has no effect', () => {
   invoke('read');
-  ring('attempt');
-  expect(ring('operation')).toEqual(['fail - No result within 5 s']);
+  fire('attempt');
+  expect(fire('operation')).toEqual(['fail - No result within 5 s']);
 });
 
-test('what the store has seen is a result', () => {
+test('a missing key or a failed comparison completes as ok', () => {
   invoke('read');
   expect(reply(1, errorBody(20, 'no such key'))).toMatchInlineSnapshot(`
     [
@@ -162,7 +162,7 @@ test('what the store has seen is a result', () => {
   ]);
 });
 
-test('what the store does not understand is given up at once', () => {
+test('an unsupported operation fails immediately', () => {
   expect(invoke('append', 1)).toEqual(['#1 to n1: append a 1']);
   expect(reply(1, errorBody(10, 'no append'))).toEqual(['fail 10 no append']);
 });

@@ -1,10 +1,10 @@
 /**
- * The client of two-phase commit. Any node will do as a coordinator and for reads, so that it begins at its home node. A
- * definite answer, as that another transaction has the lock, says that nothing has happened and nothing will: it tries
- * again elsewhere, after a pause that grows, or those who want the same key would get into each other's way for ever.
- * But once it cannot know what became of an attempt to write, it must not try again: nobody would notice that the two
- * are the same write. It waits for the answer until the operation's time is over. A read may be asked again at any time,
- * also one of several keys.
+ * The client of two-phase commit. Any node can coordinate a transaction or serve a read, so the client starts at its
+ * home node. After a definite failure, such as a lock conflict, it retries at the next node. Randomized exponential
+ * backoff keeps clients that compete for a key from livelocking.
+ *
+ * A write with an unknown outcome is never retried, because the nodes do not deduplicate requests. The client waits for
+ * the reply until the operation times out. Reads and read-only transactions can always be retried.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import { milliseconds, nanoseconds } from '../../src/core/time.ts';
@@ -24,88 +24,88 @@ import type { OperationError, Outcome } from '../../src/protocol/outcomes.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 
 /** The operation in progress. */
-interface Progress {
+interface Pending {
   readonly call: Call;
-  /** The latest attempt and where it went. */
+  /** The latest attempt, which was sent to `node`. */
   attempt: Attempt;
   node: NodeId;
   tries: number;
   lastError: OperationError | null;
 }
 
-/** The first pause lasts up to twice the least; each one after that up to twice as long, until the longest. */
-const leastPause = milliseconds(10);
-const longestPause = milliseconds(320);
+/** The backoff doubles with each attempt, between these limits. Jitter adds up to the same amount again. */
+const minBackoff = milliseconds(10);
+const maxBackoff = milliseconds(320);
 
 export class TwoPhaseClient implements ClientMachine {
   readonly #context: ClientContext;
   readonly #attempts = new Attempts();
-  #progress: Progress | null = null;
+  #pending: Pending | null = null;
 
   constructor(context: ClientContext) {
     this.#context = context;
   }
 
   step(_now: Now, input: ClientInput, effects: ClientEffects): void {
-    if (input.kind === 'invoke') return this.#begin(input.call, effects);
-    const progress = this.#progress;
-    if (progress === null) return;
-    if (input.kind === 'timer') return this.#onTimer(progress, input.timer, effects);
+    if (input.kind === 'invoke') return this.#start(input.call, effects);
+    const pending = this.#pending;
+    if (pending === null) return;
+    if (input.kind === 'timer') return this.#onTimer(pending, input.timer, effects);
     if (!this.#attempts.has(input.attempt)) return;
-    if (input.kind === 'reply') return this.#onReply(progress, input.attempt, input.body, effects);
+    if (input.kind === 'reply') return this.#onReply(pending, input.attempt, input.body, effects);
     if (input.when === 'before') this.#attempts.settleAsDefinite(input.attempt);
-    if (input.attempt === progress.attempt) this.#goOn(progress, { code: null, text: input.why }, effects);
+    if (input.attempt === pending.attempt) this.#retry(pending, { code: null, text: input.why }, effects);
   }
 
-  #begin(call: Call, effects: ClientEffects): void {
+  #start(call: Call, effects: ClientEffects): void {
     const { home, operationTimeout } = this.#context;
     this.#attempts.beginOperation();
-    this.#progress = { call, attempt: 0, node: home, tries: 0, lastError: null };
+    this.#pending = { call, attempt: 0, node: home, tries: 0, lastError: null };
     effects.setTimer('operation', operationTimeout);
-    this.#try(this.#progress, home, effects);
+    this.#attempt(this.#pending, home, effects);
   }
 
-  #try(progress: Progress, node: NodeId, effects: ClientEffects): void {
-    const isRead = changesNothing(progress.call);
-    progress.node = node;
-    progress.tries++;
-    progress.attempt = this.#attempts.open(node, isRead ? 'harmless' : 'effect');
+  #attempt(pending: Pending, node: NodeId, effects: ClientEffects): void {
+    const isRead = changesNothing(pending.call);
+    pending.node = node;
+    pending.tries++;
+    pending.attempt = this.#attempts.open(node, isRead ? 'harmless' : 'effect');
     if (isRead) effects.setTimer('attempt', this.#context.attemptTimeout);
-    effects.request(progress.attempt, node, requestOf(progress.call));
+    effects.request(pending.attempt, node, requestOf(pending.call));
   }
 
-  #onReply(progress: Progress, attempt: Attempt, body: ResponseBody, effects: ClientEffects): void {
-    const answer = answerOf(progress.call, body);
+  #onReply(pending: Pending, attempt: Attempt, body: ResponseBody, effects: ClientEffects): void {
+    const answer = answerOf(pending.call, body);
     if (answer.type === 'ok')
       return this.#end({ type: 'ok', value: answer.value }, effects, this.#attempts.nodeOf(attempt));
     const { error } = answer;
     if (answer.type === 'definite') this.#attempts.settleAsDefinite(attempt);
-    if (attempt !== progress.attempt) return;
+    if (attempt !== pending.attempt) return;
     if (error.code === codes.notSupported || error.code === codes.malformedRequest) this.#giveUp(error, effects);
-    else this.#goOn(progress, error, effects);
+    else this.#retry(pending, error, effects);
   }
 
-  /** After an attempt that has ended without a result: another one, unless this one may have happened. */
-  #goOn(progress: Progress, error: OperationError, effects: ClientEffects): void {
+  /** Schedules a retry after a failed attempt, unless the operation may already have taken effect. */
+  #retry(pending: Pending, error: OperationError, effects: ClientEffects): void {
     if (this.#attempts.inDoubt) return this.#giveUp(error, effects);
-    progress.lastError = error;
+    pending.lastError = error;
     effects.clearTimer('attempt');
-    const pause = Math.min(longestPause, leastPause * 2 ** (progress.tries - 1));
+    const pause = Math.min(maxBackoff, minBackoff * 2 ** (pending.tries - 1));
     effects.setTimer('pause', nanoseconds(pause + this.#context.random.below(pause)));
   }
 
-  #onTimer(progress: Progress, timer: string, effects: ClientEffects): void {
-    if (timer === 'operation') return this.#giveUp(this.#timeout(progress), effects);
+  #onTimer(pending: Pending, timer: string, effects: ClientEffects): void {
+    if (timer === 'operation') return this.#giveUp(this.#timeoutError(pending), effects);
     const { nodes } = this.#context;
-    const next = nodes[(nodes.indexOf(progress.node) + 1) % nodes.length] ?? progress.node;
-    this.#try(progress, next, effects);
+    const next = nodes[(nodes.indexOf(pending.node) + 1) % nodes.length] ?? pending.node;
+    this.#attempt(pending, next, effects);
   }
 
-  #timeout({ lastError }: Progress): OperationError {
+  #timeoutError({ lastError }: Pending): OperationError {
     const text = `No result within ${this.#context.operationTimeout / 1e9} s`;
     return lastError === null
       ? { code: null, text }
-      : { code: lastError.code, text: `${text}; the last answer: ${lastError.text}` };
+      : { code: lastError.code, text: `${text}; last error: ${lastError.text}` };
   }
 
   #giveUp(error: OperationError, effects: ClientEffects): void {
@@ -113,7 +113,7 @@ export class TwoPhaseClient implements ClientMachine {
   }
 
   #end(outcome: Outcome, effects: ClientEffects, node?: NodeId): void {
-    this.#progress = null;
+    this.#pending = null;
     for (const timer of ['operation', 'attempt', 'pause']) effects.clearTimer(timer);
     effects.complete(outcome, node);
   }

@@ -8,54 +8,54 @@ const nodes = ['n1', 'n2', 'n3'] as const;
 test('a write is logged, voted on, decided, announced and acknowledged, in this order', async () => {
   const cluster = new TestCluster();
 
-  expect(cluster.says('n1', write(5))).toBe('write_ok');
+  expect(cluster.perform('n1', write(5))).toBe('write_ok');
   expect(cluster.held(...nodes)).toEqual([5, 5, 5]);
-  expect(cluster.says('n2', write(6))).toBe('write_ok');
+  expect(cluster.perform('n2', write(6))).toBe('write_ok');
   expect(cluster.held(...nodes)).toEqual([6, 6, 6]);
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/commit.txt');
 });
 
-test('the client is answered when the decision is made, and not before every worker has voted commit', () => {
+test('the client gets its reply at the commit point, after every participant has voted commit', () => {
   const cluster = new TestCluster();
   const request = cluster.request('n1', write(5));
 
   cluster.settle('prepare');
   cluster.deliver('n2', 'n1', 'vote-commit');
-  expect(cluster.saidTo(request)).toBe(null);
+  expect(cluster.resultOf(request)).toBe(null);
   cluster.deliver('n3', 'n1', 'vote-commit');
-  expect(cluster.saidTo(request)).toBe('write_ok');
+  expect(cluster.resultOf(request)).toBe('write_ok');
   expect(cluster.held(...nodes)).toEqual([5, null, null]);
 });
 
-test('two coordinators that write the same key at once may both fail, and leave it as it was', async () => {
+test('two concurrent writes to one key may both abort and leave it unchanged', async () => {
   const cluster = new TestCluster();
   const requests = [cluster.request('n1', write(1)), cluster.request('n2', write(2))];
   cluster.settle();
 
-  expect(requests.map((request) => cluster.saidTo(request))).toEqual(['code 30', 'code 30']);
+  expect(requests.map((request) => cluster.resultOf(request))).toEqual(['code 30', 'code 30']);
   expect(cluster.held(...nodes)).toEqual([null, null, null]);
-  expect(cluster.says('n3', write(3))).toBe('write_ok');
+  expect(cluster.perform('n3', write(3))).toBe('write_ok');
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/conflict.txt');
 });
 
-test('a coordinator that has the key locked itself begins nothing', () => {
+test('a coordinator starts no transaction on a key that is locked locally', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(1));
   cluster.takeTrace();
 
   const requests = [write(2), cas(1, 2), insert(2), txn(['r', 'a', null])].map((body) => cluster.request('n1', body));
-  expect(requests.map((request) => cluster.saidTo(request))).toEqual(['code 30', 'code 30', 'code 30', 'code 30']);
+  expect(requests.map((request) => cluster.resultOf(request))).toEqual(['code 30', 'code 30', 'code 30', 'code 30']);
   expect(cluster.takeTrace().filter((line) => line.includes('logs'))).toEqual([]);
 });
 
-test('where a vote does not come in time the coordinator aborts, for good, and informs nodes that come back', async () => {
+test('the coordinator aborts on a vote timeout, and informs nodes that reconnect', async () => {
   const cluster = new TestCluster();
   cluster.isolate('n3');
   const request = cluster.request('n1', write(5));
   cluster.advance(400);
-  expect(cluster.saidTo(request)).toBe(null);
+  expect(cluster.resultOf(request)).toBe(null);
   cluster.advance(300);
-  expect(cluster.saidTo(request)).toBe('code 11');
+  expect(cluster.resultOf(request)).toBe('code 11');
 
   cluster.heal();
   cluster.advance(200);
@@ -64,34 +64,34 @@ test('where a vote does not come in time the coordinator aborts, for good, and i
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/missing-vote.txt');
 });
 
-test('while a node is away, nothing can be written, and what is not locked can be read at every other one', () => {
+test('while a node is unreachable, writes fail but unlocked keys can be read everywhere', () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(5));
-  cluster.says('n1', write(7, 'b'));
+  cluster.perform('n1', write(5));
+  cluster.perform('n1', write(7, 'b'));
   cluster.isolate('n3');
 
   const request = cluster.request('n1', write(6));
   cluster.settle();
   expect([cluster.read('n1', 'b'), cluster.read('n2', 'b'), cluster.read('n3', 'b')]).toEqual([7, 7, 7]);
   cluster.advance(700);
-  expect(cluster.saidTo(request)).toBe('code 11');
+  expect(cluster.resultOf(request)).toBe('code 11');
   expect([cluster.read('n1'), cluster.read('n2'), cluster.read('n3')]).toEqual([5, 5, 5]);
 });
 
-test('a read waits while the key is locked, and sees what was decided', () => {
+test('a read waits while the key is locked, then returns the committed value', () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(1));
+  cluster.perform('n1', write(1));
   const written = cluster.request('n1', write(2));
   cluster.settle('prepare', 'vote-commit');
-  expect(cluster.saidTo(written)).toBe('write_ok');
+  expect(cluster.resultOf(written)).toBe('write_ok');
 
   const reads = nodes.map((name) => cluster.request(name, read()));
-  expect(reads.map((one) => cluster.saidTo(one))).toEqual([2, null, null]);
+  expect(reads.map((one) => cluster.resultOf(one))).toEqual([2, null, null]);
   cluster.settle();
-  expect(reads.map((one) => cluster.saidTo(one))).toEqual([2, 2, 2]);
+  expect(reads.map((one) => cluster.resultOf(one))).toEqual([2, 2, 2]);
 });
 
-test('a read that has waited too long is refused: it can be asked elsewhere', () => {
+test('a read that times out waiting for a lock is rejected, so that the client can try another node', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(2));
   cluster.settle('prepare');
@@ -99,28 +99,28 @@ test('a read that has waited too long is refused: it can be asked elsewhere', ()
 
   const request = cluster.request('n2', read());
   cluster.advance(800);
-  expect(cluster.saidTo(request)).toBe('code 11');
+  expect(cluster.resultOf(request)).toBe('code 11');
   expect(cluster.machine('n2').inspect()['reads']).toBe(0);
 });
 
-test('what writes nothing asks nobody', () => {
+test('an operation that writes nothing sends no messages and logs nothing', () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(5));
+  cluster.perform('n1', write(5));
   cluster.takeTrace();
 
   expect(cluster.read('n2')).toBe(5);
-  expect(cluster.says('n2', cas(4, 6))).toBe('code 22');
-  expect(cluster.says('n2', cas(4, 6, 'b'))).toBe('code 20');
-  expect(cluster.says('n2', insert(6))).toBe('code 21');
-  expect(cluster.says('n2', insert(5))).toBe('insert_ok');
-  expect(cluster.says('n2', txn(['r', 'a', null], ['r', 'b', null]))).toBe('txn_ok');
+  expect(cluster.perform('n2', cas(4, 6))).toBe('code 22');
+  expect(cluster.perform('n2', cas(4, 6, 'b'))).toBe('code 20');
+  expect(cluster.perform('n2', insert(6))).toBe('code 21');
+  expect(cluster.perform('n2', insert(5))).toBe('insert_ok');
+  expect(cluster.perform('n2', txn(['r', 'a', null], ['r', 'b', null]))).toBe('txn_ok');
   expect(cluster.takeTrace().filter((line) => line.includes('>') || line.includes('logs'))).toEqual([]);
 });
 
-test('a transaction over several keys is there wholly or not at all', async () => {
+test('a transaction over several keys is atomic', async () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(100, 'alice'));
-  cluster.says('n1', write(50, 'bob'));
+  cluster.perform('n1', write(100, 'alice'));
+  cluster.perform('n1', write(50, 'bob'));
   cluster.takeTrace();
 
   // Alice gives 30 to Bob, if neither account has changed since it was read.
@@ -133,7 +133,7 @@ test('a transaction over several keys is there wholly or not at all', async () =
       ['r', 'bob', { value: 80, version: 2 }],
     ],
   });
-  // The same transfer once more fails: the first one has changed the versions.
+  // Repeating the transfer fails, because the first one changed the versions.
   expect(cluster.ask('n1', transfer)).toMatchObject({
     code: 22,
     current: [
@@ -144,12 +144,12 @@ test('a transaction over several keys is there wholly or not at all', async () =
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/transfer.txt');
 });
 
-test('a transaction is aborted when any of its keys is locked, also one that it only compares', () => {
+test('a transaction aborts if any of its keys is locked, including keys that are only compared', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(1, 'b'));
   cluster.settle('prepare');
 
-  // Nothing is said of the versions: it was aborted before anybody looked at them.
+  // The error has no versions, because the transaction aborted before comparing them.
   expect(cluster.ask('n2', txn(['c', 'b', 0], ['w', 'a', 1]))).toMatchInlineSnapshot(`
     {
       "code": 30,
@@ -159,59 +159,59 @@ test('a transaction is aborted when any of its keys is locked, also one that it 
   `);
   cluster.request('n2', txn(['c', 'd', 0], ['w', 'c', 1]));
   cluster.settle('prepare');
-  expect(cluster.says('n3', write(2, 'd'))).toBe('code 30');
+  expect(cluster.perform('n3', write(2, 'd'))).toBe('code 30');
 });
 
-test('a single node is a coordinator and the only worker', () => {
+test('a single node is both the coordinator and the only participant', () => {
   const cluster = new TestCluster({ nodes: 1 });
 
-  expect([cluster.read('n1'), cluster.says('n1', write(5)), cluster.read('n1')]).toEqual(['code 20', 'write_ok', 5]);
+  expect([cluster.read('n1'), cluster.perform('n1', write(5)), cluster.read('n1')]).toEqual(['code 20', 'write_ok', 5]);
   expect(cluster.machine('n1').inspect()).toEqual({ role: 'replica', keys: 1, ready: 0, unacknowledged: 0, reads: 0 });
 });
 
-test('two transactions of one coordinator are under way at once, and the later one may overtake the other', () => {
+test('transactions of one coordinator run concurrently and may commit out of order', () => {
   const cluster = new TestCluster();
   const first = cluster.request('n1', write(1));
   const late = cluster.intercept('n1', 'n3');
   const second = cluster.request('n1', write(2, 'b'));
   cluster.settle();
-  expect([cluster.saidTo(first), cluster.saidTo(second)]).toEqual([null, 'write_ok']);
+  expect([cluster.resultOf(first), cluster.resultOf(second)]).toEqual([null, 'write_ok']);
 
   cluster.release(late);
   cluster.settle();
-  expect(cluster.saidTo(first)).toBe('write_ok');
+  expect(cluster.resultOf(first)).toBe('write_ok');
 });
 
-test('what is over is forgotten: a worker remembers no more than its coordinators', () => {
+test('finished transactions are forgotten: participants remember only the latest', () => {
   const cluster = new TestCluster();
-  for (let value = 1; value <= 20; value++) cluster.says('n1', write(value));
+  for (let value = 1; value <= 20; value++) cluster.perform('n1', write(value));
 
   const remembered = nodes.map((name) => cluster.machine(name).node.journal.decidedCount(nodeId('n1')));
   expect(remembered).toEqual([0, 1, 1]);
 });
 
-test('a node for which nothing is open sets no timer', () => {
+test('an idle node sets no timer', () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(5));
+  cluster.perform('n1', write(5));
   cluster.advance(200);
 
   expect(nodes.map((name) => cluster.timers(name))).toEqual([[], [], []]);
 });
 
-test('a coordinator does not begin more than it can remember', () => {
+test('a coordinator rejects new transactions beyond maxOpen', () => {
   const cluster = new TestCluster({ values: { maxOpen: 2 } });
   cluster.isolate('n3');
   const requests = ['a', 'b', 'c'].map((key) => cluster.request('n1', write(1, key)));
-  expect(cluster.saidTo(requests[2] ?? 0)).toBe('code 11');
+  expect(cluster.resultOf(requests[2] ?? 0)).toBe('code 11');
   cluster.advance(700);
 
-  expect(cluster.says('n1', write(1, 'd'))).toBe('code 11');
+  expect(cluster.perform('n1', write(1, 'd'))).toBe('code 11');
   cluster.heal();
   cluster.advance(200);
-  expect(cluster.says('n1', write(1, 'd'))).toBe('write_ok');
+  expect(cluster.perform('n1', write(1, 'd'))).toBe('write_ok');
 });
 
-test('a node that is away is sent all decisions that it missed, in batches and the oldest first', () => {
+test('missed decisions are resent in batches, oldest first', () => {
   const cluster = new TestCluster({ values: { batch: 2 } });
   cluster.isolate('n3');
   for (const key of ['a', 'b', 'c']) cluster.request('n1', write(1, key));

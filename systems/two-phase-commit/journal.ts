@@ -1,19 +1,25 @@
 /**
- * What a node must not forget, and the journal that it is read back from: its values, the transactions on which it has
- * voted commit, with their locks, and what has been decided. A step changes it by one record at a time, which goes to
- * the journal; a restart takes the same records in the same order, so that it comes to the same state by the same code.
- * The host releases nothing that a step says before its records are durable ("log before you send").
+ * A node's durable state and its write-ahead log: the committed values, the prepared transactions with their locks, and
+ * the decisions. Every change is a log record, and recovery replays the records through the same code. The host holds
+ * back a step's messages until its records are durable ("log before you send").
  *
- * A transaction here is in one of these states: READY (voted commit; at its coordinator WAIT), COMMIT or ABORT, and in
- * the end forgotten. A worker forgets it when its coordinator says that all are done with the older ones; the
- * coordinator forgets its own when every worker has acknowledged.
+ * A transaction is first READY (voted commit; called WAIT at the coordinator), then COMMIT or ABORT, and finally
+ * forgotten. The coordinator forgets a transaction when every participant has acknowledged the decision. A participant
+ * forgets it when a PREPARE reports that the coordinator's oldest unfinished transaction is newer.
  */
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
-import type { Decision, TwoPhaseDialect, TwoPhaseRecord } from './dialect.ts';
+import {
+  type Decision,
+  type TwoPhaseDialect,
+  type TwoPhaseRecord,
+  compareIds,
+  formatId,
+  type Transaction,
+  type TransactionId,
+  type Write,
+} from './messages.ts';
 import type { Settings } from './settings.ts';
-import { compare, nameOf } from './transactions.ts';
-import type { Transaction, TransactionId, Write } from './transactions.ts';
 
 type Disk = Pick<Effects<TwoPhaseDialect>, 'persist' | 'compact'>;
 
@@ -25,22 +31,22 @@ export interface Decided {
 export class Journal {
   readonly #settings: Settings;
   readonly #values = new Map<string, Write>();
-  /** By key, the name of the transaction that holds the lock. */
+  /** The id of the transaction that holds the lock on each key. */
   readonly #locks = new Map<string, string>();
   readonly #ready = new Map<string, Transaction>();
-  /** By coordinator and name. */
+  /** Decisions by coordinator, then by transaction id. */
   readonly #decided = new Map<NodeId, Map<string, Decided>>();
-  /** Of each coordinator, the oldest transaction that it has not forgotten, as far as is known here. */
+  /** Each coordinator's oldest unfinished transaction, as far as this node knows. */
   readonly #oldest = new Map<NodeId, TransactionId>();
-  /** How many records the journal holds. */
+  /** The number of records in the log. */
   #records = 0;
 
   constructor(settings: Settings, records: Iterable<TwoPhaseRecord>) {
     this.#settings = settings;
     for (const record of records) {
       this.#records++;
-      const isHalved = record.kind === 'prepare' && settings.bugs.has('redo-first-write');
-      this.#take(isHalved ? { ...record, writes: record.writes.slice(0, 1) } : record);
+      const isTruncated = record.kind === 'prepare' && settings.bugs.has('redo-first-write');
+      this.#apply(isTruncated ? { ...record, writes: record.writes.slice(0, 1) } : record);
     }
   }
 
@@ -56,12 +62,12 @@ export class Journal {
     return this.#locks.has(key);
   }
 
-  /** The name of the transaction that has locked the key. */
-  lockOn(key: string): string | null {
+  /** Returns the id of the transaction that holds the lock on `key`, or null. */
+  lockOwner(key: string): string | null {
     return this.#locks.get(key) ?? null;
   }
 
-  /** READY: voted commit, and not decided. */
+  /** Returns the READY (in-doubt) transactions: this node has voted commit and does not know the decision. */
   ready(): readonly Transaction[] {
     return [...this.#ready.values()];
   }
@@ -71,16 +77,16 @@ export class Journal {
   }
 
   isReady(id: TransactionId): boolean {
-    return this.#ready.has(nameOf(id));
+    return this.#ready.has(formatId(id));
   }
 
-  /** What was decided about it, while that is remembered. */
+  /** Returns the decision, or null if the transaction is undecided or forgotten. */
   decisionOn(id: TransactionId): Decision | null {
-    return this.#decided.get(id.coordinator)?.get(nameOf(id))?.decision ?? null;
+    return this.#decided.get(id.coordinator)?.get(formatId(id))?.decision ?? null;
   }
 
-  /** The decided transactions of this coordinator that it has not forgotten, as they were decided. */
-  decidedOf(coordinator: NodeId): readonly Decided[] {
+  /** Returns the remembered decisions of this coordinator, in the order in which they were logged. */
+  decisionsBy(coordinator: NodeId): readonly Decided[] {
     return [...(this.#decided.get(coordinator)?.values() ?? [])];
   }
 
@@ -88,65 +94,68 @@ export class Journal {
     return this.#decided.get(coordinator)?.size ?? 0;
   }
 
-  /** Whether its coordinator has said that every worker is done with it. */
-  isOver(id: TransactionId): boolean {
+  /** Whether the coordinator has reported that every participant acknowledged the transaction. */
+  isFinished(id: TransactionId): boolean {
     const oldest = this.#oldest.get(id.coordinator);
-    return oldest !== undefined && compare(id, oldest) < 0;
+    return oldest !== undefined && compareIds(id, oldest) < 0;
   }
 
-  /** All older transactions of this coordinator are over; nobody has to remember them. They may all come late, though. */
+  /**
+   * Forgets this coordinator's transactions that are older than `oldest`. An outdated `oldest`, from a delayed message,
+   * is ignored.
+   */
   forgetOlder(oldest: TransactionId): void {
-    if (this.isOver(oldest)) return;
+    if (this.isFinished(oldest)) return;
     this.#oldest.set(oldest.coordinator, oldest);
     const decided = this.#decided.get(oldest.coordinator);
-    for (const [name, { id }] of decided ?? []) if (this.isOver(id)) decided?.delete(name);
+    for (const [name, { id }] of decided ?? []) if (this.isFinished(id)) decided?.delete(name);
   }
 
-  /** LOG: PREPARE. The keys must not be locked. */
+  /** Logs PREPARE and locks the keys, which must be unlocked. */
   prepare(transaction: Transaction, disk: Disk): void {
     this.#write({ kind: 'prepare', ...transaction }, disk);
   }
 
-  /** The same by a worker, who is about to vote commit. With the bug it is logged when the decision is heard. */
+  /** Logs PREPARE at a participant that is about to vote commit. The bug postpones the record until the decision. */
   voteCommit(transaction: Transaction, disk: Disk): void {
-    if (this.#settings.bugs.has('vote-not-logged')) this.#take({ kind: 'prepare', ...transaction });
+    if (this.#settings.bugs.has('vote-not-logged')) this.#apply({ kind: 'prepare', ...transaction });
     else this.prepare(transaction, disk);
   }
 
-  /** LOG: GLOBAL-COMMIT or GLOBAL-ABORT, as a worker has heard it; or its own vote to abort. */
+  /** Logs a decision that this participant has received, or its own vote to abort. */
   decide(id: TransactionId, decision: Decision, disk: Disk): void {
-    const transaction = this.#ready.get(nameOf(id));
+    const transaction = this.#ready.get(formatId(id));
     if (transaction !== undefined && this.#settings.bugs.has('vote-not-logged')) this.prepare(transaction, disk);
     this.#write({ kind: decision, id }, disk);
   }
 
-  /** The same by the coordinator, who decides it. With the bug it is logged when all have acknowledged. */
+  /** Logs the coordinator's decision. The bug postpones the record until all participants have acknowledged. */
   decideOwn(id: TransactionId, decision: Decision, disk: Disk): void {
-    if (this.#settings.bugs.has('decision-not-logged')) this.#take({ kind: decision, id });
+    if (this.#settings.bugs.has('decision-not-logged')) this.#apply({ kind: decision, id });
     else this.#write({ kind: decision, id }, disk);
   }
 
-  /** LOG: every worker has acknowledged. */
+  /** Logs that every participant has acknowledged the decision, and forgets the transaction. */
   end(id: TransactionId, disk: Disk): void {
     const decision = this.decisionOn(id);
     if (decision !== null && this.#settings.bugs.has('decision-not-logged')) this.decide(id, decision, disk);
     this.#write({ kind: 'end', id }, disk);
   }
 
-  #take(record: TwoPhaseRecord): void {
+  #apply(record: TwoPhaseRecord): void {
     switch (record.kind) {
       case 'prepare': {
         const { id, keys, writes } = record;
-        this.#ready.set(nameOf(id), { id, keys, writes });
+        this.#ready.set(formatId(id), { id, keys, writes });
         if (!this.#settings.bugs.has('release-lock-on-prepare'))
-          for (const key of keys) this.#locks.set(key, nameOf(id));
+          for (const key of keys) this.#locks.set(key, formatId(id));
         return;
       }
       case 'commit':
       case 'abort':
-        return this.#conclude(record.id, record.kind);
+        return this.#applyDecision(record.id, record.kind);
       case 'end':
-        return void this.#decided.get(record.id.coordinator)?.delete(nameOf(record.id));
+        return void this.#decided.get(record.id.coordinator)?.delete(formatId(record.id));
       case 'value': {
         const { key, value, version } = record;
         return void this.#values.set(key, { key, value, version });
@@ -156,9 +165,9 @@ export class Journal {
     }
   }
 
-  /** Sets the values on a commit, then releases the locks. */
-  #conclude(id: TransactionId, decision: Decision): void {
-    const name = nameOf(id);
+  /** Applies the writes if the decision is commit, then releases the locks. */
+  #applyDecision(id: TransactionId, decision: Decision): void {
+    const name = formatId(id);
     const transaction = this.#ready.get(name);
     this.#ready.delete(name);
     if (decision === 'commit') for (const write of transaction?.writes ?? []) this.#values.set(write.key, write);
@@ -168,19 +177,19 @@ export class Journal {
   }
 
   #write(record: TwoPhaseRecord, disk: Disk): void {
-    this.#take(record);
+    this.#apply(record);
     disk.persist(record);
     this.#records++;
-    // The journal is compacted when it has grown by `compactEvery` records beyond those that count.
+    // Compact the log once it contains `compactEvery` obsolete records.
     const remembered = [...this.#decided.values()].reduce((sum, decided) => sum + decided.size, 0);
     const counts = this.#values.size + this.#oldest.size + this.#ready.size + remembered;
     if (this.#records < counts + this.#settings.compactEvery) return;
-    const records = this.#whole();
+    const records = this.#snapshot();
     disk.compact(records);
     this.#records = records.length;
   }
 
-  #whole(): TwoPhaseRecord[] {
+  #snapshot(): TwoPhaseRecord[] {
     const decided = [...this.#decided.values()].flatMap((one) => [...one.values()]);
     return [
       ...[...this.#values.values()].map((write): TwoPhaseRecord => ({ kind: 'value', ...write })),

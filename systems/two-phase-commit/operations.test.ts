@@ -1,37 +1,37 @@
 import { expect, test } from 'vitest';
+import type { Json } from '../../src/core/json.ts';
 import type { RequestBody } from '../../src/protocol/wire.ts';
-import { effectOf, keysOf, operationOf } from './operations.ts';
-import type { Effect } from './effect.ts';
+import type { Write } from './messages.ts';
+import { execute, keysOf, parseOperation, type Effect } from './operations.ts';
 import { cas, insert, read, txn, write } from './testing/bodies.ts';
-import type { Write } from './transactions.ts';
 
 const store: readonly Write[] = [
   { key: 'a', value: 5, version: 3 },
   { key: 'b', value: { x: 1, y: [2] }, version: 1 },
 ];
 
-/** What becomes of the request where the store holds the above: what is written, and the answer. */
+/** Executes the request against `store`, and returns its writes followed by its response. */
 function effect(body: RequestBody): readonly [...Effect['writes'], Effect['answer']] {
-  const operation = operationOf(body);
+  const operation = parseOperation(body);
   if ('code' in operation) throw new Error(operation.text);
-  const { writes, answer } = effectOf(operation, (key) => store.find((one) => one.key === key) ?? null);
+  const { writes, answer } = execute(operation, (key) => store.find((one) => one.key === key) ?? null);
   return [...writes, answer] as never;
 }
 
 const refused = (code: number, current: unknown) => expect.objectContaining({ type: 'error', code, current });
 const absent = expect.objectContaining({ type: 'error', code: 20 });
 
-test('a read says what is there', () => {
+test('a read returns the current value', () => {
   expect(effect(read())).toEqual([{ type: 'read_ok', value: 5 }]);
   expect(effect(read('c'))).toEqual([absent]);
 });
 
-test('a write makes the next version, also of a key that does not exist', () => {
+test('a write creates the next version, or version 1 of a new key', () => {
   expect(effect(write(6))).toEqual([{ key: 'a', value: 6, version: 4 }, { type: 'write_ok' }]);
   expect(effect(write(6, 'c'))).toEqual([{ key: 'c', value: 6, version: 1 }, { type: 'write_ok' }]);
 });
 
-test('a cas writes if the value is there, and else says what is', () => {
+test('a cas writes if the value matches, and otherwise reports the current value', () => {
   expect(effect(cas(5, 6))).toEqual([{ key: 'a', value: 6, version: 4 }, { type: 'cas_ok' }]);
   expect(effect({ type: 'cas', key: 'b', from: { y: [2], x: 1 }, to: 0 })).toEqual([
     { key: 'b', value: 0, version: 2 },
@@ -41,13 +41,13 @@ test('a cas writes if the value is there, and else says what is', () => {
   expect(effect(cas(5, 6, 'c'))).toEqual([absent]);
 });
 
-test('an insert adds a pair, leaves the same one alone, and fails when there is another value', () => {
+test('an insert creates a key, accepts an identical value, and fails on a different value', () => {
   expect(effect(insert(6, 'c'))).toEqual([{ key: 'c', value: 6, version: 1 }, { type: 'insert_ok' }]);
   expect(effect(insert(5))).toEqual([{ type: 'insert_ok' }]);
   expect(effect(insert(6))).toEqual([refused(21, 5)]);
 });
 
-test('all parts of a transaction see what was there before it', () => {
+test('all parts of a versioned transaction see the state before the transaction', () => {
   const parts = [
     ['w', 'a', 6],
     ['r', 'a', null],
@@ -70,7 +70,7 @@ test('all parts of a transaction see what was there before it', () => {
   ]);
 });
 
-test('one compare that fails, and nothing of the transaction happens; it says all versions that it compared', () => {
+test('a failed comparison aborts the transaction and reports all compared versions', () => {
   expect(effect(txn(['c', 'a', 3], ['c', 'b', 2], ['w', 'c', 1]))).toEqual([
     refused(22, [
       ['c', 'a', 3],
@@ -79,12 +79,12 @@ test('one compare that fails, and nothing of the transaction happens; it says al
   ]);
 });
 
-test('a transaction needs each of its keys once', () => {
-  const operation = operationOf(txn(['c', 'a', 3], ['r', 'b', null], ['w', 'a', 1]));
+test('keysOf lists each key of a transaction once', () => {
+  const operation = parseOperation(txn(['c', 'a', 3], ['r', 'b', null], ['w', 'a', 1]));
   expect('code' in operation ? null : keysOf(operation)).toEqual(['a', 'b']);
 });
 
-test('what cannot be understood is refused', () => {
+test('malformed and unsupported requests are rejected', () => {
   const bodies: RequestBody[] = [
     { type: 'append', key: 'a', value: 1 },
     { type: 'read' },
@@ -98,9 +98,9 @@ test('what cannot be understood is refused', () => {
     txn(['w', 'a', 1], ['w', 'a', 2]),
   ];
 
-  expect(bodies.map((body) => operationOf(body))).toMatchObject([
-    { code: 10, text: 'two-phase-commit does not know append; it knows read, write, cas, insert, txn' },
-    { code: 12, text: 'read needs a key that is text' },
+  expect(bodies.map((body) => parseOperation(body))).toMatchObject([
+    { code: 10, text: 'two-phase-commit does not support append; use one of read, write, cas, insert, txn' },
+    { code: 12, text: 'read needs a string key' },
     { code: 12, text: 'write needs a value' },
     { code: 12, text: 'cas needs from and to' },
     { code: 12, text: 'txn needs a list of [r|w|c, key, ...], or of [read|append|write, key, ...]' },
@@ -108,6 +108,42 @@ test('what cannot be understood is refused', () => {
     { code: 12, text: 'txn needs a list of [r|w|c, key, ...], or of [read|append|write, key, ...]' },
     { code: 12, text: 'txn needs a list of [r|w|c, key, ...], or of [read|append|write, key, ...]' },
     { code: 12, text: 'txn needs a list of [r|w|c, key, ...], or of [read|append|write, key, ...]' },
-    { code: 12, text: 'txn needs each key at most once among its writes' },
+    { code: 12, text: 'txn needs distinct keys for its writes' },
   ]);
+});
+
+const lists = [
+  { key: 'a', value: [1, 2], version: 2 },
+  { key: 'b', value: 'no list', version: 1 },
+];
+
+function executeOnLists(...parts: readonly Json[]) {
+  const operation = parseOperation({ type: 'txn', txn: parts });
+  return 'code' in operation ? operation : execute(operation, (key) => lists.find((one) => one.key === key) ?? null);
+}
+
+test('each part sees the effects of earlier parts, and each list is written once', () => {
+  const parts = [
+    ['read', 'a', null],
+    ['append', 'a', 3],
+    ['append', 'c', 1],
+    ['append', 'a', 4],
+    ['read', 'a', null],
+    ['read', 'd', null],
+  ];
+  expect(executeOnLists(...parts)).toEqual({
+    writes: [
+      { key: 'a', value: [1, 2, 3, 4], version: 3 },
+      { key: 'c', value: [1], version: 1 },
+    ],
+    answer: {
+      type: 'txn_ok',
+      txn: [['read', 'a', [1, 2]], ...parts.slice(1, 4), ['read', 'a', [1, 2, 3, 4]], ['read', 'd', null]],
+    },
+  });
+});
+
+test('an append to a non-list writes nothing, and versioned and plain parts cannot be mixed', () => {
+  expect(executeOnLists(['append', 'a', 3], ['append', 'b', 1])).toMatchObject({ writes: [], answer: { code: 22 } });
+  expect(executeOnLists(['append', 'a', 3], ['w', 'b', 1])).toMatchObject({ type: 'error', code: 12 });
 });

@@ -1,25 +1,24 @@
 /**
- * What a client may ask: Maelstrom's lin-kv, `insert`, which never overwrites another value, and `txn` over several
- * keys. The coordinator carries an operation out on its own replica and finds what there is to write; two-phase commit
- * then does it on all replicas or on none. That is enough, since nobody else can commit on a key while the coordinator
- * has it locked, and everything that was committed before is on its replica: it has voted for it, too, and the lock is
- * free again.
+ * Parses and executes client operations: Maelstrom's lin-kv, `insert` (which never overwrites a value), and `txn` over
+ * several keys.
  *
- * For the same reason what writes nothing needs no transaction, also over several keys: unlocked, they hold exactly
- * what has been committed so far.
+ * The coordinator executes an operation against its own replica to compute the writes, and two-phase commit applies
+ * them on all replicas or on none. The local replica is sufficient because every commit needs this node's vote: if a
+ * key is unlocked here, all earlier commits to it have been applied, and no other transaction can commit on it while
+ * this one holds the lock.
+ *
+ * For the same reason, an operation that writes nothing needs no commit protocol, even over several keys. Unlocked keys
+ * always hold the latest committed values.
  */
-import { sameJson } from '../../src/core/json.ts';
-import type { Json } from '../../src/core/json.ts';
-import { type TransactionPart, carryOut, partsOf, transactionPartOf } from '../../src/protocol/transactions.ts';
+import { sameJson, type Json } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
-import { errorBody } from '../../src/protocol/wire.ts';
-import type { ErrorBody, RequestBody, ResponseBody } from '../../src/protocol/wire.ts';
-import type { Effect, Held } from './effect.ts';
-import type { Write } from './transactions.ts';
+import { type TransactionPart, carryOut, partsOf, transactionPartOf } from '../../src/protocol/transactions.ts';
+import { errorBody, type ErrorBody, type RequestBody, type ResponseBody } from '../../src/protocol/wire.ts';
+import type { Write } from './messages.ts';
 
 /**
- * A part of a transaction: read, write, or compare the version. All see what was there before the transaction; versions
- * count the writes of a key, so that 0 is a key that nobody has written.
+ * One step of a versioned transaction: a read, a write, or a version comparison. All steps see the state before the
+ * transaction. A key's version is its number of writes, so an unwritten key has version 0.
  */
 export type Part =
   | readonly ['r', key: string, Json]
@@ -29,7 +28,7 @@ export type Part =
 export type Operation =
   | { readonly f: 'read'; readonly key: string }
   | { readonly f: 'write' | 'insert'; readonly key: string; readonly value: Json }
-  /** `creates`: writes `to` if the key does not exist. */
+  /** With `creates`, the cas writes `to` if the key does not exist. */
   | { readonly f: 'cas'; readonly key: string; readonly from: Json; readonly to: Json; readonly creates: boolean }
   | { readonly f: 'txn'; readonly parts: readonly Part[] }
   | { readonly f: 'txn'; readonly plain: readonly TransactionPart[] };
@@ -40,89 +39,99 @@ export function keysOf(operation: Operation): readonly string[] {
   return [...new Set(parts.map((part) => part[1]))];
 }
 
-/** Whether it is a transaction that only reads. */
-export const isAudit = (operation: Operation): boolean =>
+/** Whether the operation is a read-only transaction. */
+export const isReadOnly = (operation: Operation): boolean =>
   operation.f === 'txn' &&
   ('plain' in operation ? operation.plain.every(([f]) => f === 'read') : operation.parts.every(([f]) => f === 'r'));
 
-export function effectOf(operation: Operation, held: Held): Effect {
+export function execute(operation: Operation, lookup: Lookup): Effect {
   switch (operation.f) {
     case 'read': {
-      const current = held(operation.key);
-      return nothing(current === null ? absent(operation.key) : { type: 'read_ok', value: current.value });
+      const current = lookup(operation.key);
+      return readOnly(current === null ? notFound(operation.key) : { type: 'read_ok', value: current.value });
     }
     case 'write':
-      return { writes: [next(operation.key, operation.value, held)], answer: { type: 'write_ok' } };
+      return { writes: [nextWrite(operation.key, operation.value, lookup)], answer: { type: 'write_ok' } };
     case 'insert':
-      return insert(operation.key, operation.value, held);
+      return insert(operation.key, operation.value, lookup);
     case 'cas': {
       const { key, from, to, creates } = operation;
-      const current = held(key);
-      if (current === null && !creates) return nothing(absent(key));
+      const current = lookup(key);
+      if (current === null && !creates) return readOnly(notFound(key));
       if (current !== null && !sameJson(current.value, from))
-        return nothing(other(codes.preconditionFailed, key, current.value));
-      return { writes: [next(key, to, held)], answer: { type: 'cas_ok' } };
+        return readOnly(mismatch(codes.preconditionFailed, key, current.value));
+      return { writes: [nextWrite(key, to, lookup)], answer: { type: 'cas_ok' } };
     }
     case 'txn':
     default:
-      return 'plain' in operation ? transactPlainly(operation.plain, held) : transact(operation.parts, held);
+      return 'plain' in operation ? transactUnversioned(operation.plain, lookup) : transact(operation.parts, lookup);
   }
 }
 
-/** Adds the pair if the key does not exist; fails if the key holds another value. */
-function insert(key: string, value: Json, held: Held): Effect {
-  const current = held(key);
+/** Inserts the value if the key does not exist. Fails if the key has a different value. */
+function insert(key: string, value: Json, lookup: Lookup): Effect {
+  const current = lookup(key);
   const answer = { type: 'insert_ok' };
-  if (current === null) return { writes: [next(key, value, held)], answer };
-  return nothing(sameJson(current.value, value) ? answer : other(codes.keyAlreadyExists, key, current.value));
+  if (current === null) return { writes: [nextWrite(key, value, lookup)], answer };
+  return readOnly(sameJson(current.value, value) ? answer : mismatch(codes.keyAlreadyExists, key, current.value));
 }
 
-/** A compare that fails is an observation of the versions: nothing is written then. */
-function transact(parts: readonly Part[], held: Held): Effect {
-  const versionOf = (key: string): number => held(key)?.version ?? 0;
+/**
+ * Executes a versioned transaction. If a comparison fails, nothing is written and the error reports the current
+ * versions.
+ */
+function transact(parts: readonly Part[], lookup: Lookup): Effect {
+  const versionOf = (key: string): number => lookup(key)?.version ?? 0;
   const compared = parts.filter((part) => part[0] === 'c');
   if (compared.some(([, key, version]) => versionOf(key) !== version)) {
     const current = compared.map(([, key]): Json => ['c', key, versionOf(key)]);
-    return nothing(errorBody(codes.preconditionFailed, 'A key has another version', { current }));
+    return readOnly(errorBody(codes.preconditionFailed, 'A version comparison failed', { current }));
   }
   const done = parts.map((part): Json => {
     const [f, key] = part;
-    return f === 'r' ? [f, key, { value: held(key)?.value ?? null, version: versionOf(key) }] : part;
+    return f === 'r' ? [f, key, { value: lookup(key)?.value ?? null, version: versionOf(key) }] : part;
   });
-  const writes = parts.flatMap(([f, key, value]) => (f === 'w' ? next(key, value, held) : []));
+  const writes = parts.flatMap(([f, key, value]) => (f === 'w' ? nextWrite(key, value, lookup) : []));
   return { writes, answer: { type: 'txn_ok', txn: done } };
 }
 
-/** Without versions. */
-function transactPlainly(parts: readonly TransactionPart[], held: Held): Effect {
-  const { changed, answer } = carryOut(parts, (key) => held(key)?.value ?? null);
-  return { writes: [...changed].map(([key, value]) => next(key, value, held)), answer };
+/** Executes a transaction of reads, appends and writes, without versions. */
+function transactUnversioned(parts: readonly TransactionPart[], lookup: Lookup): Effect {
+  const { changed, answer } = carryOut(parts, (key) => lookup(key)?.value ?? null);
+  return { writes: [...changed].map(([key, value]) => nextWrite(key, value, lookup)), answer };
 }
 
-const next = (key: string, value: Json, held: Held): Write => ({ key, value, version: (held(key)?.version ?? 0) + 1 });
+const nextWrite = (key: string, value: Json, lookup: Lookup): Write => ({
+  key,
+  value,
+  version: (lookup(key)?.version ?? 0) + 1,
+});
 
-const nothing = (answer: ResponseBody): Effect => ({ writes: [], answer });
+const readOnly = (answer: ResponseBody): Effect => ({ writes: [], answer });
 
-const absent = (key: string): ErrorBody => errorBody(codes.keyDoesNotExist, `Key ${key} does not exist`);
+const notFound = (key: string): ErrorBody => errorBody(codes.keyDoesNotExist, `Key ${key} does not exist`);
 
-const other = (code: number, key: string, current: Json): ErrorBody =>
-  errorBody(code, `Key ${key} holds another value`, { current });
+const mismatch = (code: number, key: string, current: Json): ErrorBody =>
+  errorBody(code, `Key ${key} has a different value`, { current });
 
-/** What the request asks for, or why it makes no sense. */
-export function operationOf(body: RequestBody): Operation | ErrorBody {
+/** Parses a request into an operation, or returns the error to reply with. */
+export function parseOperation(body: RequestBody): Operation | ErrorBody {
   const { type, key, value, from, to, txn } = body;
   if (type === 'txn') {
     const plain = partsOf(txn, transactionPartOf);
     if (plain !== null && plain.length > 0) return { f: type, plain };
-    const parts = partsOf(txn, partOf);
+    const parts = partsOf(txn, parsePart);
     if (parts === null) return malformed(type, 'a list of [r|w|c, key, ...], or of [read|append|write, key, ...]');
     const written = parts.flatMap(([f, target]) => (f === 'w' ? target : []));
-    if (new Set(written).size < written.length) return malformed(type, 'each key at most once among its writes');
+    if (new Set(written).size < written.length) return malformed(type, 'distinct keys for its writes');
     return { f: type, parts };
   }
   if (type !== 'read' && type !== 'write' && type !== 'insert' && type !== 'cas')
-    return errorBody(codes.notSupported, `two-phase-commit does not know ${type}; it knows ${known.join(', ')}`);
-  if (typeof key !== 'string') return malformed(type, 'a key that is text');
+    return errorBody(
+      codes.notSupported,
+      `two-phase-commit does not support ${type}; use one of ${supportedTypes.join(', ')}`,
+    );
+  if (typeof key !== 'string') return malformed(type, 'a string key');
   if (type === 'read') return { f: type, key };
   if (type === 'cas')
     return from === undefined || to === undefined
@@ -131,9 +140,9 @@ export function operationOf(body: RequestBody): Operation | ErrorBody {
   return value === undefined ? malformed(type, 'a value') : { f: type, key, value };
 }
 
-const known = ['read', 'write', 'cas', 'insert', 'txn'];
+const supportedTypes = ['read', 'write', 'cas', 'insert', 'txn'];
 
-function partOf(part: Json): Part | null {
+function parsePart(part: Json): Part | null {
   if (!Array.isArray(part)) return null;
   const [f, key, value] = part as readonly Json[];
   if (typeof key !== 'string') return null;
@@ -143,3 +152,15 @@ function partOf(part: Json): Part | null {
 }
 
 const malformed = (type: string, need: string): ErrorBody => errorBody(codes.malformedRequest, `${type} needs ${need}`);
+
+/** Returns the committed state of a key, or null. No other transaction can change it during the operation. */
+export type Lookup = (key: string) => Write | null;
+
+/**
+ * The result of executing an operation. `answer` is sent once `writes` have committed, or immediately if there are
+ * none.
+ */
+export interface Effect {
+  readonly writes: readonly Write[];
+  readonly answer: ResponseBody;
+}

@@ -4,7 +4,7 @@ import { twoPhaseCommit } from './system.ts';
 import { read, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** What a node does after a restart, for each state in which it may have crashed. */
+/** Recovery from a crash in each state of the protocol. */
 
 const nodes = ['n1', 'n2', 'n3'] as const;
 
@@ -13,14 +13,14 @@ const restart = (cluster: TestCluster, name: string): void => {
   cluster.start(name);
 };
 
-test('a coordinator that crashed in INIT has not logged anything, and nobody has heard of it', () => {
+test('a coordinator that crashed in INIT has logged and sent nothing', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(5));
   cluster.crashBeforeSync('n1');
   cluster.start('n1');
 
   expect(cluster.inFlight).toEqual([]);
-  expect(cluster.says('n1', write(6))).toBe('write_ok');
+  expect(cluster.perform('n1', write(6))).toBe('write_ok');
 });
 
 test('a coordinator that crashed in WAIT aborts', async () => {
@@ -30,19 +30,19 @@ test('a coordinator that crashed in WAIT aborts', async () => {
   restart(cluster, 'n1');
   cluster.settle();
 
-  expect(cluster.saidTo(request)).toBe(null);
+  expect(cluster.resultOf(request)).toBe(null);
   expect(cluster.held(...nodes)).toEqual([null, null, null]);
   for (const name of nodes) expect(cluster.machine(name).inspect()).toMatchObject({ ready: 0, unacknowledged: 0 });
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/coordinator-in-wait.txt');
 });
 
 test.each(['before', 'after'] as const)(
-  'a coordinator that crashed in COMMIT, %s anybody heard of it, commits',
+  'a coordinator that crashed in COMMIT, %s a participant received the decision, commits',
   (when) => {
     const cluster = new TestCluster();
     const request = cluster.request('n1', write(5));
     cluster.settle('prepare', 'vote-commit');
-    expect(cluster.saidTo(request)).toBe('write_ok');
+    expect(cluster.resultOf(request)).toBe('write_ok');
     if (when === 'after') cluster.deliver('n1', 'n2', 'global-commit');
     cluster.inFlight.length = 0;
     restart(cluster, 'n1');
@@ -53,7 +53,7 @@ test.each(['before', 'after'] as const)(
   },
 );
 
-test('a decision that is not on disk has not been made: nobody has heard of it', () => {
+test('a decision that was not durable at the crash was never sent', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(5));
   cluster.settle('prepare');
@@ -67,7 +67,7 @@ test('a decision that is not on disk has not been made: nobody has heard of it',
   expect(cluster.held(...nodes)).toEqual([null, null, null]);
 });
 
-test('a coordinator that crashed in ABORT repeats its decision', () => {
+test('a coordinator that crashed in ABORT resends its decision', () => {
   const cluster = new TestCluster();
   cluster.isolate('n3');
   cluster.request('n1', write(5));
@@ -79,9 +79,9 @@ test('a coordinator that crashed in ABORT repeats its decision', () => {
   expect(cluster.machine('n1').inspect()['unacknowledged']).toBe(0);
 });
 
-test('a transaction that all have acknowledged is forgotten, also over a crash', () => {
+test('a fully acknowledged transaction stays forgotten after a crash', () => {
   const cluster = new TestCluster();
-  cluster.says('n1', write(5));
+  cluster.perform('n1', write(5));
   restart(cluster, 'n1');
 
   expect(cluster.inFlight).toEqual([]);
@@ -89,9 +89,9 @@ test('a transaction that all have acknowledged is forgotten, also over a crash',
   expect(cluster.read('n1')).toBe(5);
 });
 
-test('a worker that crashed in READY has its locks again, blocks, and asks', async () => {
+test('a participant that crashed in READY restores its locks, blocks, and requests the decision', async () => {
   const cluster = new TestCluster({ traceActions: true });
-  cluster.says('n1', write(1));
+  cluster.perform('n1', write(1));
   cluster.request('n1', write(2));
   cluster.settle('prepare');
   cluster.crash('n1');
@@ -100,18 +100,18 @@ test('a worker that crashed in READY has its locks again, blocks, and asks', asy
   cluster.takeTrace();
 
   const reading = cluster.request('n2', read());
-  expect(cluster.says('n2', write(3))).toBe('code 30');
+  expect(cluster.perform('n2', write(3))).toBe('code 30');
   cluster.advance(800);
-  expect(cluster.saidTo(reading)).toBe('code 11');
+  expect(cluster.resultOf(reading)).toBe('code 11');
   expect(cluster.machine('n2').inspect()['ready']).toBe(1);
 
   cluster.start('n1');
   cluster.settle();
-  expect([cluster.read('n2'), cluster.says('n2', write(3))]).toEqual([1, 'write_ok']);
-  await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/worker-in-ready.txt');
+  expect([cluster.read('n2'), cluster.perform('n2', write(3))]).toEqual([1, 'write_ok']);
+  await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/participant-in-ready.txt');
 });
 
-test('it blocks for as long as the coordinator is away, however long that is', () => {
+test('a READY participant blocks for as long as the coordinator is down', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(2));
   cluster.settle('prepare', 'vote-commit');
@@ -125,14 +125,14 @@ test('it blocks for as long as the coordinator is away, however long that is', (
   expect(cluster.held(...nodes)).toEqual([2, 2, 2]);
 });
 
-test.each([1, 3, 100])('100 locked keys are free in the time that is promised, with %i in a message', (batch) => {
+test.each([1, 3, 100])('100 locked keys are released within the claimed recovery time, with batches of %i', (batch) => {
   const values = { batch };
   const cluster = new TestCluster({ values });
   const keys = Array.from({ length: 100 }, (_, index) => `k${index}`);
   for (const key of keys) cluster.request('n1', write(5, key));
   cluster.settle('prepare');
   restart(cluster, 'n1');
-  // Nothing that the nodes say at first arrives.
+  // Drop the first messages after the restart.
   cluster.inFlight.length = 0;
   const [claim] = twoPhaseCommit.claims({ bug: null, values }, nodeNames(3));
   cluster.advance((claim?.recoversWithin ?? Number.NaN) / 1e6);
@@ -140,7 +140,7 @@ test.each([1, 3, 100])('100 locked keys are free in the time that is promised, w
   for (const name of nodes) expect(cluster.machine(name).inspect()).toMatchObject({ ready: 0, unacknowledged: 0 });
 });
 
-test('a worker that has voted abort votes so again after a crash', () => {
+test('a participant that voted abort votes abort again after a crash', () => {
   const cluster = new TestCluster();
   cluster.request('n2', write(2));
   cluster.request('n1', write(1));
@@ -151,13 +151,13 @@ test('a worker that has voted abort votes so again after a crash', () => {
   cluster.settle();
   cluster.takeTrace();
 
-  // Its own transaction is aborted by now and the lock is free; it must not change its mind.
+  // n2's own transaction has aborted and released the lock, but n2 must not change its vote.
   cluster.release(prepare);
   cluster.settle();
   expect(cluster.takeTrace()).toContain('n2 > n1: VOTE-ABORT n1.1.1');
 });
 
-test('a vote that the disk has not got was not given', () => {
+test('a vote that was not durable at the crash was never sent', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(5));
   cluster.deliver('n1', 'n2', 'prepare');
@@ -170,7 +170,7 @@ test('a vote that the disk has not got was not given', () => {
   expect(cluster.held(...nodes)).toEqual([5, 5, 5]);
 });
 
-test('a worker that crashed in COMMIT acknowledges when the decision is repeated', () => {
+test('a participant that crashed in COMMIT acknowledges the resent decision', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(5));
   cluster.settle('prepare', 'vote-commit', 'global-commit');
@@ -182,13 +182,13 @@ test('a worker that crashed in COMMIT acknowledges when the decision is repeated
   expect(cluster.machine('n1').inspect()['unacknowledged']).toBe(0);
 });
 
-test('a compacted journal keeps what is not over, and what would be taken for new', async () => {
+test('compaction keeps unfinished transactions and the state needed to reject a late PREPARE', async () => {
   const cluster = new TestCluster({ values: { compactEvery: 1 } });
-  cluster.says('n1', write(1));
+  cluster.perform('n1', write(1));
   cluster.request('n2', write(7, 'b'));
   const late = cluster.intercept('n2', 'n3');
   cluster.advance(700);
-  cluster.says('n2', write(8, 'b'));
+  cluster.perform('n2', write(8, 'b'));
   cluster.request('n1', write(2));
   cluster.settle('prepare');
   cluster.inFlight.length = 0;

@@ -9,58 +9,58 @@ import type { BugName } from './bugs.ts';
 export const options: readonly OptionDefinition[] = [
   {
     name: 'resend',
-    summary: 'Milliseconds before a node repeats messages without an answer, and asks for decisions that it waits for.',
+    summary: 'Interval in milliseconds for retransmitting messages and requesting missing decisions.',
     fallback: 100,
     unit: 'ms',
     range: [1, 60_000],
   },
   {
     name: 'timeout',
-    summary: 'Milliseconds that a coordinator waits for votes, and a read for a lock.',
+    summary: 'Milliseconds that a coordinator waits for votes and that a read waits for a lock.',
     fallback: 600,
     unit: 'ms',
     range: [1, 600_000],
   },
   {
     name: 'batch',
-    summary: 'Transactions that one message names at most.',
+    summary: 'Maximum number of transactions in one message.',
     fallback: 100,
     range: [1, 10_000],
     explored: [3],
   },
   {
     name: 'maxOpen',
-    summary: 'Transactions that wait for acknowledgements before a coordinator refuses to begin more.',
+    summary: 'Maximum number of unfinished transactions per coordinator; further ones are rejected.',
     fallback: 1000,
     range: [1, 1_000_000],
     explored: [100],
   },
   {
     name: 'compactEvery',
-    summary: 'Records after which a node compacts its journal.',
+    summary: 'Number of obsolete records after which a node compacts its log.',
     fallback: 1000,
     range: [1, 1_000_000],
     explored: [5, 50],
   },
 ];
 
-/** The options of a run, read and checked once. */
+/** The parsed options of a run. */
 export interface Settings {
   readonly resend: Duration;
   readonly timeout: Duration;
   readonly batch: number;
-  readonly mostOpen: number;
+  readonly maxOpen: number;
   readonly compactEvery: number;
   readonly bugs: PlantedBugs<BugName>;
 }
 
-export function settingsOf(given: SystemOptions): Settings {
+export function parseSettings(given: SystemOptions): Settings {
   const number = numbersIn(options, given);
   return {
     resend: milliseconds(number('resend')),
     timeout: milliseconds(number('timeout')),
     batch: number('batch'),
-    mostOpen: number('maxOpen'),
+    maxOpen: number('maxOpen'),
     compactEvery: number('compactEvery'),
     bugs: plantedBugs(given),
   };

@@ -4,7 +4,7 @@ import { twoPhaseCommit } from './system.ts';
 
 const nodes = nodeNames(3);
 
-test('it is linearizable under any fault, and strictly serializable where there are transactions', () => {
+test('claims linearizability, and strict serializability for transactions, under any fault', () => {
   const claims = twoPhaseCommit.claims({ bug: null, values: {} }, nodes);
 
   expect(claims.map(({ model, operations, assumes }) => ({ model, operations, assumes }))).toEqual([
@@ -14,7 +14,7 @@ test('it is linearizable under any fault, and strictly serializable where there 
   expect(twoPhaseCommit.operations).toEqual([...new Set(claims.flatMap(({ operations }) => operations))]);
 });
 
-test('everything must succeed while all nodes are well, and nothing is promised of a key while one is away', () => {
+test('all operations must succeed while all nodes are healthy, and none has to otherwise', () => {
   const claims = twoPhaseCommit.claims({ bug: null, values: {} }, nodes);
   const live = claims.map((claim) => [0, 1, 2, 3].map((count) => claim.live(nodes.slice(0, count), nodes).length));
 
@@ -24,7 +24,7 @@ test('everything must succeed while all nodes are well, and nothing is promised 
   ]);
 });
 
-test('it serves again later where it looks less often at what is lost or late, and never says when if it hardly waits', () => {
+test('the recovery bound grows with resend, and is not claimed for a very short timeout', () => {
   const recovers = (values: Readonly<Record<string, number>>) =>
     twoPhaseCommit.claims({ bug: null, values }, nodes).map(({ recoversWithin }) => recoversWithin);
 
@@ -33,13 +33,13 @@ test('it serves again later where it looks less often at what is lost or late, a
   expect(recovers({ timeout: 1, resend: 1 })).toEqual([undefined, undefined]);
 });
 
-test('every bug names options that exist and are in range', () => {
+test('every bug uses options that exist and are in range', () => {
   for (const { options } of twoPhaseCommit.bugs)
     for (const [name, value] of Object.entries(options)) {
       const definition = twoPhaseCommit.options.find((option) => option.name === name);
       expect(typeof value).toBe(typeof definition?.fallback);
-      const [least, most] = definition?.range ?? [0, 0];
-      expect(value).toBeGreaterThanOrEqual(least);
-      expect(value).toBeLessThanOrEqual(most);
+      const [min, max] = definition?.range ?? [0, 0];
+      expect(value).toBeGreaterThanOrEqual(min);
+      expect(value).toBeLessThanOrEqual(max);
     }
 });

@@ -1,51 +1,52 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowExchange } from '../../src/protocol/system.ts';
-import type { Claim, AnyConsistencyModel, ProtocolSystem } from '../../src/protocol/system.ts';
+import { slowExchange, type Claim, type AnyConsistencyModel, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { TwoPhaseClient } from './client.ts';
-import type { TwoPhaseDialect } from './dialect.ts';
+import type { TwoPhaseDialect } from './messages.ts';
 import { twoPhaseProtocol } from './protocol.ts';
-import { options, settingsOf } from './settings.ts';
-import type { Settings } from './settings.ts';
+import { options, parseSettings, type Settings } from './settings.ts';
 
 const single = ['read', 'write', 'cas', 'insert'];
 const transactional = ['read', 'txn'];
 const operations = [...single, 'txn'];
 
 /**
- * Every worker has to vote, so that with one away nothing can be written. Reads of keys that are not locked go on at
- * every node that is up; but a transaction whose coordinator is away locks its keys until that is back, and nobody can
- * say beforehand which keys those are.
+ * No operation is guaranteed to succeed unless all nodes are healthy. Writes need every participant's vote. Reads of
+ * unlocked keys still work, but a transaction whose coordinator is unreachable keeps its keys locked, and those could
+ * be any keys.
  */
 const live =
-  (promised: readonly string[]) =>
+  (claimed: readonly string[]) =>
   (healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[] =>
-    healthy.length === nodes.length ? promised : [];
+    healthy.length === nodes.length ? claimed : [];
 
-/** A lost message is repeated at the next `resend`, which is also when timeouts are checked. */
+/**
+ * Bounds the recovery time. Retransmissions and timeout checks happen every `resend`. No bound is claimed if `timeout`
+ * is shorter than a slow message exchange.
+ */
 const recoversWithin = ({ timeout, resend }: Settings, exchange: Duration): Pick<Claim, 'recoversWithin'> =>
   timeout < exchange ? {} : { recoversWithin: nanoseconds(5 * Math.max(timeout, resend)) };
 
-/** Every node learns of every decision, or keeps asking. */
-const agreesLike = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
+/** Replicas agree within the recovery time, because a participant keeps requesting a decision until it has it. */
+const agreementBound = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
   within === undefined ? {} : { agreesWithin: () => within };
 
 export const twoPhaseCommit: ProtocolSystem<TwoPhaseDialect> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
   name: 'two-phase-commit',
-  summary: 'Replicas that commit on all nodes or on none: linearizable, and blocked while a node is away.',
+  summary: 'Two-phase commit across all replicas: linearizable, but blocks while any node is unreachable.',
   protocol: twoPhaseProtocol,
   leadership: 'leaderless',
   client: (context) => new TwoPhaseClient(context),
   claims: (given, _nodes, exchange = slowExchange) => {
-    const settings = settingsOf(given);
+    const settings = parseSettings(given);
     const claim = (model: AnyConsistencyModel, about: readonly string[]): Claim => ({
       model,
       operations: about,
       assumes: {},
       ...recoversWithin(settings, exchange),
-      ...agreesLike(recoversWithin(settings, exchange)),
+      ...agreementBound(recoversWithin(settings, exchange)),
       live: live(about),
     });
     return [claim('linearizable', single), claim('strict-serializable', transactional)];

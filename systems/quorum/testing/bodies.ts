@@ -1,7 +1,7 @@
-/** The requests of the plays. */
+/** Request bodies for scripted tests. */
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 
-/** An id in upper case is below those that nodes give, in the order of texts. */
+/** A write with an explicit stamp. Uppercase ids sort before the ids that nodes issue. */
 export const write = (value: number, counter: number, id = 'A', key = 'a'): RequestBody => ({
   type: 'write',
   key,

@@ -1,13 +1,12 @@
-/** The quorum store at random (../../testing/chaos.ts), looked at from within after each move (invariants.ts). */
-import type { HistoryEvent } from 'knossos-ts';
-import { nodeNames } from '../../../src/core/ids.ts';
-import type { NodeId } from '../../../src/core/ids.ts';
+/** Runs the quorum store under random faults (../../testing/chaos.ts) and checks its invariants after each move. */
+import { type HistoryEvent, checkSync } from 'knossos-ts';
+import { messageOf, invariant } from '../../../src/core/errors.ts';
+import { nodeNames, type NodeId } from '../../../src/core/ids.ts';
 import { seeded } from '../../../src/core/random.ts';
 import { Chaos as AnyChaos } from '../../testing/chaos.ts';
 import { QuorumClient } from '../client.ts';
-import type { QuorumDialect } from '../dialect.ts';
+import { type QuorumDialect, type Version, isNewer } from '../messages.ts';
 import type { QuorumMachine } from '../protocol.ts';
-import { Invariants } from './invariants.ts';
 import { TestCluster } from './cluster.ts';
 
 export interface ChaosOptions {
@@ -16,8 +15,8 @@ export interface ChaosOptions {
   readonly crashes?: boolean;
 }
 
-/** Time leaps to the next timer that rings, so that timeouts pass quickly. */
-const ordinary = { timeout: 5_000, repairInterval: 500 };
+/** Long timeouts, because simulated time jumps to the next timer and short ones would expire too often. */
+const defaults = { timeout: 5_000, repairInterval: 500 };
 
 const keys = ['a', 'b'];
 
@@ -29,7 +28,7 @@ export class Chaos {
   constructor(seed: number, { bug = null, values = {}, crashes = true }: ChaosOptions = {}) {
     const random = seeded(seed);
     const names = nodeNames(random.pick([3, 3, 4, 5]));
-    const cluster = new TestCluster({ nodes: names.length, bug, values: { ...ordinary, ...values } });
+    const cluster = new TestCluster({ nodes: names.length, bug, values: { ...defaults, ...values } });
     const invariants = new Invariants(cluster, names, keys);
     this.#names = names;
     this.#cluster = cluster;
@@ -56,12 +55,81 @@ export class Chaos {
     this.#chaos.run(moves);
   }
 
-  /** What the nodes hold of a key that they do not agree about, or null. */
+  /** Returns each node's version of the first key on which the nodes disagree, or null if they have converged. */
   divergence(): string | null {
     for (const key of keys) {
-      const held = this.#names.map((name) => JSON.stringify(this.#cluster.machine(name).node.replica.versionOf(key)));
+      const held = this.#names.map((name) => JSON.stringify(this.#cluster.machine(name).node.replica.get(key)));
       if (new Set(held).size > 1) return held.join(' ');
     }
     return null;
+  }
+}
+
+export interface Claims {
+  readonly linearizable: boolean;
+  readonly converges: boolean;
+}
+
+export const all: Claims = { linearizable: true, converges: true };
+export const linearizable: Claims = { linearizable: true, converges: false };
+export const eventual: Claims = { linearizable: false, converges: true };
+
+/**
+ * Runs the cluster and returns a description of the first violation, or null. Convergence and linearizability are
+ * checked only if they are in `claims`.
+ */
+export function findViolation(chaos: Chaos, claims: Claims): string | null {
+  try {
+    chaos.run(1_500);
+  } catch (error) {
+    return messageOf(error);
+  }
+  if (claims.converges && chaos.divergence() !== null) return `Diverged: ${chaos.divergence()}`;
+  if (!claims.linearizable) return null;
+  const { verdict } = checkSync(chaos.history, { model: 'register', ties: 'ordered' });
+  return verdict.valid === true ? null : `${verdict.valid === false ? 'Not' : 'Perhaps not'} linearizable`;
+}
+
+/** Invariants over the internal state of the quorum store that must hold after every move. */
+class Invariants {
+  readonly #cluster: TestCluster;
+  readonly #names: readonly NodeId[];
+  readonly #keys: readonly string[];
+  /** The value seen for each key and stamp. */
+  readonly #values = new Map<string, string>();
+  /** The last version seen for each node and key. */
+  readonly #held = new Map<string, Version>();
+
+  constructor(cluster: TestCluster, names: readonly NodeId[], keys: readonly string[]) {
+    this.#cluster = cluster;
+    this.#names = names;
+    this.#keys = keys;
+  }
+
+  /** Checks all nodes except those in `down`. Call it after every move. */
+  check(down: ReadonlySet<NodeId>): void {
+    for (const name of this.#names)
+      if (!down.has(name))
+        for (const key of this.#keys) {
+          const version = this.#cluster.machine(name).node.replica.get(key);
+          this.#checkMonotonic(name, key, version);
+          if (version !== null) this.#checkUniqueStamp(version);
+        }
+  }
+
+  /** A replica never reverts to an older version, even across a crash. */
+  #checkMonotonic(name: NodeId, key: string, version: Version | null): void {
+    const before = this.#held.get(`${name} ${key}`) ?? null;
+    const text = () => `${name} held ${JSON.stringify(before)}, and then ${JSON.stringify(version)}`;
+    invariant(!isNewer(before, version), () => `Monotonic versions: ${text()}`);
+    if (version !== null) this.#held.set(`${name} ${key}`, version);
+  }
+
+  /** A stamp identifies exactly one value. */
+  #checkUniqueStamp({ key, stamp, value }: Version): void {
+    const id = `${key} ${stamp.counter} ${stamp.id}`;
+    const known = this.#values.get(id) ?? JSON.stringify(value);
+    invariant(known === JSON.stringify(value), () => `Unique stamps: ${id} is ${known} and ${JSON.stringify(value)}`);
+    this.#values.set(id, known);
   }
 }

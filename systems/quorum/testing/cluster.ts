@@ -1,26 +1,24 @@
-/** The cluster for plays of the quorum store: what every cluster has, and what is asked of it most. */
+/** The test cluster for scripted tests of the quorum store, with shortcuts for reads and writes. */
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
-import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
-import type { ClusterOptions } from '../../testing/cluster.ts';
-import type { QuorumDialect } from '../dialect.ts';
+import { TestCluster as BaseCluster, type ClusterOptions } from '../../testing/cluster.ts';
+import type { QuorumDialect, KeyStamp, QuorumMessage, QuorumRecord, Version } from '../messages.ts';
 import { QuorumMachine } from '../protocol.ts';
 import { read, stamp } from './bodies.ts';
-import { lineOf, recordOf } from './trace.ts';
 
 export class TestCluster extends BaseCluster<QuorumDialect, QuorumMachine> {
   constructor(options: ClusterOptions = {}) {
     super(
       {
         start: (_now, context, records, effects) => new QuorumMachine(context, records, effects),
-        formatMessage: lineOf,
-        formatRecord: recordOf,
+        formatMessage,
+        formatRecord,
       },
       options,
     );
   }
 
-  /** What the client does for a write, with every letter delivered: a stamp, and the version under it. */
+  /** Performs a write as the client does: obtains a stamp, then writes with it. All messages are delivered. */
   write(name: string, value: number, key = 'a'): ResponseBody | null {
     const given = this.ask(name, { ...stamp, key });
     return given === null ? null : this.ask(name, this.bodyWith(given, value, key));
@@ -30,15 +28,60 @@ export class TestCluster extends BaseCluster<QuorumDialect, QuorumMachine> {
     return { type: 'write', key, value, stamp: given?.['stamp'] ?? null };
   }
 
-  /** The value that a read at this node answers, with every letter delivered; the code of an error, as in `code 20`. */
+  /** Reads through this node, delivering all messages. Returns the value, or an error code such as `code 20`. */
   read(name: string, key = 'a'): Json {
     const answer = this.ask(name, { ...read, key });
     if (answer?.type === 'error') return `code ${JSON.stringify(answer['code'])}`;
     return answer?.['value'] ?? null;
   }
 
-  /** What each node holds of the key. */
+  /** Returns each node's local value of the key `a`. */
   held(...names: string[]): Json[] {
     return names.map((name) => this.machine(name).peek('a'));
   }
 }
+
+// One-line formats of messages and records, for the traces of scripted tests.
+
+function formatMessage(message: QuorumMessage): string {
+  switch (message.type) {
+    case 'query':
+      return `query ${message.round} for ${message.key}`;
+    case 'query-reply':
+      return `answers ${message.round} with ${message.version === null ? 'nothing' : formatVersion(message.version)}`;
+    case 'store':
+      return `store ${message.round} of ${formatVersion(message.version)}`;
+    case 'store-reply':
+      return `has stored ${message.round}`;
+    case 'hand-off':
+      return `hand-off of ${message.versions.map(formatVersion).join(' ')}`;
+    case 'handed-off':
+      return `has ${message.held.map(formatKeyStamp).join(' ')}`;
+    case 'digest': {
+      const range = `after ${message.after ?? 'the start'} until ${message.until ?? 'the end'}`;
+      return `digest ${range}: ${message.held.map(formatKeyStamp).join(' ') || 'nothing'}`;
+    }
+    case 'push':
+    default: {
+      const versions = message.versions.map(formatVersion).join(' ') || 'nothing';
+      return `push of ${versions}${message.wanted.length === 0 ? '' : `, wants ${message.wanted.join(' ')}`}`;
+    }
+  }
+}
+
+function formatRecord(record: QuorumRecord): string {
+  switch (record.kind) {
+    case 'version':
+      return `saves ${formatVersion(record)}`;
+    case 'hint':
+      return `saves a hint that ${record.to} lacks ${formatKeyStamp(record)}`;
+    case 'handed-off':
+    default:
+      return `clears the hint that ${record.to} lacks ${record.key}`;
+  }
+}
+
+const formatVersion = ({ key, stamp, value }: Version): string =>
+  `${key}=${JSON.stringify(value)}(${stamp.counter} ${stamp.id})`;
+
+const formatKeyStamp = ({ key, stamp }: KeyStamp): string => `${key}(${stamp.counter} ${stamp.id})`;

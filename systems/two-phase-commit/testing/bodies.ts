@@ -1,4 +1,4 @@
-/** The requests of the plays. */
+/** Request bodies for scripted tests. */
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 

@@ -1,45 +1,99 @@
-/** The cluster for plays of two-phase commit: what every cluster has, and what is asked of it most. */
+/** The test cluster for scripted tests of two-phase commit, with shortcuts for requests. */
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
-import { TestCluster as BaseCluster } from '../../testing/cluster.ts';
-import type { ClusterOptions } from '../../testing/cluster.ts';
-import type { TwoPhaseDialect } from '../dialect.ts';
+import { TestCluster as BaseCluster, type ClusterOptions } from '../../testing/cluster.ts';
+import {
+  type TwoPhaseDialect,
+  type TwoPhaseMessage,
+  type TwoPhaseRecord,
+  formatId,
+  type Transaction,
+  type TransactionId,
+  type Write,
+} from '../messages.ts';
 import { TwoPhaseMachine } from '../protocol.ts';
 import { read } from './bodies.ts';
-import { lineOf, recordOf } from './trace.ts';
 
 export class TestCluster extends BaseCluster<TwoPhaseDialect, TwoPhaseMachine> {
   constructor(options: ClusterOptions = {}) {
     super(
       {
         start: (now, context, records, effects) => new TwoPhaseMachine({ now, effects }, context, records),
-        formatMessage: lineOf,
-        formatRecord: recordOf,
+        formatMessage,
+        formatRecord,
       },
       options,
     );
   }
 
-  /** What the node answers, with every letter delivered: in a word, or the code of an error, as in `code 30`. */
-  says(name: string, body: RequestBody): Json {
-    return this.saidTo(this.request(name, body), true);
+  /** Sends a request, delivers all messages, and returns the result as `resultOf` does. */
+  perform(name: string, body: RequestBody): Json {
+    return this.resultOf(this.request(name, body), true);
   }
 
-  /** The same of an earlier request; null while there is no answer. */
-  saidTo(request: number, settle = false): Json {
+  /**
+   * Returns the result of an earlier request: its value, its response type, or an error code such as `code 30`. Returns
+   * null if there is no response yet.
+   */
+  resultOf(request: number, settle = false): Json {
     if (settle) this.settle();
     const answer = this.response(request);
     if (answer?.type === 'error') return `code ${JSON.stringify(answer['code'])}`;
     return answer?.['value'] ?? answer?.type ?? null;
   }
 
-  /** The value that a read at this node answers. */
+  /** Reads the key through this node. */
   read(name: string, key = 'a'): Json {
-    return this.says(name, read(key));
+    return this.perform(name, read(key));
   }
 
-  /** What each node holds of the key. */
+  /** Returns each node's local value of the key `a`. */
   held(...names: string[]): Json[] {
     return names.map((name) => this.machine(name).peek('a'));
   }
 }
+
+// One-line formats of messages and records, for the traces of scripted tests.
+
+function formatMessage(message: TwoPhaseMessage): string {
+  switch (message.type) {
+    case 'prepare':
+      return `PREPARE ${formatTransaction(message.transaction)}, oldest ${formatId(message.oldest)}`;
+    case 'vote-commit':
+    case 'vote-abort':
+      return `${message.type.toUpperCase()} ${formatId(message.id)}`;
+    case 'global-commit':
+    case 'global-abort':
+    case 'ack':
+      return `${message.type.toUpperCase()} ${formatIds(message.ids)}`;
+    case 'ask':
+    default:
+      return `asks about ${formatIds(message.ids)}`;
+  }
+}
+
+function formatRecord(record: TwoPhaseRecord): string {
+  switch (record.kind) {
+    case 'prepare':
+      return `logs PREPARE ${formatTransaction(record)}`;
+    case 'commit':
+    case 'abort':
+      return `logs ${record.kind.toUpperCase()} ${formatId(record.id)}`;
+    case 'end':
+      return `logs that all have acknowledged ${formatId(record.id)}`;
+    case 'value':
+      return `logs ${formatWrite(record)}`;
+    case 'oldest':
+    default:
+      return `logs that the oldest unfinished transaction of ${record.coordinator} is ${formatId(record.id)}`;
+  }
+}
+
+const formatIds = (ids: readonly TransactionId[]): string => ids.map(formatId).join(' ');
+
+const formatTransaction = ({ id, keys, writes }: Transaction): string => {
+  const others = keys.filter((key) => writes.every((write) => write.key !== key));
+  return [formatId(id), ...writes.map(formatWrite), ...others].join(' ');
+};
+
+const formatWrite = ({ key, value, version }: Write): string => `${key}=${JSON.stringify(value)}(${version})`;

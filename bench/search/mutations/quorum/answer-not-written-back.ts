@@ -3,24 +3,23 @@ import { read, write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A read that had to write back answers the newest version that it knows by then, not the one that it wrote back.',
+  summary: 'After a write-back, a read returns the newest version seen so far instead of the one it wrote back.',
   source: 'https://cassandra.apache.org/doc/latest/operating/read_repair.html',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'failure, version, holders, needed: w }',
-      to: "failure, version, holders, needed: w, latest: () => ({ type: 'read_ok', value: newestOf(answers)?.value ?? null }) }",
+      file: 'systems/quorum/protocol.ts',
+      from: 'failure, version, storedOn, needed: w }',
+      to: "failure, version, storedOn, needed: w, latest: () => ({ type: 'read_ok', value: findNewest(answers)?.value ?? null }) }",
     },
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'readonly needed: number;',
       to: `readonly needed: number;
   readonly latest?: () => ResponseBody;`,
     },
-    { file: 'systems/quorum/coordinator.ts', from: "'holders' | 'needed'>", to: "'holders' | 'needed' | 'latest'>" },
+    { file: 'systems/quorum/protocol.ts', from: "'storedOn' | 'needed'>", to: "'storedOn' | 'needed' | 'latest'>" },
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'effects.reply(store.request, store.answer);',
       to: 'effects.reply(store.request, store.latest?.() ?? store.answer);',
     },
@@ -28,7 +27,7 @@ export const mutation: Mutation<TestCluster> = {
   options: { nodes: 5 },
   script(cluster) {
     cluster.write('n1', 1);
-    // Each of two writes has reached one replica.
+    // Two writes have each reached only one replica.
     for (const [name, value] of [
       ['n1', 2],
       ['n5', 3],

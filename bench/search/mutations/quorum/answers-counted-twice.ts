@@ -3,20 +3,20 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'Answers to a store are counted, not the replicas that gave them: one that is asked again counts twice.',
+  summary: 'Store replies are counted instead of distinct replicas, so a retransmission can count twice.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/341',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'readonly needed: number;',
       to: `readonly needed: number;
   count?: number;`,
     },
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'if (store.isOver || store.holders.size < store.needed) return;',
-      to: `store.count = (store.count ?? store.holders.size - 1) + 1;
-    if (store.isOver || store.count < store.needed) return;`,
+      file: 'systems/quorum/protocol.ts',
+      from: 'if (store.isComplete || store.storedOn.size < store.needed) return;',
+      to: `store.count = (store.count ?? store.storedOn.size - 1) + 1;
+    if (store.isComplete || store.count < store.needed) return;`,
     },
   ],
   options: { nodes: 5 },

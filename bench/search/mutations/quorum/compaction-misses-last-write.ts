@@ -2,8 +2,7 @@ import type { Mutation } from '../mutation.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A version is in memory only after it was logged: when its record sets off the compaction, the new log lacks it.',
+  summary: 'A version is logged before it is stored in memory, so a compaction triggered by its record omits it.',
   source: 'https://github.com/basho/bitcask/pull/148',
   edits: [
     { file: 'systems/quorum/replica.ts', from: 'this.#versions.set(version.key, version);', to: '' },

@@ -3,13 +3,14 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'Replicas compare only the counters of stamps, so that they never agree about two writes with the same one.',
+  summary: 'Anti-entropy compares only stamp counters, so replicas never converge on two writes with equal counters.',
   source: 'https://github.com/basho/riak_kv/issues/1189',
   edits: [
     {
-      file: 'systems/quorum/anti-entropy.ts',
-      from: "import { isNewer } from './stamps.ts';",
-      to: 'const isNewer = (one: Held, other: Held | null): boolean => one.stamp.counter > (other?.stamp.counter ?? 0);',
+      file: 'systems/quorum/protocol.ts',
+      from: 'const theirs = new Map(',
+      to: `const isNewer = (one: KeyStamp, other: KeyStamp | null): boolean => one.stamp.counter > (other?.stamp.counter ?? 0);
+  const theirs = new Map(`,
     },
   ],
   needs: ['read=1', 'write=1', 'readRepair=off', 'handoff=off'],

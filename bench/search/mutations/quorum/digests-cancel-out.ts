@@ -2,17 +2,16 @@ import type { Mutation } from '../mutation.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'Replicas compare the XOR of what they hold, in which two missing keys with the same stamp cancel each other out.',
+  summary: 'Anti-entropy compares an XOR of the stamps, so two missing keys with the same stamp cancel out.',
   source: 'https://github.com/ferrosadb/ferrosa/pull/339',
   edits: [
     {
-      file: 'systems/quorum/anti-entropy.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'const theirs = new Map(held.map((one) => [one.key, one]));',
       to: `const theirs = new Map(held.map((one) => [one.key, one]));
-  const hashOf = (all: readonly Held[]): number => all.reduce((hash, { stamp }) => hash ^ stamp.counter, 0);
+  const hash = (all: readonly KeyStamp[]): number => all.reduce((sum, { stamp }) => sum ^ stamp.counter, 0);
   const inRange = replica.keys().filter((key) => (after === null || key > after) && (until === null || key <= until));
-  if (hashOf(held) === hashOf(inRange.flatMap((key) => replica.versionOf(key) ?? []))) return;`,
+  if (hash(held) === hash(inRange.flatMap((key) => replica.get(key) ?? []))) return;`,
     },
   ],
   needs: ['read=1', 'write=1', 'readRepair=off', 'handoff=off'],

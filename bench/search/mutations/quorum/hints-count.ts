@@ -3,11 +3,11 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A write that too few replicas have stored is acknowledged when there are hints for the others.',
+  summary: 'Hints count toward W, so a write is acknowledged without a quorum.',
   source: 'https://github.com/qoollo/bob/issues/470',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'round.failure',
       to: '(settings.handoff ? round.answer : round.failure)',
     },

@@ -4,21 +4,21 @@ import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts'
 
 export const mutation: Mutation<TestCluster> = {
   summary:
-    'A write that comes after a newer one gets a new stamp, also when it is only a late attempt of a write that was done.',
+    'A write that arrives after a newer one gets a new stamp, even if it is a delayed retry of a completed write.',
   source: 'https://github.com/apache/cassandra-nodejs-driver/pull/438',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
       to: `onWrite(request: RequestId, given: Version, step: Step): void {
-    const held = this.#node.replica.versionOf(given.key);
+    const held = this.#node.replica.get(given.key);
     const isLate = held !== null && isNewer(held, given);
-    const version = isLate ? { ...given, stamp: stampAfter(held.stamp, this.#stampId()) } : given;`,
+    const version = isLate ? { ...given, stamp: stampAfter(held.stamp, this.#nextStampId()) } : given;`,
     },
   ],
   script(cluster) {
     const body = cluster.bodyWith(cluster.ask('n1', stamp), 1);
-    // The client has asked n1 and n2; n1 is slow.
+    // The client has sent the write to both n1 and n2, and n1 is slow.
     const answers = [cluster.ask('n2', body)?.type ?? null, cluster.write('n3', 2)?.type ?? null, cluster.read('n3')];
     cluster.ask('n1', body);
     return [...answers, cluster.read('n3')];

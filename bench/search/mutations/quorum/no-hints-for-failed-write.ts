@@ -3,13 +3,13 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'Hints are kept only for writes that were acknowledged; one that failed stays for ever where it has got to.',
+  summary: 'Hints are kept only for acknowledged writes, so a failed write never reaches the remaining replicas.',
   source: 'http://docs.datastax.com/en/cassandra/2.1/cassandra/dml/dml_about_hh_c.html',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: "if (round.kind === 'query' || !settings.handoff) return;",
-      to: "if (round.kind === 'query' || !round.isOver || !settings.handoff) return;",
+      to: "if (round.kind === 'query' || !round.isComplete || !settings.handoff) return;",
     },
   ],
   needs: ['read=1', 'writeBack=off', 'readRepair=off', 'antiEntropy=off'],

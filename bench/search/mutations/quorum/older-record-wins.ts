@@ -3,14 +3,13 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A version is logged before it is compared with what is held, so that a restart brings back an older one that came late.',
+  summary: 'Outdated versions are logged too, so a restart restores an older version that arrived late.',
   source: 'https://github.com/scylladb/scylladb/issues/6082',
   edits: [
     {
       file: 'systems/quorum/replica.ts',
-      from: 'if (isNewer(version, this.versionOf(version.key))) this.#replace(version, disk);',
-      to: `if (isNewer(version, this.versionOf(version.key))) this.#replace(version, disk);
+      from: 'if (isNewer(version, this.get(version.key))) this.#replace(version, disk);',
+      to: `if (isNewer(version, this.get(version.key))) this.#replace(version, disk);
     else this.#write({ kind: 'version', ...version }, disk);`,
     },
   ],

@@ -3,14 +3,15 @@ import { stamp } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A write is acknowledged at once when its coordinator holds a newer version, which perhaps nobody else has.',
+  summary:
+    'A write is acknowledged immediately if the coordinator has a newer version, which may be on no other replica.',
   source: 'https://github.com/scylladb/scylladb/issues/24630',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
       to: `onWrite(request: RequestId, version: Version, step: Step): void {
-    if (isNewer(this.#node.replica.versionOf(version.key), version))
+    if (isNewer(this.#node.replica.get(version.key), version))
       return step.effects.reply(request, { type: 'write_ok' });`,
     },
   ],

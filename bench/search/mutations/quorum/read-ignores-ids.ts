@@ -3,12 +3,11 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A read compares only the counters of stamps: of two writes with the same one it takes the answer that came first.',
+  summary: 'Reads compare only stamp counters, so the first reply wins among writes with equal counters.',
   source: 'https://github.com/scylladb/scylladb/issues/10966',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: '(isNewer(version, newest) ? version : newest)',
       to: '((version?.stamp.counter ?? 0) > (newest?.stamp.counter ?? 0) ? version : newest)',
     },

@@ -3,18 +3,17 @@ import { read } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A read takes over the answers that an earlier read of the key has got, although they may be older than itself.',
+  summary: 'A read reuses the replies to an earlier read of the same key, which may be stale.',
   source: 'https://github.com/linera-io/linera-protocol/issues/6612',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'answers: new Map(), isOver',
+      file: 'systems/quorum/protocol.ts',
+      from: 'answers: new Map(), isComplete',
       to: `answers: new Map(
         [...this.#rounds.values()].flatMap((other) =>
-          other.kind === 'query' && other.key === key && !other.isOver ? [...other.answers] : [],
+          other.kind === 'query' && other.key === key && !other.isComplete ? [...other.answers] : [],
         ),
-      ), isOver`,
+      ), isComplete`,
     },
   ],
   options: { nodes: 5 },

@@ -3,13 +3,13 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'What read repair and anti-entropy bring is held in memory and not written to disk.',
+  summary: 'Versions from read repair and anti-entropy are stored in memory but not persisted.',
   source: 'https://github.com/datastax/cassandra/pull/493',
   edits: [
     {
       file: 'systems/quorum/replica.ts',
-      from: 'else this.take(version, disk);',
-      to: 'else if (isNewer(version, this.versionOf(version.key))) this.#versions.set(version.key, version);',
+      from: 'else this.store(version, disk);',
+      to: 'else if (isNewer(version, this.get(version.key))) this.#versions.set(version.key, version);',
     },
   ],
   script(cluster) {
@@ -18,7 +18,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.request('n1', write(2, 2));
     cluster.settle();
     cluster.heal();
-    // n2 gets from n1 what it lacks; a read finds it on both.
+    // Anti-entropy copies the write from n1 to n2, so a read finds it on both.
     cluster.fire('n1', 'upkeep');
     cluster.settle();
     cluster.isolate('n3');

@@ -4,15 +4,15 @@ import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts'
 
 export const mutation: Mutation<TestCluster> = {
   summary:
-    'A write that is asked for again is acknowledged at once when its coordinator holds it, as if others did, too.',
+    'A retried write is acknowledged immediately if the coordinator already has it, without checking for a quorum.',
   source: 'https://github.com/ClickHouse/ClickHouse/issues/90427',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'onWrite(request: RequestId, version: Version, step: Step): void {',
       to: `onWrite(request: RequestId, version: Version, step: Step): void {
-    const held = this.#node.replica.versionOf(version.key);
-    if (held !== null && compare(held.stamp, version.stamp) === 0)
+    const held = this.#node.replica.get(version.key);
+    if (held !== null && compareStamps(held.stamp, version.stamp) === 0)
       return step.effects.reply(request, { type: 'write_ok' });`,
     },
   ],

@@ -2,27 +2,26 @@ import type { Mutation } from '../mutation.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A coordinator asks replicas for a limited number of requests at a time, and never gets back the slots of those that it gave up.',
+  summary: 'A coordinator limits the number of concurrent queries, but never frees the slot of a query that times out.',
   source: 'https://github.com/basho/riak_repl/pull/500',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'readonly #rounds = new Map<Round, QueryRound | StoreRound>();',
       to: `readonly #rounds = new Map<Round, QueryRound | StoreRound>();
   #slots = 50;`,
     },
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'const query: QueryRound = {',
       to: `if (this.#slots === 0) return step.effects.reply(request, noQuorum(this.#node.settings.r));
     this.#slots--;
     const query: QueryRound = {`,
     },
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'if (query.answers.size === n) this.#rounds.delete(name);',
-      to: 'if (query.answers.size === n && this.#rounds.delete(name)) this.#slots++;',
+      file: 'systems/quorum/protocol.ts',
+      from: 'if (query.answers.size === n) this.#rounds.delete(id);',
+      to: 'if (query.answers.size === n && this.#rounds.delete(id)) this.#slots++;',
     },
   ],
   script(cluster) {

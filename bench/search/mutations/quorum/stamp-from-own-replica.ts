@@ -2,13 +2,13 @@ import type { Mutation } from '../mutation.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A coordinator waits for R answers before it gives a stamp, and then counts on from what it holds itself.',
+  summary: 'A coordinator waits for R replies, but then derives the new stamp from its own replica alone.',
   source: 'https://github.com/basho/riak_kv/pull/1094',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'newestOf(query.answers)?.stamp',
-      to: 'this.#node.replica.versionOf(query.key)?.stamp',
+      file: 'systems/quorum/protocol.ts',
+      from: 'findNewest(query.answers)?.stamp',
+      to: 'this.#node.replica.get(query.key)?.stamp',
     },
   ],
   script(cluster) {

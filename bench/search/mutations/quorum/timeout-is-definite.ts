@@ -3,11 +3,11 @@ import { write } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A write that too few replicas have stored in time is said not to have happened, and is seen later.',
+  summary: 'A write that times out is reported as a definite failure, but becomes visible later.',
   source: 'https://jepsen.io/analyses/aerospike-3-99-0-3',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'errorBody(codes.timeout,',
       to: 'errorBody(codes.temporarilyUnavailable,',
     },

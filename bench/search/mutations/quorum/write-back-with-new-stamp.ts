@@ -3,19 +3,19 @@ import { read } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A read writes back what it found under a new stamp, as if it were a write of its own.',
+  summary: 'A read writes its result back with a new stamp, as if it were a new write.',
   source: 'https://github.com/basho/riak_kv/pull/334',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'if (!holders.has(this.#node.self)) this.#node.replica.take(version, step.effects);',
-      to: `const copy = { ...version, stamp: stampAfter(version.stamp, this.#stampId()) };
-    this.#node.replica.take(copy, step.effects);`,
+      file: 'systems/quorum/protocol.ts',
+      from: 'if (!storedOn.has(this.#node.self)) this.#node.replica.store(version, step.effects);',
+      to: `const copy = { ...version, stamp: stampAfter(version.stamp, this.#nextStampId()) };
+    this.#node.replica.store(copy, step.effects);`,
     },
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'failure, version, holders, needed: w }',
-      to: 'failure, version: copy, holders: new Set([this.#node.self]), needed: w }',
+      file: 'systems/quorum/protocol.ts',
+      from: 'failure, version, storedOn, needed: w }',
+      to: 'failure, version: copy, storedOn: new Set([this.#node.self]), needed: w }',
     },
   ],
   script(cluster) {

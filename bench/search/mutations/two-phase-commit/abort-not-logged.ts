@@ -4,13 +4,13 @@ import type { TestCluster } from '../../../../systems/two-phase-commit/testing/c
 
 export const mutation: Mutation<TestCluster> = {
   summary:
-    'A worker does not log that a transaction was aborted, and waits for the decision again after a restart, when the coordinator has forgotten it.',
+    'A participant does not log aborts, so after a restart it waits for a decision that the coordinator has forgotten.',
   source: 'https://github.com/wiredtiger/wiredtiger/pull/13914',
   edits: [
     {
       file: 'systems/two-phase-commit/journal.ts',
       from: 'this.prepare(transaction, disk);\n    this.#write({ kind: decision, id }, disk);',
-      to: "this.prepare(transaction, disk);\n    if (decision === 'abort') this.#take({ kind: decision, id });\n    else this.#write({ kind: decision, id }, disk);",
+      to: "this.prepare(transaction, disk);\n    if (decision === 'abort') this.#apply({ kind: decision, id });\n    else this.#write({ kind: decision, id }, disk);",
     },
   ],
   script(cluster) {
@@ -22,7 +22,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.crash('n3');
     cluster.start('n3');
     cluster.advance(60_000);
-    return [cluster.saidTo(first), cluster.says('n1', write(2))];
+    return [cluster.resultOf(first), cluster.perform('n1', write(2))];
   },
   right: ['code 11', 'write_ok'],
   wrong: ['code 11', 'code 30'],

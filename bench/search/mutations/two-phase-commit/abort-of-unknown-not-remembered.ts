@@ -4,12 +4,12 @@ import type { TestCluster } from '../../../../systems/two-phase-commit/testing/c
 
 export const mutation: Mutation<TestCluster> = {
   summary:
-    'A worker acknowledges the abort of a transaction that it has not heard of, and takes its PREPARE for a new one when that arrives.',
+    'A participant acknowledges the abort of an unknown transaction without recording it, and later accepts its PREPARE.',
   source: 'https://github.com/tikv/tikv/pull/1652',
   edits: [
     {
-      file: 'systems/two-phase-commit/worker.ts',
-      from: ' && (journal.isOver(id) || journal.decisionOn(id) !== null)',
+      file: 'systems/two-phase-commit/protocol.ts',
+      from: ' && (journal.isFinished(id) || journal.decisionOn(id) !== null)',
       to: '',
     },
   ],
@@ -22,7 +22,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.advance(200);
     cluster.release(late);
     cluster.advance(60_000);
-    return [cluster.saidTo(first), cluster.says('n1', write(2))];
+    return [cluster.resultOf(first), cluster.perform('n1', write(2))];
   },
   right: ['code 11', 'write_ok'],
   wrong: ['code 11', 'code 30'],

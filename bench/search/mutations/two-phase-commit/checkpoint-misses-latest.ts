@@ -3,30 +3,30 @@ import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A compacted journal lacks the record that was written when it was made.',
+  summary: 'Log compaction omits the record that triggered it.',
   source: 'https://github.com/greenplum-db/gpdb/pull/10987',
   edits: [
     {
       file: 'systems/two-phase-commit/journal.ts',
       from: '  #write(record: TwoPhaseRecord, disk: Disk): void {',
-      to: '  #write(record: TwoPhaseRecord, disk: Disk): void {\n    const records = this.#whole();',
+      to: '  #write(record: TwoPhaseRecord, disk: Disk): void {\n    const records = this.#snapshot();',
     },
     {
       file: 'systems/two-phase-commit/journal.ts',
-      from: '    const records = this.#whole();\n    disk.compact',
+      from: '    const records = this.#snapshot();\n    disk.compact',
       to: '    disk.compact',
     },
   ],
   needs: ['compactEvery=5'],
   options: { values: { compactEvery: 5 } },
   script(cluster) {
-    for (const value of [1, 2, 3]) cluster.says('n1', write(value));
+    for (const value of [1, 2, 3]) cluster.perform('n1', write(value));
     const request = cluster.request('n1', write(4));
     cluster.settle('prepare', 'vote-commit');
     cluster.crash('n1');
     cluster.start('n1');
     cluster.settle();
-    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n2')];
+    return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n2')];
   },
   right: ['write_ok', 4, 4],
   wrong: ['write_ok', 3, 4],

@@ -4,17 +4,17 @@ import type { TestCluster } from '../../../../systems/two-phase-commit/testing/c
 
 export const mutation: Mutation<TestCluster> = {
   summary:
-    'A worker that hears a PREPARE again votes commit if it knows the transaction, although it has voted against it.',
+    'A participant votes commit on a retransmitted PREPARE for any known transaction, even if it voted abort before.',
   source: 'https://github.com/tikv/tikv/pull/941',
   edits: [
     {
-      file: 'systems/two-phase-commit/worker.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: "return decision === 'abort' ? vote('vote-abort') : undefined;",
       to: "return vote('vote-commit');",
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     const request = cluster.request('n1', write(2));
     cluster.request('n2', write(3));
     cluster.deliver('n2', 'n1', 'prepare');
@@ -26,7 +26,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.settle();
     cluster.fire('n1', 'upkeep');
     cluster.settle();
-    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
+    return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['code 30', 1, 1],
   wrong: ['write_ok', 2, 1],

@@ -3,8 +3,7 @@ import { read, write } from '../../../../systems/two-phase-commit/testing/bodies
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A node that starts again knows the transactions on which it has voted commit, but has not locked their keys.',
+  summary: 'Recovery restores prepared transactions but not their locks.',
   source: 'https://github.com/CUBRID/cubrid/pull/7554',
   edits: [
     {
@@ -14,14 +13,14 @@ export const mutation: Mutation<TestCluster> = {
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     const request = cluster.request('n1', write(2));
     cluster.settle('prepare', 'vote-commit');
     cluster.crash('n3');
     cluster.start('n3');
     const reading = cluster.request('n3', read());
     cluster.settle();
-    return [cluster.saidTo(request), cluster.saidTo(reading)];
+    return [cluster.resultOf(request), cluster.resultOf(reading)];
   },
   right: ['write_ok', 2],
   wrong: ['write_ok', 1],

@@ -3,17 +3,17 @@ import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A message that repeats several decisions gives all of them as the first.',
+  summary: 'When decisions are resent in a batch, all transactions get the decision of the first one.',
   source: 'https://github.com/pingcap/tidb/issues/43243',
   edits: [
     {
-      file: 'systems/two-phase-commit/node.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: '(one) => one.decision === decision',
       to: '() => decided[0]?.decision === decision',
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     cluster.request('n2', write(1, 'b'));
     cluster.inFlight.length = 0;
     const first = cluster.request('n1', write(2, 'b'));
@@ -23,7 +23,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.inFlight.length = 0;
     cluster.fire('n1', 'upkeep');
     cluster.settle();
-    return [cluster.saidTo(first), cluster.saidTo(second), cluster.read('n1'), cluster.read('n3')];
+    return [cluster.resultOf(first), cluster.resultOf(second), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['code 30', 'write_ok', 2, 2],
   wrong: ['code 30', 'write_ok', 2, 1],

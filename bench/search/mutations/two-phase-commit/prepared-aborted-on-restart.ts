@@ -3,17 +3,17 @@ import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A node that starts again aborts all that is undecided in its journal, also where another node coordinates.',
+  summary: 'Recovery aborts every undecided transaction, including those of other coordinators.',
   source: 'https://dev.mysql.com/worklog/task/?id=6860',
-  edits: [{ file: 'systems/two-phase-commit/coordinator.ts', from: 'if (id.coordinator === self) {', to: '{' }],
+  edits: [{ file: 'systems/two-phase-commit/protocol.ts', from: 'if (id.coordinator === self) {', to: '{' }],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     const request = cluster.request('n1', write(2));
     cluster.settle('prepare', 'vote-commit');
     cluster.crash('n3');
     cluster.start('n3');
     cluster.settle();
-    return [cluster.saidTo(request), cluster.read('n2'), cluster.read('n3')];
+    return [cluster.resultOf(request), cluster.read('n2'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

@@ -3,22 +3,22 @@ import { read, write } from '../../../../systems/two-phase-commit/testing/bodies
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A read that has waited too long for a lock answers what the key will hold if the transaction commits.',
+  summary: 'A read that times out waiting for a lock returns the uncommitted value.',
   source: 'https://jepsen.io/analyses/voltdb-6-3',
   edits: [
     {
-      file: 'systems/two-phase-commit/readers.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: 'effects.reply(request, errorBody(',
       to: 'effects.reply(request, this.#expected(key) ?? errorBody(',
     },
     {
-      file: 'systems/two-phase-commit/readers.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: '  #mustWait(key: string)',
       to: "  #expected(key) {\n    const writes = this.#node.journal.ready().flatMap((one) => one.writes);\n    const write = writes.find((one) => one.key === key);\n    return write && { type: 'read_ok', value: write.value };\n  }\n\n  #mustWait(key: string)",
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     const request = cluster.request('n1', write(2));
     cluster.deliver('n1', 'n3', 'prepare');
     cluster.isolate('n2', 'n3');
@@ -26,7 +26,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.advance(800);
     cluster.heal();
     cluster.advance(200);
-    return [cluster.saidTo(request), cluster.saidTo(reading), cluster.read('n3')];
+    return [cluster.resultOf(request), cluster.resultOf(reading), cluster.read('n3')];
   },
   right: ['code 11', 'code 11', 1],
   wrong: ['code 11', 2, 1],

@@ -3,23 +3,22 @@ import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'The coordinator counts the votes that arrive, not the workers that have voted: a vote that comes twice counts twice.',
+  summary: 'The coordinator counts vote messages instead of distinct participants, so a duplicate vote counts twice.',
   source: 'https://github.com/alphaonedev/ai-memory-mcp/issues/341',
   edits: [
     {
-      file: 'systems/two-phase-commit/coordinator.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: 'answered: false };',
       to: 'answered: false, agreed: 0 };',
     },
     {
-      file: 'systems/two-phase-commit/coordinator.ts',
-      from: 'if (waiting.votes.size === this.#node.peers.length)',
-      to: 'if (++waiting.agreed === this.#node.peers.length)',
+      file: 'systems/two-phase-commit/protocol.ts',
+      from: 'if (voting.votes.size === this.#node.peers.length)',
+      to: 'if (++voting.agreed === this.#node.peers.length)',
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     cluster.isolate('n3');
     const request = cluster.request('n1', write(2));
     cluster.deliver('n1', 'n2', 'prepare');
@@ -29,7 +28,7 @@ export const mutation: Mutation<TestCluster> = {
     cluster.release(vote);
     cluster.heal();
     cluster.advance(200);
-    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
+    return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

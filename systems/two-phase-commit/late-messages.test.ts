@@ -2,11 +2,13 @@ import { expect, test } from 'vitest';
 import { write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-/** The network loses, doubles and delays. Messages that arrive late must do no harm. */
+/** The network drops, duplicates and delays messages. These tests check that none of this does harm. */
 
 const nodes = ['n1', 'n2', 'n3'] as const;
 
-/** The PREPARE of a write through n1, held back on its way to n3, which then gets the one that is sent again. */
+/**
+ * Starts a write through n1 and returns its first PREPARE to n3, undelivered. n3 receives the retransmission instead.
+ */
 function latePrepare(cluster: TestCluster, value: number) {
   cluster.request('n1', write(value));
   const late = cluster.intercept('n1', 'n3');
@@ -23,7 +25,7 @@ const openAt = (cluster: TestCluster): unknown[] =>
 
 const nothingOpen = nodes.map(() => [0, 0]);
 
-test('a PREPARE that comes after the decision, while it is remembered, is rejected', () => {
+test('a late PREPARE is ignored while the decision is remembered', () => {
   const cluster = new TestCluster();
   const late = latePrepare(cluster, 1);
   expect(cluster.held(...nodes)).toEqual([1, 1, 1]);
@@ -33,11 +35,11 @@ test('a PREPARE that comes after the decision, while it is remembered, is reject
   expect(openAt(cluster)).toEqual(nothingOpen);
 });
 
-test('a PREPARE of a transaction that was forgotten is rejected, since a newer one has said that it is over', () => {
+test('a late PREPARE of a forgotten transaction is ignored, because it is older than `oldest`', () => {
   const cluster = new TestCluster();
   const late = latePrepare(cluster, 1);
-  cluster.says('n1', write(2));
-  cluster.says('n1', write(3, 'b'));
+  cluster.perform('n1', write(2));
+  cluster.perform('n1', write(3, 'b'));
   cluster.takeTrace();
 
   cluster.release(late);
@@ -46,22 +48,22 @@ test('a PREPARE of a transaction that was forgotten is rejected, since a newer o
   expect([cluster.held(...nodes), openAt(cluster)]).toEqual([[2, 2, 2], nothingOpen]);
 });
 
-test('a PREPARE of an earlier life of the coordinator is older than all of this life', () => {
+test('a PREPARE from an earlier incarnation is older than any transaction of the current one', () => {
   const cluster = new TestCluster();
-  // The number of the late one is higher than those of this life.
-  for (let count = 0; count < 5; count++) cluster.says('n1', write(0));
+  // Give the late PREPARE a higher sequence number than those of the next incarnation.
+  for (let count = 0; count < 5; count++) cluster.perform('n1', write(0));
   const late = latePrepare(cluster, 1);
   cluster.crash('n1');
   cluster.start('n1');
-  cluster.says('n1', write(2));
-  expect(cluster.says('n1', write(3))).toBe('write_ok');
+  cluster.perform('n1', write(2));
+  expect(cluster.perform('n1', write(3))).toBe('write_ok');
 
   cluster.release(late);
   cluster.settle();
   expect([cluster.held(...nodes), openAt(cluster)]).toEqual([[3, 3, 3], nothingOpen]);
 });
 
-test('no worker hears that a transaction is over before every worker has acknowledged it', () => {
+test('`oldest` does not advance past a transaction until every participant has acknowledged it', () => {
   const cluster = new TestCluster();
   cluster.isolate('n3');
   cluster.request('n1', write(1));
@@ -79,7 +81,7 @@ test('no worker hears that a transaction is over before every worker has acknowl
   expect(cluster.takeTrace()[0]).toBe('n1 > n2: PREPARE n1.1.3 a=3(2), oldest n1.1.3');
 });
 
-test('a worker that never heard PREPARE remembers GLOBAL-ABORT, so that the PREPARE may come after it', () => {
+test('a participant remembers a GLOBAL-ABORT that overtakes its PREPARE', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(1));
   const late = cluster.intercept('n1', 'n3');
@@ -95,13 +97,13 @@ test('a worker that never heard PREPARE remembers GLOBAL-ABORT, so that the PREP
   expect(openAt(cluster)).toEqual(nothingOpen);
 });
 
-test('what comes twice is answered twice and done once', () => {
+test('duplicate messages are applied once', () => {
   const cluster = new TestCluster();
-  cluster.says('n2', write(1));
+  cluster.perform('n2', write(1));
   cluster.request('n1', write(2));
   for (const type of ['prepare', 'vote-commit', 'global-commit', 'ack'] as const) {
     const count = cluster.inFlight.length;
-    for (let place = 0; place < count; place++) cluster.deliverAt(place, true);
+    for (let index = 0; index < count; index++) cluster.deliverAt(index, true);
     cluster.settle(type);
   }
 
@@ -121,22 +123,22 @@ test('what comes twice is answered twice and done once', () => {
   `);
 });
 
-test('lost votes, decisions and acknowledgements are repeated', () => {
+test('lost votes, decisions and acknowledgments are retransmitted', () => {
   const cluster = new TestCluster();
   for (const lost of ['vote-commit', 'global-commit', 'ack'] as const) {
     const request = cluster.request('n1', write(1));
     while (cluster.inFlight.some(({ text }) => !text.includes(lost))) {
-      const place = cluster.inFlight.findIndex(({ text }) => !text.includes(lost));
-      cluster.deliverAt(place);
+      const index = cluster.inFlight.findIndex(({ text }) => !text.includes(lost));
+      cluster.deliverAt(index);
     }
     expect(cluster.inFlight.length).toBeGreaterThan(0);
     cluster.inFlight.length = 0;
     cluster.advance(200);
-    expect([lost, cluster.saidTo(request), openAt(cluster)]).toEqual([lost, 'write_ok', nothingOpen]);
+    expect([lost, cluster.resultOf(request), openAt(cluster)]).toEqual([lost, 'write_ok', nothingOpen]);
   }
 });
 
-test('a vote to commit that comes after the transaction was aborted is answered with the decision', () => {
+test('a commit vote that arrives after the abort is answered with the decision', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(1));
   cluster.deliver('n1', 'n2', 'prepare');
@@ -153,7 +155,7 @@ test('a vote to commit that comes after the transaction was aborted is answered 
   ]);
 });
 
-test('a question about what is not decided, or forgotten, is not answered', () => {
+test('a decision request for an undecided or forgotten transaction gets no reply', () => {
   const cluster = new TestCluster();
   cluster.request('n1', write(1));
   cluster.inFlight.length = 0;

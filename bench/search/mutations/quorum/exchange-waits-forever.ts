@@ -2,12 +2,11 @@ import type { Mutation } from '../mutation.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A replica compares with the next peer when the last one has answered; if a message was lost, it waits for ever.',
+  summary: 'Anti-entropy waits for a reply before it contacts the next peer, so one lost message stalls it forever.',
   source: 'https://github.com/basho/riak_kv/pull/971',
   edits: [
     {
-      file: 'systems/quorum/anti-entropy.ts',
+      file: 'systems/quorum/protocol.ts',
       from: `after: string | null;
 }`,
       to: `after: string | null;
@@ -15,16 +14,16 @@ export const mutation: Mutation<TestCluster> = {
 }`,
     },
     {
-      file: 'systems/quorum/anti-entropy.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'if (peer === undefined) return;',
-      to: `if (peer === undefined || turn.isWaiting === true) return;
-  turn.isWaiting = true;`,
+      to: `if (peer === undefined || cursor.isWaiting === true) return;
+  cursor.isWaiting = true;`,
     },
-    { file: 'systems/quorum/anti-entropy.ts', from: 'if (versions.length + wanted.length > 0) effects', to: 'effects' },
+    { file: 'systems/quorum/protocol.ts', from: 'if (versions.length + wanted.length > 0) effects', to: 'effects' },
     {
       file: 'systems/quorum/protocol.ts',
       from: 'return onPush(node, from, message, step);',
-      to: `this.#turn.isWaiting = false;
+      to: `this.#cursor.isWaiting = false;
         return onPush(node, from, message, step);`,
     },
   ],

@@ -4,7 +4,7 @@ import { TestCluster } from './testing/cluster.ts';
 
 const quiet = { antiEntropy: 'off', readRepair: 'off' };
 
-test('a replica that was away gets from the coordinator what it missed, and the hint is settled when it has it', async () => {
+test('the coordinator hands off a missed write, and drops the hint when it is acknowledged', async () => {
   const cluster = new TestCluster({ values: quiet });
   cluster.isolate('n3');
   expect(cluster.write('n1', 1)).toEqual({ type: 'write_ok' });
@@ -22,7 +22,7 @@ test('a replica that was away gets from the coordinator what it missed, and the 
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/hand-off.txt');
 });
 
-test('hints survive a crash of the node that keeps them', () => {
+test('hints survive a crash of the coordinator', () => {
   const cluster = new TestCluster({ values: quiet });
   cluster.isolate('n3');
   cluster.write('n1', 1);
@@ -38,7 +38,7 @@ test('hints survive a crash of the node that keeps them', () => {
   expect(cluster.machine('n1').inspect()['hints']).toBe(0);
 });
 
-test('hints do not count towards W: a write that a majority has not stored is not acknowledged', () => {
+test('hints do not count toward W', () => {
   const cluster = new TestCluster();
   cluster.isolate('n1');
 
@@ -48,7 +48,7 @@ test('hints do not count towards W: a write that a majority has not stored is no
   expect(cluster.response(answer)).toMatchObject({ type: 'error', code: 0 });
 });
 
-test('a late word that an older version has arrived leaves the hint for a newer one', () => {
+test('a late acknowledgment of an older version does not drop the hint for a newer one', () => {
   const cluster = new TestCluster({ values: quiet });
   cluster.isolate('n3');
   cluster.write('n1', 1);
@@ -68,7 +68,7 @@ test('a late word that an older version has arrived leaves the hint for a newer 
   expect([cluster.held('n3'), cluster.machine('n1').inspect()['hints']]).toEqual([[2], 0]);
 });
 
-test('many hints are handed off a batch at a time', () => {
+test('hints are handed off one batch at a time', () => {
   const cluster = new TestCluster({ values: { ...quiet, batch: 2 } });
   cluster.isolate('n3');
   for (const key of ['a', 'b', 'c']) cluster.write('n1', 1, key);
@@ -84,7 +84,7 @@ test('many hints are handed off a batch at a time', () => {
   expect(cluster.machine('n3').node.replica.keys()).toEqual(['a', 'b', 'c']);
 });
 
-test('two replicas that compare what they hold both end with the newest of each key', async () => {
+test('anti-entropy leaves both replicas with the newest version of each key', async () => {
   const cluster = new TestCluster({ nodes: 2, values: { read: 1, write: 1, handoff: 'off', readRepair: 'off' } });
   cluster.isolate('n1');
   for (const [name, key, counter] of [
@@ -109,7 +109,7 @@ test('two replicas that compare what they hold both end with the newest of each 
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/anti-entropy.txt');
 });
 
-test('keys are compared a range at a time, until all have been, with every peer', () => {
+test('anti-entropy eventually covers every key range with every peer', () => {
   const values = { read: 1, write: 1, handoff: 'off', readRepair: 'off', batch: 2 };
   const cluster = new TestCluster({ nodes: 3, values });
   cluster.isolate('n1');
@@ -123,7 +123,7 @@ test('keys are compared a range at a time, until all have been, with every peer'
   expect(cluster.machine('n1').node.replica.keys()).toEqual(keys);
 });
 
-test('a digest is answered for its own range of keys only, and goes to every peer before the next range', () => {
+test('the reply to a digest covers only its range, and each range goes to every peer before the next', () => {
   const cluster = new TestCluster({ values: { read: 1, write: 1, handoff: 'off', readRepair: 'off', batch: 1 } });
   cluster.isolate('n1');
   for (const key of ['a', 'c']) cluster.ask('n1', write(1, 1, 'A', key));
@@ -160,7 +160,7 @@ test('a digest is answered for its own range of keys only, and goes to every pee
   `);
 });
 
-test('replicas that hold the same say so in a digest, and nothing more', () => {
+test('a digest gets no reply if the replicas are identical', () => {
   const cluster = new TestCluster();
   cluster.write('n1', 1);
   cluster.takeTrace();
@@ -174,7 +174,7 @@ test('replicas that hold the same say so in a digest, and nothing more', () => {
   `);
 });
 
-test('a read sends the newest version to whom it has seen with an older one, also when that one answers late', async () => {
+test('read repair updates a stale replica, even if it replies after the quorum', async () => {
   const cluster = new TestCluster({ values: { antiEntropy: 'off', handoff: 'off' } });
   cluster.isolate('n3');
   cluster.write('n1', 1);
@@ -187,7 +187,7 @@ test('a read sends the newest version to whom it has seen with an older one, als
   await expect([...cluster.takeTrace(), ''].join('\n')).toMatchFileSnapshot('testdata/read-repair.txt');
 });
 
-test('with everything off, a replica that missed a write misses it for good', () => {
+test('without any repair mechanism, a replica never receives a missed write', () => {
   const cluster = new TestCluster({ values: { antiEntropy: 'off', handoff: 'off', readRepair: 'off' } });
   cluster.isolate('n3');
   cluster.write('n1', 1);

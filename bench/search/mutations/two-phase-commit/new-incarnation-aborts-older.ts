@@ -3,25 +3,26 @@ import { write } from '../../../../systems/two-phase-commit/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/two-phase-commit/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary: 'A worker that hears from a coordinator that has started again aborts what it had voted for before.',
+  summary:
+    'A participant aborts the prepared transactions of a coordinator when it learns that the coordinator restarted.',
   source: 'https://cwiki.apache.org/confluence/display/KAFKA/KIP-939%3A+Support+Participation+in+2PC',
   edits: [
     {
-      file: 'systems/two-phase-commit/worker.ts',
+      file: 'systems/two-phase-commit/protocol.ts',
       from: '    journal.forgetOlder(oldest);',
-      to: "    journal.forgetOlder(oldest);\n    for (const one of journal.ready())\n      if (one.id.coordinator === from && one.id.life < id.life) this.#conclude(one.id, 'abort', 'as it is of an earlier life', step);",
+      to: "    journal.forgetOlder(oldest);\n    for (const one of journal.ready())\n      if (one.id.coordinator === from && one.id.life < id.life) this.#applyDecision(one.id, 'abort', 'because its coordinator restarted', step);",
     },
   ],
   script(cluster) {
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     const request = cluster.request('n1', write(2));
     cluster.settle('prepare', 'vote-commit');
     cluster.crash('n1');
     cluster.start('n1');
     const late = cluster.intercept('n1', 'n3');
-    cluster.says('n1', write(1, 'b'));
+    cluster.perform('n1', write(1, 'b'));
     cluster.release(late);
-    return [cluster.saidTo(request), cluster.read('n1'), cluster.read('n3')];
+    return [cluster.resultOf(request), cluster.read('n1'), cluster.read('n3')];
   },
   right: ['write_ok', 2, 2],
   wrong: ['write_ok', 2, 1],

@@ -3,20 +3,19 @@ import { read } from '../../../../systems/quorum/testing/bodies.ts';
 import type { TestCluster } from '../../../../systems/quorum/testing/cluster.ts';
 
 export const mutation: Mutation<TestCluster> = {
-  summary:
-    'A node numbers its rounds from one after a restart, and takes answers to a round of its earlier life for new ones.',
+  summary: 'Round ids start again at 1 after a restart, so replies to the previous incarnation match new rounds.',
   source: 'https://github.com/scylladb/scylladb/issues/3153',
   edits: [
     {
-      file: 'systems/quorum/coordinator.ts',
+      file: 'systems/quorum/protocol.ts',
       from: 'readonly #rounds = new Map<Round, QueryRound | StoreRound>();',
       to: `readonly #rounds = new Map<Round, QueryRound | StoreRound>();
-  #begun = 0;`,
+  #lastRound = 0;`,
     },
     {
-      file: 'systems/quorum/coordinator.ts',
-      from: 'const name = this.#node.nextName();',
-      to: 'const name = String(++this.#begun);',
+      file: 'systems/quorum/protocol.ts',
+      from: 'const id = this.#node.nextId();',
+      to: 'const id = String(++this.#lastRound);',
     },
   ],
   script(cluster) {

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-describe('the log of the nodes tells', () => {
-  test('who has a version, and whose versions a read has compared', () => {
+describe('the node log shows', () => {
+  test('which replicas store a version, and which replicas a read compared', () => {
     const cluster = new TestCluster();
     cluster.write('n1', 1);
     cluster.write('n1', 2);
@@ -25,7 +25,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('what a read brings to others before it is answered', () => {
+  test('the write-back of a read', () => {
     const cluster = new TestCluster({ nodes: 5, values: { readRepair: 'off' } });
     cluster.isolate('n1');
     cluster.request('n1', write(2, 2));
@@ -45,7 +45,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('which replicas a coordinator has given up on, and when these get what they missed', () => {
+  test('timeouts, hints and their delivery', () => {
     const cluster = new TestCluster();
     cluster.isolate('n1');
     cluster.request('n1', write(1, 1));
@@ -68,7 +68,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('what a node still has when it starts again', () => {
+  test('the state recovered after a restart', () => {
     const cluster = new TestCluster();
     cluster.write('n1', 1);
     cluster.crash('n1');

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { read, write } from './testing/bodies.ts';
 import { TestCluster } from './testing/cluster.ts';
 
-describe('the log of the nodes tells', () => {
-  test('how a write is committed, and what is read then', () => {
+describe('the node log shows', () => {
+  test('a commit and a subsequent read', () => {
     const cluster = new TestCluster();
-    cluster.says('n1', write(1));
+    cluster.perform('n1', write(1));
     cluster.read('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
@@ -21,7 +21,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('who waits for a lock, and who votes against whom', () => {
+  test('lock waits and conflicting votes', () => {
     const cluster = new TestCluster();
     cluster.request('n1', write(1));
     cluster.deliver('n1', 'n2', 'prepare');
@@ -49,7 +49,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('why a transaction is aborted', () => {
+  test('the reason for an abort', () => {
     const cluster = new TestCluster();
     cluster.isolate('n3');
     cluster.request('n1', write(5));
@@ -69,7 +69,7 @@ describe('the log of the nodes tells', () => {
     `);
   });
 
-  test('what a worker does that has voted and hears nothing, and a coordinator that had not decided', () => {
+  test('blocked participants, and the recovery of an undecided coordinator', () => {
     const cluster = new TestCluster();
     cluster.request('n1', write(5));
     cluster.settle('prepare');

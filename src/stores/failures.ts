@@ -1,0 +1,58 @@
+/** Classifies the errors of store clients as definite failures or unknown outcomes. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { subscribe } from 'node:diagnostics_channel';
+import { messageOf } from '../core/errors.ts';
+
+/** Thrown by a client when the operation definitely did not take effect and never will. */
+export class Refused extends Error {
+  override readonly name: string = 'Refused';
+}
+
+/**
+ * Checks the name instead of using `instanceof Refused`, because a configuration or test may load another copy of the
+ * class.
+ */
+export const isRefused = (error: unknown): error is Error => error instanceof Error && error.name === 'Refused';
+
+/**
+ * Whether the error proves that the operation did not happen: it is `Refused`, or the only `fetch` failed to connect. A
+ * client that made several requests may have sent the operation in an earlier one.
+ */
+export function isDefiniteFailure(error: unknown, requests: HttpRequests): boolean {
+  if (isRefused(error)) return true;
+  if (!(error instanceof Error)) return false;
+  if (error.message !== 'fetch failed' || requests.count !== 1) return false;
+  return listCauses(error).every((one) => (one as { syscall?: unknown } | undefined)?.syscall === 'connect');
+}
+
+const listCauses = ({ cause }: Error): readonly unknown[] => (cause instanceof AggregateError ? cause.errors : [cause]);
+
+/** Returns the message of an error followed by those of its causes, since `fetch failed` alone is not informative. */
+export function formatErrorChain(error: unknown): string {
+  const causes = error instanceof Error && error.cause !== undefined ? listCauses(error).map(messageOf) : [];
+  return [...new Set([messageOf(error), ...causes])].join(': ');
+}
+
+/**
+ * Returns an error message if `result` is an unsuccessful HTTP response, and null otherwise. `fetch` also resolves on
+ * statuses such as 500, so a client that returns the response unchecked would make a failed write look successful.
+ */
+export function httpFailure(result: unknown): string | null {
+  if (typeof result !== 'object' || result === null) return null;
+  const { ok, status } = result as { readonly ok?: unknown; readonly status?: unknown };
+  return ok === false && typeof status === 'number' ? `the store answered with HTTP status ${status}` : null;
+}
+
+export interface HttpRequests {
+  count: number;
+}
+
+const calls = new AsyncLocalStorage<HttpRequests>();
+
+subscribe('undici:request:create', () => {
+  const requests = calls.getStore();
+  if (requests !== undefined) requests.count++;
+});
+
+/** Runs `call` and counts its `fetch` requests, which reveals clients that retry on their own. */
+export const countRequests = <T>(requests: HttpRequests, call: () => T): T => calls.run(requests, call);
