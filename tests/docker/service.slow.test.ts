@@ -74,7 +74,7 @@ const deploy = async (of = system, nodeCount = 1, within = environment): Promise
 };
 
 /** Returns the command line of a process, or an empty string if it does not run on this machine. */
-const processNamed = (pid: number): string => {
+const readCommandLine = (pid: number): string => {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
   } catch {
@@ -124,7 +124,7 @@ describe.skipIf(possibleEngine === null || redisServer === null)('a service in a
     await deploy();
     const { runName } = cluster as DockerCluster;
     const { State: state } = await engine.docker.getContainer(`harness-${runName}-n1`).inspect();
-    const isHere = processNamed(state.Pid).includes('redis-server');
+    const isHere = readCommandLine(state.Pid).includes('redis-server');
     skip(!isHere, "the engine's processes do not run on this machine");
     process.kill(state.Pid, 'SIGTERM');
     await expect.poll(() => cluster?.failures?.()).toHaveLength(1);

@@ -64,7 +64,7 @@ const inspectAll = async (cluster: DockerCluster): Promise<unknown> =>
     cluster.nodes.map((node) => new Promise((resolve) => cluster.faults.inspect(node, (answer) => resolve(answer)))),
   );
 
-const unharmed = Array.from({ length: 2 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
+const healthy = Array.from({ length: 2 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
 
 /** Returns the numbers of containers, networks and volumes of the run. */
 const remains = async (run: string): Promise<readonly number[]> => {
@@ -92,10 +92,10 @@ describe.skipIf(possibleEngine === null)('on the engine', () => {
     const next = await deploy();
     expect(await remains(run)).toEqual([0, 0, 0]);
     expect(await remains(next.runName)).toEqual([4, 1, 2]);
-    expect([await inspectAll(neighbor), await inspectAll(next)]).toEqual([unharmed, unharmed]);
+    expect([await inspectAll(neighbor), await inspectAll(next)]).toEqual([healthy, healthy]);
     await neighbor[Symbol.asyncDispose]();
     expect(await remains(neighbor.runName)).toEqual([0, 0, 0]);
-    expect(await inspectAll(next)).toEqual(unharmed);
+    expect(await inspectAll(next)).toEqual(healthy);
   });
 
   test('only resources that are labeled with a dead owner are removed', async () => {

@@ -37,7 +37,7 @@ afterEach(async () => {
   rmSync(temporary, { recursive: true });
 });
 
-const deploymentOf = (changes: Partial<Deployment> = {}): Deployment => ({
+const makeDeployment = (changes: Partial<Deployment> = {}): Deployment => ({
   system: ledger,
   options: { bug: null, values: {} },
   bug: null,
@@ -48,7 +48,7 @@ const deploymentOf = (changes: Partial<Deployment> = {}): Deployment => ({
 });
 
 const deploy = async (changes?: Partial<Deployment>, signal = new AbortController().signal): Promise<LocalCluster> => {
-  const cluster = (await local(ledgerNode).deploy(deploymentOf(changes), signal)) as LocalCluster;
+  const cluster = (await local(ledgerNode).deploy(makeDeployment(changes), signal)) as LocalCluster;
   closing.push(() => cluster[Symbol.asyncDispose]());
   return cluster;
 };
@@ -70,7 +70,8 @@ const isolated = (node: NodeId): readonly Link[] =>
         ],
   );
 
-const leftRuns = (): readonly string[] => readdirSync(temporary).filter((name) => name.startsWith('harness-run-'));
+const leftoverFolders = (): readonly string[] =>
+  readdirSync(temporary).filter((name) => name.startsWith('harness-run-'));
 
 describe('faults on local processes', () => {
   test('report evidence when they are injected and healed', async () => {
@@ -163,7 +164,7 @@ describe('a local node', () => {
     const environment = local(pathToFileURL(program));
     writeFileSync(program, "throw new Error('half-written');\n");
 
-    const deployment = deploymentOf({ system: systems.raft });
+    const deployment = makeDeployment({ system: systems.raft });
     const cluster = (await environment.deploy(deployment, new AbortController().signal)) as LocalCluster;
     closing.push(() => cluster[Symbol.asyncDispose]());
     await inject(cluster, 1, { kind: 'kill', nodes: [n2] });
@@ -225,7 +226,7 @@ describe('a local node', () => {
   test('whose address is taken while it is down fails to restart, which is an environment failure', async () => {
     const cluster = await deploy();
     await inject(cluster, 1, { kind: 'kill', nodes: [n1] });
-    const [folder] = leftRuns() as [string];
+    const [folder] = leftoverFolders() as [string];
     const address = join(temporary, folder, 'n1.clients');
     rmSync(address);
     mkdirSync(join(address, 'taken'), { recursive: true });
@@ -272,7 +273,7 @@ describe('a deployment', () => {
     await expect(deployed).rejects.toThrow(
       /^n\d did not start: it exited with code 64: Unknown system unheard-of\.\nIts log ends with\n {4}Unknown system unheard-of\.$/m,
     );
-    expect(leftRuns()).toEqual([]);
+    expect(leftoverFolders()).toEqual([]);
   });
 
   test.each([0, 30, 150])(
@@ -282,7 +283,7 @@ describe('a deployment', () => {
       const deployed = deploy({}, abort.signal);
       setTimeout(() => abort.abort(new Error('enough')), after);
       await expect(deployed).rejects.toThrow('enough');
-      expect(leftRuns()).toEqual([]);
+      expect(leftoverFolders()).toEqual([]);
     },
   );
 
@@ -295,7 +296,7 @@ describe('a deployment', () => {
     await Promise.all([cluster[Symbol.asyncDispose](), cluster[Symbol.asyncDispose]()]);
     expect(await ending).toMatchObject({ ok: false });
     expect(pids.filter((pid) => identify(pid) !== null)).toEqual([]);
-    expect(leftRuns()).toEqual([]);
+    expect(leftoverFolders()).toEqual([]);
     expect(await inspect(cluster, n1)).toMatchObject({ ok: false });
     expect(await inject(cluster, 3, { kind: 'partition', cut: [[n1, nodeId('n2')]] })).toMatchObject({ ok: false });
   });

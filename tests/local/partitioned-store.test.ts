@@ -54,10 +54,10 @@ test('partitions of local processes are confirmed, or the run is rejected up fro
     '--nemesis-interval',
     '1',
   );
-  const obstacle = whyNoNamespaces();
+  const reason = whyNoNamespaces();
   const confirmed = /faults +(\d+) injected, (?:all )?confirmed and healed: \1 partition/.test(out);
-  expect(obstacle === null ? { code, confirmed } : { code, err }).toEqual(
-    obstacle === null ? { code: 0, confirmed: true } : { code: 254, err: obstacle },
+  expect(reason === null ? { code, confirmed } : { code, err }).toEqual(
+    reason === null ? { code: 0, confirmed: true } : { code: 254, err: reason },
   );
   // Other runs may create networks concurrently.
   expect(networks().filter((name) => !before.includes(name)).length).toBeLessThanOrEqual(1);

@@ -28,14 +28,14 @@ function write(path: string, text: string): void {
   writeFileSync(path, text, { mode: 0o755 });
 }
 
-const optionsOf = ({ options }: ServiceSystem) => ({
+const defaultOptions = ({ options }: ServiceSystem) => ({
   bug: null,
   values: Object.fromEntries(options.map(({ name, fallback }) => [name, fallback])),
 });
 
 const deploy = (system: ServiceSystem, project: Workplace) =>
   local(ledgerNode).deploy(
-    { system, options: optionsOf(system), bug: null, nodes: [n1], seed: 1, directory: project.folder },
+    { system, options: defaultOptions(system), bug: null, nodes: [n1], seed: 1, directory: project.folder },
     new AbortController().signal,
   );
 
@@ -58,7 +58,7 @@ const sleeper = (project: Workplace, name: string) => [
   project.path(name),
 ];
 
-async function pidOf(project: Workplace, name: string): Promise<number> {
+async function readPid(project: Workplace, name: string): Promise<number> {
   const read = (): number => Number(readFileSync(project.path(name), 'utf8'));
   await expect.poll(read).toBeGreaterThan(1);
   return read();
@@ -68,7 +68,7 @@ describe('a node with several programs', () => {
   test('has all of them paused, resumed and killed', async () => {
     using project = new Workplace();
     using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, "it's two") });
-    const pids = [await pidOf(project, 'one'), await pidOf(project, "it's two")];
+    const pids = [await readPid(project, 'one'), await readPid(project, "it's two")];
     expect(await node.incarnation.stop(60_000)).toBe('is stopped (state T)');
     expect(pids.map(stoppedThreads)).toEqual([1, 1]);
     await node.incarnation.resume(60_000);
@@ -87,8 +87,8 @@ describe('a node with several programs', () => {
   test.each(['SIGKILL', 'SIGTERM'])('is not blamed if another process sends %s to one of them', async (signal) => {
     using project = new Workplace();
     using node = start(project, { one: sleeper(project, 'one'), two: sleeper(project, 'two') });
-    const other = await pidOf(project, 'one');
-    process.kill(await pidOf(project, 'two'), signal);
+    const other = await readPid(project, 'one');
+    process.kill(await readPid(project, 'two'), signal);
     const how = `was killed by ${signal}, which harness did not send`;
     expect(await node.incarnation.exited).toMatchObject({ how, isEnvironmentFailure: true });
     await expect.poll(() => identify(other)).toBeNull();
@@ -133,7 +133,7 @@ test('other users cannot read the password of Redis in its files', async () => {
 });
 
 /** Runs a node's command against stub programs that echo their arguments, and returns the output. */
-async function outputOf(system: ServiceSystem, project: Workplace, env: Record<string, string>): Promise<string> {
+async function runWithStubs(system: ServiceSystem, project: Workplace, env: Record<string, string>): Promise<string> {
   chmodSync(project.folder, 0o755);
   const directory = project.path('node');
   const address = (): string => '127.0.0.1:1';
@@ -143,7 +143,7 @@ async function outputOf(system: ServiceSystem, project: Workplace, env: Record<s
     joins: false,
     life: 1,
     directory,
-    options: optionsOf(system),
+    options: defaultOptions(system),
     addressOf: () => '127.0.0.1',
     clientOf: address,
     peerOf: address,
@@ -160,19 +160,19 @@ describe("an installation on the PATH is preferred to Debian's:", () => {
   test('PostgreSQL', async () => {
     using project = new Workplace();
     for (const name of ['postgres', 'initdb']) write(project.path('bin', name), `${echo}exit 1`);
-    expect(await outputOf(postgres, project, {})).toContain(project.path('bin/initdb --pgdata'));
+    expect(await runWithStubs(postgres, project, {})).toContain(project.path('bin/initdb --pgdata'));
   });
 
   test('ZooKeeper', async () => {
     using project = new Workplace();
     for (const path of ['bin/zkServer.sh', 'bin/java', 'lib/zookeeper-9.jar']) write(project.path(path), echo);
-    expect(await outputOf(zookeeper, project, { JAVA_HOME: '' })).toContain(`-cp ${project.folder}/bin/../lib/* `);
+    expect(await runWithStubs(zookeeper, project, { JAVA_HOME: '' })).toContain(`-cp ${project.folder}/bin/../lib/* `);
   });
 
   test('MariaDB, with the Galera library beside it', async () => {
     using project = new Workplace();
     const paths = ['bin/mariadbd', 'bin/mariadb-install-db', 'lib64/galera-4/libgalera_smm.so'];
     for (const path of paths) write(project.path(path), echo);
-    expect(await outputOf(galera, project, {})).toContain(`--wsrep-provider=${project.path(paths[2] ?? '')} `);
+    expect(await runWithStubs(galera, project, {})).toContain(`--wsrep-provider=${project.path(paths[2] ?? '')} `);
   });
 });

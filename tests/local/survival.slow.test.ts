@@ -50,14 +50,14 @@ const harness = async (): Promise<Harness> => {
 const alive = (pids: readonly number[]): readonly number[] => pids.filter((pid) => identify(pid) !== null);
 
 /** Lists child processes with `ps`, which is portable. */
-const childrenOf = (parent: number): readonly number[] =>
+const findChildren = (parent: number): readonly number[] =>
   execFileSync('ps', ['-A', '-o', 'ppid=,pid='], { encoding: 'utf8' })
     .trim()
     .split('\n')
     .map((line) => line.trim().split(/\s+/).map(Number))
     .flatMap(([ppid, pid]) => (ppid === parent && pid !== undefined ? [pid] : []));
 
-const leftFiles = (): readonly string[] =>
+const leftoverFiles = (): readonly string[] =>
   readdirSync(temporary).flatMap((name) =>
     name.startsWith('harness-owners') ? readdirSync(join(temporary, name)) : [name],
   );
@@ -75,7 +75,7 @@ const inspectAll = async (cluster: Cluster): Promise<unknown> =>
     cluster.nodes.map((node) => new Promise((resolve) => cluster.faults.inspect(node, (answer) => resolve(answer)))),
   );
 
-const unharmed = Array.from({ length: 3 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
+const healthy = Array.from({ length: 3 }, () => ({ ok: true, value: { role: 'ledger', life: 1, entries: 0 } }));
 
 /** Reports whether the process handles SIGHUP, the lowest bit of the signal mask. By default, Node does not. */
 const catchesHangups = (pid: number): boolean =>
@@ -93,7 +93,7 @@ test('a harness that is killed while a node is stopped leaves no process and no 
   expect(alive(pids)).toHaveLength(4);
   await kill();
   await expect.poll(() => alive(pids)).toEqual([]);
-  expect(leftFiles()).toEqual([]);
+  expect(leftoverFiles()).toEqual([]);
 });
 
 test('if the supervisor is killed too, the next start cleans up without disturbing other runs', async () => {
@@ -111,12 +111,12 @@ test('if the supervisor is killed too, the next start cleans up without disturbi
 
   const next = await deploy();
   await expect.poll(() => alive(pids)).toEqual([]);
-  expect(await inspectAll(neighbor)).toEqual(unharmed);
-  expect(await inspectAll(next)).toEqual(unharmed);
+  expect(await inspectAll(neighbor)).toEqual(healthy);
+  expect(await inspectAll(next)).toEqual(healthy);
   await neighbor[Symbol.asyncDispose]();
-  expect(await inspectAll(next)).toEqual(unharmed);
+  expect(await inspectAll(next)).toEqual(healthy);
   await next[Symbol.asyncDispose]();
-  expect(leftFiles()).toEqual([]);
+  expect(leftoverFiles()).toEqual([]);
 });
 
 test('a supervisor ignores termination signals and still cleans up', async () => {
@@ -128,16 +128,16 @@ test('a supervisor ignores termination signals and still cleans up', async () =>
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(supervisor, signal);
   await kill();
   await expect.poll(() => alive(pids)).toEqual([]);
-  expect(leftFiles()).toEqual([]);
+  expect(leftoverFiles()).toEqual([]);
 });
 
 test('a supervisor that dies is replaced by one with the same state', async () => {
   const { pid, pids, kill } = await harness();
   const first = pids.at(-1) as number;
   process.kill(first, 'SIGKILL');
-  await expect.poll(() => childrenOf(pid).filter((child) => !pids.includes(child))).toHaveLength(1);
-  const second = childrenOf(pid).filter((child) => !pids.includes(child));
+  await expect.poll(() => findChildren(pid).filter((child) => !pids.includes(child))).toHaveLength(1);
+  const second = findChildren(pid).filter((child) => !pids.includes(child));
   await kill();
   await expect.poll(() => alive([...pids, ...second])).toEqual([]);
-  expect(leftFiles()).toEqual([]);
+  expect(leftoverFiles()).toEqual([]);
 });

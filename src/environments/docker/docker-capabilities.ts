@@ -243,5 +243,5 @@ const moduleAdvice = (name: string): string =>
   `The engine's kernel lacks sch_${name}. Run "sudo modprobe sch_${name}" on its host. Some distributions ship it in ` +
   'a separate package (Ubuntu: linux-modules-extra-$(uname -r), Fedora: kernel-modules-extra). Otherwise omit this fault or use --env sim.';
 
-const formatError = ({ code, stderr: complaint, output }: CommandResult): string =>
-  (complaint || output || `exit code ${code}`).replaceAll(/\s*\n\s*/g, ' ');
+const formatError = ({ code, stderr, output }: CommandResult): string =>
+  (stderr || output || `exit code ${code}`).replaceAll(/\s*\n\s*/g, ' ');

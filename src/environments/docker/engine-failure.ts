@@ -7,7 +7,7 @@ import { type EngineFailure, type EngineLocation, NoEngine } from './engine-loca
  * a lack of permission and a bad certificate.
  */
 export function explainFailure(error: unknown, location: EngineLocation): EngineFailure {
-  const { endpoint, advice: check } = location;
+  const { endpoint, advice: knownAdvice } = location;
   const code = (error as { readonly code?: unknown } | null)?.code;
   const isPodman = endpoint.includes('podman');
   if (error instanceof NoEngine) return { reason: error.reason, advice: error.advice };
@@ -15,7 +15,7 @@ export function explainFailure(error: unknown, location: EngineLocation): Engine
     return {
       reason: `there is no socket at ${endpoint}`,
       advice:
-        check ||
+        knownAdvice ||
         'Install Docker, start it (sudo systemctl start docker), or set DOCKER_HOST. To run without Docker, use --env local.',
     };
   if (code === 'EACCES' || code === 'EPERM')
@@ -28,12 +28,12 @@ export function explainFailure(error: unknown, location: EngineLocation): Engine
   if (code === 'ECONNREFUSED')
     return {
       reason: `nothing is listening at ${endpoint}`,
-      advice: check || `The socket is stale. Start the engine (${isPodman ? podmanStart : dockerStart}).`,
+      advice: knownAdvice || `The socket is stale. Start the engine (${isPodman ? podmanStart : dockerStart}).`,
     };
   if (isTimeout(error))
     return {
       reason: `${endpoint} did not respond in time`,
-      advice: check || 'Run docker info to check whether the engine is hung.',
+      advice: knownAdvice || 'Run docker info to check whether the engine is hung.',
     };
   return explainMessage(engineMessage(error), String(code), location);
 }

@@ -13,9 +13,9 @@ const write = (path: string, value: object): void => {
   mkdirSync(join(home, path, '..'), { recursive: true });
   writeFileSync(join(home, path), JSON.stringify(value));
 };
-const idOf = (name: string): string => createHash('sha256').update(name).digest('hex');
+const contextId = (name: string): string => createHash('sha256').update(name).digest('hex');
 const context = (name: string, docker: object): void =>
-  write(`.docker/contexts/meta/${idOf(name)}/meta.json`, { Name: name, Metadata: {}, Endpoints: { docker } });
+  write(`.docker/contexts/meta/${contextId(name)}/meta.json`, { Name: name, Metadata: {}, Endpoints: { docker } });
 
 type Variables = { readonly [name: string]: string };
 
@@ -86,11 +86,11 @@ describe('the engine location', () => {
     context('secure', { Host: 'tcp://secure' });
     context('trusting', { Host: 'tcp://trusting', SkipTLSVerify: true });
     context('open', { Host: 'tcp://open' });
-    write(`.docker/contexts/tls/${idOf('secure')}/docker/ca.pem`, {});
+    write(`.docker/contexts/tls/${contextId('secure')}/docker/ca.pem`, {});
     expect(await find({ DOCKER_CONTEXT: 'secure' })).toMatchObject([
       {
         endpoint: 'tcp://secure:2376',
-        tls: { certificates: join(home, '.docker/contexts/tls', idOf('secure'), 'docker'), isVerified: true },
+        tls: { certificates: join(home, '.docker/contexts/tls', contextId('secure'), 'docker'), isVerified: true },
       },
     ]);
     expect(await tls({ DOCKER_CONTEXT: 'trusting' })).toEqual(['tcp://trusting:2376', 'unverified']);

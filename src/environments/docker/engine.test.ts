@@ -149,8 +149,8 @@ describe('probeEngine', () => {
     const error = Object.assign(new Error('connect EACCES /var/run/docker.sock'), { code: 'EACCES' });
     expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
       {
-        "advice": "Add yourself to its group and log in again (sudo usermod -aG docker $USER), or run a rootless engine.",
-        "reason": "you may not use the socket unix:///var/run/docker.sock",
+        "advice": "Add yourself to the docker group (sudo usermod -aG docker $USER) and log in again, or run a rootless engine.",
+        "reason": "access to the socket unix:///var/run/docker.sock was denied",
       }
     `);
   });
@@ -159,8 +159,8 @@ describe('probeEngine', () => {
     const error = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
     expect(explainFailure(error, usual)).toMatchInlineSnapshot(`
       {
-        "advice": "The socket is a left-over: start the engine (sudo systemctl start docker).",
-        "reason": "nothing answers at unix:///var/run/docker.sock",
+        "advice": "The socket is stale. Start the engine (sudo systemctl start docker).",
+        "reason": "nothing is listening at unix:///var/run/docker.sock",
       }
     `);
   });

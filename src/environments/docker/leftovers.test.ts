@@ -94,7 +94,7 @@ test.each([
 });
 
 /** Returns a mock engine with one resource of each kind. Removing the container fails until attempt `freeAt`. */
-function engineWhereContainersAreBusy(freeAt: number): { readonly docker: Docker; readonly output: readonly string[] } {
+function busyEngine(freeAt: number): { readonly docker: Docker; readonly output: readonly string[] } {
   const there = new Set(['container', 'network', 'volume']);
   const output: string[] = [];
   let attempts = 0;
@@ -118,7 +118,7 @@ function engineWhereContainersAreBusy(freeAt: number): { readonly docker: Docker
 }
 
 test('retries a busy container, and removes the network only after the last container', async () => {
-  const { docker, output } = engineWhereContainersAreBusy(3);
+  const { docker, output } = busyEngine(3);
   expect(await removeRun(docker, 'r', [0, 0, 0, 0])).toEqual([]);
   expect(output).toEqual([
     'container is busy',
@@ -130,7 +130,7 @@ test('retries a busy container, and removes the network only after the last cont
 });
 
 test('reports resources that cannot be removed, with the reason', async () => {
-  const { docker } = engineWhereContainersAreBusy(Infinity);
+  const { docker } = busyEngine(Infinity);
   expect(await removeRun(docker, 'r', [0, 0])).toEqual(['container c: container state improper']);
 });
 

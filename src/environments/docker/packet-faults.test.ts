@@ -86,12 +86,7 @@ describe('with correct sidecars', () => {
   test.each([
     ['late', 30_000, 0, 'took 1.9 s, while the link carried 38000 bytes in 1.9 s'],
     ['also slow to connect', 22_000, 2_000, 'took 1.5 s, while the link carried 70000 bytes in 3.5 s'],
-    [
-      'unanswered',
-      60_000,
-      0,
-      'timed out after 3 s, while the link carried 60000 bytes in 3 s, while the link carried 60000 bytes in 3000 ms',
-    ],
+    ['unanswered', 60_000, 0, 'timed out after 3 s, while the link carried 60000 bytes in 3 s'],
   ])('a busy link is confirmed by its throughput if the probe is %s', async (_, own, connecting, evidence) => {
     const faults = packets({ own, connecting });
     const answer = { ok: true, value: expect.stringContaining(`a probe of 8000 bytes over n1>n2 ${evidence}`) };

@@ -89,7 +89,7 @@ it('detects that disk space was freed externally', async () => {
   state.isFull = false;
   expect(await ask('checkActive', { type: 'full' })).toMatchInlineSnapshot(`
     {
-      "error": "n1: somebody else has made room",
+      "error": "n1: disk space was freed externally",
       "ok": false,
     }
   `);
@@ -107,7 +107,7 @@ it('confirms a slow disk by timing syncs', async () => {
   state.pause = 0;
   expect(await ask('checkActive', slow)).toMatchInlineSnapshot(`
     {
-      "error": "n1: 5 syncs on the disk of n1 took 5 ms, and should take at least 500 ms",
+      "error": "n1: 5 syncs on the disk of n1 took 5 ms (expected at least 500 ms)",
       "ok": false,
     }
   `);
@@ -117,7 +117,7 @@ it('confirms a slow disk by timing syncs', async () => {
 it('rejects disk faults that only the simulation supports', async () => {
   expect(await setUp('keeps serving').ask('inject', { type: 'torn' })).toMatchInlineSnapshot(`
     {
-      "error": "n1: torn is possible in the simulation only",
+      "error": "n1: disk:torn is supported only in the simulation",
       "ok": false,
     }
   `);

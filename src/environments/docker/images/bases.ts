@@ -31,7 +31,7 @@ export interface BaseSource {
    */
   readonly resolveOffline: () => Promise<BaseRecipes | null>;
   /** Downloads any missing parts and returns the recipes. Throws with the reason on failure. */
-  readonly fetch: (building: BuildOptions) => Promise<BaseRecipes>;
+  readonly fetch: (buildOptions: BuildOptions) => Promise<BaseRecipes>;
 }
 
 /**
@@ -58,10 +58,10 @@ function imageSource(engine: Engine, docker: string, reference: string, given: s
   return {
     name: reference,
     resolveOffline,
-    fetch: async (building) => {
+    fetch: async (buildOptions) => {
       const present = await resolveOffline();
       if (present !== null) return present;
-      await pull(engine.docker, reference, building);
+      await pull(engine.docker, reference, buildOptions);
       const pulled = await resolveOffline();
       if (pulled === null) throw new Error('the engine still does not have the image after pulling it');
       return pulled;
@@ -106,9 +106,9 @@ function debianSource(engine: Engine, docker: string): BaseSource {
       const identity = await hashImage(engine.docker, debianImage(engine));
       return identity === null ? null : from(identity);
     },
-    fetch: async (building) => {
+    fetch: async (buildOptions) => {
       requireSamePlatform(engine);
-      const name = await ensureDebian(engine, building);
+      const name = await ensureDebian(engine, buildOptions);
       return from((await hashImage(engine.docker, name)) ?? name);
     },
   };

@@ -47,13 +47,13 @@ export async function hashImage(docker: Docker, name: string): Promise<string | 
 }
 
 /** Builds the image unless it exists, and returns its name. On failure, rejects with the tail of the build output. */
-export async function ensureImage(docker: Docker, recipe: Recipe, building: BuildOptions): Promise<string> {
+export async function ensureImage(docker: Docker, recipe: Recipe, buildOptions: BuildOptions): Promise<string> {
   const name = await imageName(recipe);
   if ((await hashImage(docker, name)) !== null) return name;
   // The builder would pull a missing parent by itself, and its API has no option to prevent that.
   if (recipe.parent !== null && (await hashImage(docker, recipe.parent.name)) === null)
     throw new UsageError(`The image ${recipe.parent.name} was removed before ${name} could be built on it. Try again.`);
-  await build(docker, recipe, name, building);
+  await build(docker, recipe, name, buildOptions);
   return name;
 }
 
@@ -86,10 +86,10 @@ async function build(docker: Docker, recipe: Recipe, name: string, { progress, s
 }
 
 /** Pulls an image. Fails fast if the registry is unreachable, but allows a slow download once it has responded. */
-export async function pull(docker: Docker, reference: string, building: BuildOptions): Promise<void> {
-  if (building.pull === 'never')
+export async function pull(docker: Docker, reference: string, buildOptions: BuildOptions): Promise<void> {
+  if (buildOptions.pull === 'never')
     throw new Error('the engine does not have this image, and --pull or HARNESS_PULL is set to never');
-  const { progress, signal } = building;
+  const { progress, signal } = buildOptions;
   progress(`pulling ${reference}`);
   const registryTimeout = new AbortController();
   const timer = setTimeout(

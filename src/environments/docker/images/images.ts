@@ -57,9 +57,9 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
       `The engine runs ${engine.facts.os} containers, but harness needs Linux containers. Switch the engine to Linux containers.`,
     );
   const root = await packageRoot();
-  const building: BuildOptions = { pull: options.pull ?? resolvePullPolicy(undefined), progress, signal };
+  const buildOptions: BuildOptions = { pull: options.pull ?? resolvePullPolicy(undefined), progress, signal };
   const named = base ?? (await findPreviousBase(engine));
-  const made = await ensureBaseImages(engine, join(root, 'docker'), named, building);
+  const made = await ensureBaseImages(engine, join(root, 'docker'), named, buildOptions);
   const finish = async (role: 'node' | 'holder', parent: string): Promise<string> =>
     ensureImage(
       engine.docker,
@@ -72,7 +72,7 @@ export async function ensureImages(engine: Engine, options: ImageOptions = {}): 
         origin: made.recipes.origin,
         base: made.recipes.base.base,
       },
-      building,
+      buildOptions,
     );
   const { faketime, origin } = made.recipes;
   const [node, holder] = await Promise.all([finish('node', made.base), finish('holder', made.tools)]);
@@ -93,7 +93,7 @@ async function ensureBaseImages(
   engine: Engine,
   docker: string,
   named: string | null,
-  building: BuildOptions,
+  buildOptions: BuildOptions,
 ): Promise<BaseImages> {
   const sources = baseSources(engine, docker, named);
   for (const source of sources) {
@@ -106,15 +106,15 @@ async function ensureBaseImages(
   }
   const reasons: string[] = [];
   for (const source of sources) {
-    building.signal.throwIfAborted();
+    buildOptions.signal.throwIfAborted();
     try {
-      const recipes = await source.fetch(building);
-      const base = await ensureImage(engine.docker, recipes.base, building);
-      return { recipes, base, tools: await ensureImage(engine.docker, recipes.tools(base), building) };
+      const recipes = await source.fetch(buildOptions);
+      const base = await ensureImage(engine.docker, recipes.base, buildOptions);
+      return { recipes, base, tools: await ensureImage(engine.docker, recipes.tools(base), buildOptions) };
     } catch (error) {
-      building.signal.throwIfAborted();
+      buildOptions.signal.throwIfAborted();
       const reason = `${source.name}: ${engineMessage(error)}`;
-      building.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
+      buildOptions.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
       reasons.push(`  ${reason}`);
     }
   }
@@ -125,7 +125,7 @@ async function ensureBaseImages(
     [
       'The images could not be built from any base:',
       ...reasons,
-      ...(isMissing ? [pullAdvice(engine, wanted, building.pull)] : []),
+      ...(isMissing ? [pullAdvice(engine, wanted, buildOptions.pull)] : []),
       'To use another base image that contains Node, run "harness images --base IMAGE".',
     ].join('\n'),
   );

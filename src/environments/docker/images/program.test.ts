@@ -87,8 +87,8 @@ describe('the layer of a program', () => {
   });
 
   it('has an empty packages folder if there are no packages, because the Dockerfile always copies it', async () => {
-    await write({ 'dist/holder.js': '' });
-    expect((await programEntries(root, 'dist/holder.js')).at(-1)).toEqual({ kind: 'folder', path: 'packages' });
+    await write({ 'dist/sidecar.js': '' });
+    expect((await programEntries(root, 'dist/sidecar.js')).at(-1)).toEqual({ kind: 'folder', path: 'packages' });
   });
 
   it('asks for compilation if the program is missing', async () => {

@@ -46,14 +46,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const building = (pull: PullPolicy): BuildOptions => ({
+const buildOptions = (pull: PullPolicy): BuildOptions => ({
   pull,
   progress: () => {},
   signal: new AbortController().signal,
 });
 
-const refusalOfStore = (pull: PullPolicy): Promise<string | null> =>
-  serviceImage(engine, { image: 'kv:1', packages: [] }, building(pull)).catch(messageOf);
+const storeImageError = (pull: PullPolicy): Promise<string | null> =>
+  serviceImage(engine, { image: 'kv:1', packages: [] }, buildOptions(pull)).catch(messageOf);
 
 test('--pull takes precedence over HARNESS_PULL, and an unknown value is rejected', () => {
   expect([
@@ -72,9 +72,9 @@ describe('with --pull never', () => {
   test('neither a base nor the image of a store is pulled', async () => {
     await expect(ensureImages(engine, { pull: 'never' })).rejects.toThrow('"docker pull node:22-bookworm-slim"');
     await expect(ensureImages(engine, { pull: 'never', base: 'mine:1' })).rejects.toThrow('"docker pull mine:1"');
-    expect(await refusalOfStore('never')).toMatchInlineSnapshot(`
-      "The engine has no image kv:1, and it could not be pulled or made:
-        kv:1: the engine does not have it, and --pull or HARNESS_PULL is never
+    expect(await storeImageError('never')).toMatchInlineSnapshot(`
+      "The engine has no image kv:1, and it could not be pulled or built:
+        kv:1: the engine does not have this image, and --pull or HARNESS_PULL is set to never
       Run "docker pull kv:1" first, or use --pull missing.
       Without a registry, copy the image from another machine with docker save and docker load.
       To run the store without containers, use --env local."
@@ -85,7 +85,7 @@ describe('with --pull never', () => {
   test('an image with a missing parent is not built, because the builder would pull the parent', async () => {
     const parent = { name: 'gone:1', identity: '1' };
     const recipe = { role: 'node', dockerfile: '', entries: [], architecture: '', origin: '', base: null } as const;
-    await expect(ensureImage(engine.docker, { ...recipe, parent }, building('never'))).rejects.toThrow(
+    await expect(ensureImage(engine.docker, { ...recipe, parent }, buildOptions('never'))).rejects.toThrow(
       'gone:1 was removed',
     );
     expect(posts).toEqual([]);
@@ -94,8 +94,8 @@ describe('with --pull never', () => {
 
 describe('the advice is to pull the image first', () => {
   test('if its registry needs a login', async () => {
-    expect(await refusalOfStore('missing')).toMatchInlineSnapshot(`
-      "The engine has no image kv:1, and it could not be pulled or made:
+    expect(await storeImageError('missing')).toMatchInlineSnapshot(`
+      "The engine has no image kv:1, and it could not be pulled or built:
         kv:1: no basic auth credentials
       If the registry is slow or needs a login, run "docker pull kv:1" first.
       Without a registry, copy the image from another machine with docker save and docker load.
@@ -107,9 +107,9 @@ describe('the advice is to pull the image first', () => {
   test('if its registry is slow', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     answerPull = () => vi.advanceTimersByTime(6_000);
-    expect(await refusalOfStore('missing')).toMatchInlineSnapshot(`
-      "The engine has no image kv:1, and it could not be pulled or made:
-        kv:1: its registry did not answer within 6 s
+    expect(await storeImageError('missing')).toMatchInlineSnapshot(`
+      "The engine has no image kv:1, and it could not be pulled or built:
+        kv:1: the registry did not respond within 6 s
       If the registry is slow or needs a login, run "docker pull kv:1" first.
       Without a registry, copy the image from another machine with docker save and docker load.
       To run the store without containers, use --env local."

@@ -21,18 +21,18 @@ type Attempt = readonly [what: string, make: () => Promise<string>];
 export async function serviceImage(
   engine: Engine,
   { image, packages }: { readonly image: string | undefined; readonly packages: readonly string[] },
-  building: BuildOptions,
+  buildOptions: BuildOptions,
 ): Promise<string | null> {
   const made = debianImage(engine, packages);
   for (const name of [image, ...(packages.length === 0 ? [] : [made])])
     if (name !== undefined && (await hashImage(engine.docker, name)) !== null) return name;
   const attempts: readonly Attempt[] = [
-    ...(image === undefined ? [] : [[image, () => pullImage(engine, image, building)] satisfies Attempt]),
+    ...(image === undefined ? [] : [[image, () => pullImage(engine, image, buildOptions)] satisfies Attempt]),
     ...(packages.length === 0
       ? []
       : ([
-          [`${registryImage} with ${packages.join(', ')}`, () => installPackages(engine, packages, building)],
-          [`debootstrap with ${packages.join(', ')}`, () => ensureDebian(engine, building, packages)],
+          [`${registryImage} with ${packages.join(', ')}`, () => installPackages(engine, packages, buildOptions)],
+          [`debootstrap with ${packages.join(', ')}`, () => ensureDebian(engine, buildOptions, packages)],
         ] satisfies Attempt[])),
   ];
   if (attempts.length === 0) return null;
@@ -41,9 +41,9 @@ export async function serviceImage(
     try {
       return await make();
     } catch (error) {
-      building.signal.throwIfAborted();
+      buildOptions.signal.throwIfAborted();
       const reason = `${what}: ${engineMessage(error)}`;
-      building.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
+      buildOptions.progress(`cannot use ${reason.split('\n', 1)[0] ?? ''}`);
       reasons.push(`  ${reason}`);
     }
   const wanted = image ?? registryImage;
@@ -53,19 +53,23 @@ export async function serviceImage(
     [
       `The engine has no image ${image ?? made}, and it could not be pulled or built:`,
       ...reasons,
-      ...(isMissing ? [pullAdvice(engine, wanted, building.pull)] : []),
+      ...(isMissing ? [pullAdvice(engine, wanted, buildOptions.pull)] : []),
       'To run the store without containers, use --env local.',
     ].join('\n'),
   );
 }
 
-async function pullImage(engine: Engine, image: string, building: BuildOptions): Promise<string> {
-  await pull(engine.docker, image, building);
+async function pullImage(engine: Engine, image: string, buildOptions: BuildOptions): Promise<string> {
+  await pull(engine.docker, image, buildOptions);
   return image;
 }
 
-async function installPackages(engine: Engine, packages: readonly string[], building: BuildOptions): Promise<string> {
-  if ((await hashImage(engine.docker, registryImage)) === null) await pullImage(engine, registryImage, building);
+async function installPackages(
+  engine: Engine,
+  packages: readonly string[],
+  buildOptions: BuildOptions,
+): Promise<string> {
+  if ((await hashImage(engine.docker, registryImage)) === null) await pullImage(engine, registryImage, buildOptions);
   const identity = (await hashImage(engine.docker, registryImage)) ?? registryImage;
   const docker = join(await packageRoot(), 'docker');
   return await ensureImage(
@@ -82,6 +86,6 @@ async function installPackages(engine: Engine, packages: readonly string[], buil
       origin: `${registryImage} and ${packages.join(', ')}`,
       base: null,
     },
-    building,
+    buildOptions,
   );
 }

@@ -26,7 +26,7 @@ export const sidecarEntrypoint: readonly string[] = [
   '/bin/sh',
   '-c',
   'read -r line && exec "$@"',
-  'holder',
+  'sidecar',
   '/usr/local/bin/node',
   '/harness/dist/src/environments/docker/sidecar/sidecar-program.js',
 ];
