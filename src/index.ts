@@ -11,7 +11,7 @@ export type {
   StoreDefinition,
   StoreNode,
 } from './stores/definition.ts';
-export type { Violation } from './protocol/violation.ts';
+export type { Violation } from './protocol/system.ts';
 export { program } from './stores/program.ts';
 export { Refused } from './stores/failures.ts';
 export { translateAddress } from './protocol/service.ts';
@@ -32,7 +32,7 @@ export type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } f
 export { answerOf, requestOf } from './protocol/key-value.ts';
 export type { TransactionPart } from './protocol/transactions.ts';
 export { type Outcome, codes } from './protocol/outcomes.ts';
-export type { Dialect, Effects, Input, Machine, Protocol } from './protocol/protocol.ts';
+export type { Dialect, Effects, Input, Machine, Protocol, ProtocolTypes } from './protocol/protocol.ts';
 export type { Claim, ProtocolSystem, System } from './protocol/system.ts';
 export { errorBody } from './protocol/wire.ts';
 

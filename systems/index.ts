@@ -1,5 +1,5 @@
 /** The registry of systems. Its keys are the values of `--system`. To add a system, add its folder and list it here. */
-import { withObjects } from '../src/protocol/objects/with-objects.ts';
+import { withObjects } from '../src/protocol/objects.ts';
 import { craq } from './craq/system.ts';
 import { quorum } from './quorum/system.ts';
 import { raft } from './raft/system.ts';

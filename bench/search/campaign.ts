@@ -9,7 +9,7 @@ import { expand } from '../../src/harness/plan/expand.ts';
 import { faultNemesisNames } from '../../src/harness/plan/plan.ts';
 import { run } from '../../src/harness/run.ts';
 import { isFailing, seedResult } from '../../src/harness/seed-result.ts';
-import { switchAssertions } from '../../src/protocol/assertion.ts';
+import { setAssertionsEnabled } from '../../src/protocol/assertion.ts';
 import { catalogue } from '../../src/cli/catalogue.ts';
 
 export interface CampaignPlan {
@@ -33,7 +33,7 @@ export interface CampaignResult {
 }
 
 async function campaign({ system, set, search, assertions, first, cpuSeconds }: CampaignPlan): Promise<CampaignResult> {
-  switchAssertions(assertions);
+  setAssertionsEnabled(assertions);
   const environment = simulation();
   const choice = { ...environment, reason: '' };
   const base = { system, set, nemesis: 'all', liveness: true, seed: first };

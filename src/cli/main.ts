@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { Interruption, UnsupportedError, UsageError, messageOf } from '../core/errors.ts';
 import { MachineError, type ErrorLocation, isExhausted, machineError } from '../core/machine-error.ts';
 import { unknownName } from '../core/suggest.ts';
-import { handOver } from '../runtimes/real/isolation.ts';
-import { inSources } from '../runtimes/source-positions.ts';
+import { reportToOwner } from '../runtimes/real/isolation.ts';
+import { mapStackToSources } from '../runtimes/source-positions.ts';
 import { terminalWidth } from './columns.ts';
 import { commands, findCommand } from './commands.ts';
 import { noChoices } from './flag-definitions.ts';
@@ -43,7 +43,7 @@ export async function main(argv: readonly string[], screen: Terminal = terminal)
  */
 export function guardProcess(argv: readonly string[], screen: Terminal = terminal): void {
   const fail = (error: unknown): void => {
-    if (!handOver(error)) process.exit(reportError(error, screen, isVerbose(argv)));
+    if (!reportToOwner(error)) process.exit(reportError(error, screen, isVerbose(argv)));
   };
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
@@ -109,7 +109,7 @@ function reportError(error: unknown, { note }: Terminal, verbose: boolean): numb
     return exitCodes.badArguments;
   }
   note(`The harness itself failed: ${messageOf(error)}`);
-  if (verbose && error instanceof Error) note(inSources(error.stack ?? ''));
+  if (verbose && error instanceof Error) note(mapStackToSources(error.stack ?? ''));
   else note('Run it again with --verbose for the stack trace.');
   return exitCodes.failed;
 }

@@ -12,7 +12,7 @@ import { type PlanRequest, expand } from '../harness/plan/expand.ts';
 import { defaultCheckLimits } from '../harness/judge/model-reports.ts';
 import { type Source, faultNemesisNames } from '../harness/plan/plan.ts';
 import { run } from '../harness/run.ts';
-import { switchAssertions } from '../protocol/assertion.ts';
+import { setAssertionsEnabled } from '../protocol/assertion.ts';
 import { catalogue as own } from './catalogue.ts';
 import { configureForSavedRun } from './configuration.ts';
 
@@ -39,7 +39,7 @@ export type WorkerReply =
   | { readonly ok: false; readonly error: string };
 
 const { reason, assertions = true } = workerData as WorkerTask;
-switchAssertions(assertions);
+setAssertionsEnabled(assertions);
 const { signal } = new AbortController();
 const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
 

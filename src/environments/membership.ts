@@ -7,7 +7,7 @@ import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { isLeading } from '../core/inspection.ts';
 import { type Cancel, type Instant, milliseconds, plus, seconds } from '../core/time.ts';
-import { classOf, codes } from '../protocol/outcomes.ts';
+import { classifyCode, codes } from '../protocol/outcomes.ts';
 import type { AnyProtocolSystem, System } from '../protocol/system.ts';
 import type { ClientId, ErrorBody, ResponseBody, RequestBody } from '../protocol/wire.ts';
 import type { ClientConnection, World } from './environment.ts';
@@ -172,7 +172,7 @@ class Operator {
     const { code, text, leader } = body as ErrorBody & { readonly leader?: unknown };
     const hint = this.#parts.nodes.find((node) => node === leader && node !== this.#target);
     if (code !== codes.temporarilyUnavailable || hint === undefined || this.#hints >= this.#parts.nodes.length)
-      return this.#retryLater(`${this.#target}: ${text}`, classOf(code) !== 'indefinite');
+      return this.#retryLater(`${this.#target}: ${text}`, classifyCode(code) !== 'indefinite');
     this.#hints++;
     this.#target = hint;
     this.#cancel();

@@ -5,7 +5,7 @@ import { Attempts } from './attempts.ts';
 const n1 = nodeId('n1');
 const error = { code: null, text: 'no answer' };
 
-test('an operation whose every attempt was definite has failed', () => {
+test('an operation fails if all of its attempts failed definitely', () => {
   const attempts = new Attempts();
   for (let count = 0; count < 2; count++) attempts.settleAsDefinite(attempts.open(n1, 'effect'));
   attempts.open(n1, 'harmless');
@@ -13,7 +13,7 @@ test('an operation whose every attempt was definite has failed', () => {
   expect(attempts.outcome(error)).toEqual({ type: 'fail', error });
 });
 
-test('one attempt that is open leaves the operation open', () => {
+test('one unsettled attempt makes the outcome indeterminate', () => {
   const attempts = new Attempts();
   attempts.open(n1, 'effect');
   attempts.settleAsDefinite(attempts.open(n1, 'effect'));
@@ -22,7 +22,7 @@ test('one attempt that is open leaves the operation open', () => {
   expect(attempts.outcome(error)).toEqual({ type: 'info', error });
 });
 
-test('ids are never reused, and those of the previous operation are forgotten', () => {
+test('ids are never reused, and attempts of the previous operation are forgotten', () => {
   const attempts = new Attempts();
   const early = attempts.open(n1, 'effect');
   attempts.beginOperation();
@@ -31,5 +31,5 @@ test('ids are never reused, and those of the previous operation are forgotten', 
   expect([early, late]).toEqual([1, 2]);
   expect([attempts.has(early), attempts.has(late)]).toEqual([false, true]);
   expect(attempts.nodeOf(late)).toBe('n2');
-  expect(() => attempts.settleAsDefinite(early)).toThrow('attempt 1 is not of the operation in progress');
+  expect(() => attempts.settleAsDefinite(early)).toThrow('attempt 1 does not belong to the current operation');
 });

@@ -16,8 +16,8 @@ export type AttemptPurpose = 'effect' | 'harmless';
 
 interface AttemptState {
   readonly node: NodeId;
-  /** Whether it may have happened, or may happen yet. */
-  doubtful: boolean;
+  /** Whether the attempt may have taken effect, or may still do so. */
+  inDoubt: boolean;
 }
 
 export class Attempts {
@@ -31,28 +31,28 @@ export class Attempts {
 
   open(node: NodeId, purpose: AttemptPurpose): Attempt {
     this.#last++;
-    this.#states.set(this.#last, { node, doubtful: purpose === 'effect' });
+    this.#states.set(this.#last, { node, inDoubt: purpose === 'effect' });
     return this.#last;
   }
 
-  /** Whether this is an attempt of the operation in progress. */
+  /** Whether `attempt` belongs to the current operation. */
   has(attempt: Attempt): boolean {
     return this.#states.has(attempt);
   }
 
-  /** The node that it was sent to. Throws if the attempt does not belong to the operation in progress. */
+  /** Returns the node that the attempt was sent to. Throws if the attempt does not belong to the current operation. */
   nodeOf(attempt: Attempt): NodeId {
     return this.#state(attempt).node;
   }
 
-  /** The attempt definitely had no effect and never will. */
+  /** Records that the attempt had no effect and never will. */
   settleAsDefinite(attempt: Attempt): void {
-    this.#state(attempt).doubtful = false;
+    this.#state(attempt).inDoubt = false;
   }
 
   /** Whether any attempt of the operation may have taken effect, or may still do so. */
   get inDoubt(): boolean {
-    for (const state of this.#states.values()) if (state.doubtful) return true;
+    for (const state of this.#states.values()) if (state.inDoubt) return true;
     return false;
   }
 
@@ -63,7 +63,7 @@ export class Attempts {
 
   #state(attempt: Attempt): AttemptState {
     const state = this.#states.get(attempt);
-    invariant(state !== undefined, () => `attempt ${attempt} is not of the operation in progress`);
+    invariant(state !== undefined, () => `attempt ${attempt} does not belong to the current operation`);
     return state;
   }
 }

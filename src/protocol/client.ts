@@ -1,4 +1,7 @@
-/** The interface for authors of a system's client: one machine per process, as pure as the machines of the nodes. */
+/**
+ * The interface that a system's client implements. Each process runs one client state machine, which, like a node's
+ * state machine, has no side effects.
+ */
 import type { NodeId, ProcessId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
 import type { Random } from '../core/random.ts';
@@ -7,21 +10,21 @@ import type { Outcome } from './outcomes.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 import type { SystemOptions } from './protocol.ts';
 
-/** One call of a workload: its function, its key and its input. */
+/** A call made by a workload: a function, a key and an input value. */
 export interface Call {
   readonly f: string;
-  /** `noKey` for a `txn`, whose parts have their own keys. */
+  /** The key to operate on. A `txn` uses `noKey`, because each of its parts has its own key. */
   readonly key: string;
   readonly value: Json;
 }
 
-/** The `msg_id` of its request. A process never reuses one. */
+/** Identifies an attempt by the `msg_id` of its request. A process never reuses an id. */
 export type Attempt = number;
 
 export type ClientInput =
   | { readonly kind: 'invoke'; readonly call: Call }
   | { readonly kind: 'reply'; readonly attempt: Attempt; readonly body: ResponseBody }
-  /** `before`: definitely no byte of the request reached the node's socket. `after`: unknown. */
+  /** The request failed. With `before`, no byte of it reached the node's socket. With `after`, it may have arrived. */
   | {
       readonly kind: 'undeliverable';
       readonly attempt: Attempt;
@@ -52,7 +55,10 @@ export interface ClientEffects {
   clearTimer(timer: string): void;
 }
 
-/** Has at most one operation in progress. A reply to an attempt that is not of that operation is ignored. */
+/**
+ * A client state machine. It runs at most one operation at a time and ignores replies to attempts of earlier
+ * operations.
+ */
 export interface ClientMachine {
   step(now: Now, input: ClientInput, effects: ClientEffects): void;
 }

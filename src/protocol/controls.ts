@@ -1,6 +1,6 @@
 /**
- * Control requests that harness may send to any node, over the same connections as clients: inspect its role, read an
- * applied value, read its clocks, and send a probe over a link. The host answers them; the machine never sees them.
+ * Control requests, which harness can send to any node over a client connection: inspect its role, read an applied
+ * value, read its clocks, or send a probe over a link. The host handles them; the state machine never sees them.
  */
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
@@ -10,7 +10,7 @@ import type { Body, RequestBody, ResponseBody } from './wire.ts';
 import { errorBody } from './wire.ts';
 
 export interface ControlledNode {
-  /** Null while the machine has not started. */
+  /** Returns null until the state machine has started. */
   inspect(): Inspection | null;
   peek(key: string): Json;
   /** Sends a probe frame to a peer over the normal link. */
@@ -18,8 +18,8 @@ export interface ControlledNode {
   now(): Now;
 }
 
-/** Number of nonces that a node remembers. */
-const seenLimit = 1_000;
+/** Maximum number of probe nonces that a node remembers. */
+const maxSeenNonces = 1_000;
 
 export class Controls {
   readonly #node: ControlledNode;
@@ -29,25 +29,25 @@ export class Controls {
     this.#node = node;
   }
 
-  /** Returns true if a peer's message was a probe, which is then handled. */
-  sees(body: Body): boolean {
+  /** Records a peer message if it is a probe. Returns whether it was one. */
+  receiveProbe(body: Body): boolean {
     if (body.type !== 'harness/probe') return false;
     this.#seen.push((body as Body & { readonly nonce: number }).nonce);
-    if (this.#seen.length > seenLimit) this.#seen.shift();
+    if (this.#seen.length > maxSeenNonces) this.#seen.shift();
     return true;
   }
 
-  saw(nonce: number): boolean {
+  sawProbe(nonce: number): boolean {
     return this.#seen.includes(nonce);
   }
 
-  /** Returns the answer to a control request, or null if the request is not one. */
-  answer(body: RequestBody): ResponseBody | null {
+  /** Returns the response to a control request, or null for any other request. */
+  handleRequest(body: RequestBody): ResponseBody | null {
     if (!body.type.startsWith('harness/')) return null;
     switch (body.type) {
       case 'harness/inspect': {
         const inspection = this.#node.inspect();
-        if (inspection === null) return errorBody(11, 'The machine has not started yet.');
+        if (inspection === null) return errorBody(11, 'The state machine has not started yet.');
         return { type: 'harness/inspect_ok', inspection: inspection as Json };
       }
       case 'harness/peek':

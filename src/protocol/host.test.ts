@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../core/ids.ts';
+import type { Inspection } from '../core/inspection.ts';
 import { milliseconds, seconds } from '../core/time.ts';
 import type { Effects } from './protocol.ts';
-import { ScriptedNode } from './testing/scripted-runtime.ts';
-import type { Step, TestDialect } from './testing/scripted-runtime.ts';
+import { ScriptedNode, type Step, type TestTypes } from './testing/scripted-runtime.ts';
 
 const n2 = nodeId('n2');
 
-/** Persists and sends what the text says, in the order of its words: `p1 s2` persists 1, then sends 2. */
-const obey: Step = (input, effects) => {
+/** Interprets a message as a script: `p1 s2` persists 1, then sends 2. */
+const runScript: Step = (input, effects) => {
   const text = input.kind === 'message' ? input.message.text : input.kind === 'timer' ? input.timer : '';
   for (const word of text.split(' ')) {
     if (word.startsWith('p')) effects.persist({ entry: word.slice(1) });
@@ -21,7 +21,7 @@ const note = (text: string): string => `n2 {"type":"note","text":"${text}"}`;
 
 describe('rule 1: a step is synchronous', () => {
   test('a throw inside a step is a crash and a finding, and releases nothing of that step', () => {
-    const node = new ScriptedNode({ step: obey });
+    const node = new ScriptedNode({ step: runScript });
     node.note('s1 p2 throw');
     expect(node.sent).toEqual([]);
     expect(node.flushes).toEqual([]);
@@ -29,7 +29,7 @@ describe('rule 1: a step is synchronous', () => {
     expect(node.host.alive).toBe(false);
   });
 
-  test('the clocks are read once per step, after the input was taken', () => {
+  test('the clocks are read once per step, after the input was received', () => {
     const seen: number[] = [];
     const node = new ScriptedNode({ step: (_input, _effects, now) => void seen.push(now.monotonic) });
     const before = node.reads;
@@ -39,16 +39,16 @@ describe('rule 1: a step is synchronous', () => {
     expect(seen).toEqual([7]);
   });
 
-  test('effects that are used outside of their step are refused', () => {
-    let leaked: Effects<TestDialect> | undefined;
+  test('effects throw when used outside their step', () => {
+    let leaked: Effects<TestTypes> | undefined;
     const node = new ScriptedNode({ step: (_input, effects) => void (leaked = effects) });
     node.note('x');
-    expect(() => leaked?.send(n2, { type: 'note', text: 'late' })).toThrow('outside of the step');
+    expect(() => leaked?.send(n2, { type: 'note', text: 'late' })).toThrow('outside the step');
   });
 });
 
-describe('the timers of a step', () => {
-  test('are set once: a later step that says nothing of them leaves them as they are', () => {
+describe('timers', () => {
+  test('are unaffected by a later step that does not touch them', () => {
     const node = new ScriptedNode({
       step: (input, effects) => {
         if (input.kind === 'message' && input.message.text === 'set') effects.setTimer('alarm', milliseconds(5));
@@ -60,55 +60,55 @@ describe('the timers of a step', () => {
   });
 });
 
-describe('rule 2: nothing leaves before what was persisted is durable', () => {
+describe('rule 2: outputs are held until earlier records are durable', () => {
   test('a send is held until the record of its own step is durable, in either order', () => {
-    const node = new ScriptedNode({ step: obey });
+    const node = new ScriptedNode({ step: runScript });
     node.note('s1 p2 s3');
     expect(node.sent).toEqual([]);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('1'), note('3')]);
   });
 
   test('a send of a later step that persisted nothing waits for the records of earlier steps', () => {
-    const node = new ScriptedNode({ step: obey });
+    const node = new ScriptedNode({ step: runScript });
     node.note('p1');
     node.note('s2');
     expect(node.sent).toEqual([]);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('2')]);
   });
 
-  test('records that come during a flush go together with the next one, and their outputs wait for it', () => {
-    const node = new ScriptedNode({ step: obey });
+  test('records persisted during a flush go into the next flush, and their outputs wait for it', () => {
+    const node = new ScriptedNode({ step: runScript });
     node.note('p1 s1');
     node.note('p2 s2');
     node.note('p3 s3');
     expect(node.flushes.map((flush) => flush.write)).toEqual([{ kind: 'append', records: ['{"entry":"1"}'] }]);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('1')]);
     expect(node.flushes.map((flush) => flush.write)).toEqual([
       { kind: 'append', records: ['{"entry":"2"}', '{"entry":"3"}'] },
     ]);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('1'), note('2'), note('3')]);
   });
 
-  test('a step that persists nothing, with nothing outstanding, is released at once', () => {
-    const node = new ScriptedNode({ step: obey });
+  test('outputs are released immediately if no write is pending', () => {
+    const node = new ScriptedNode({ step: runScript });
     node.note('s1');
     expect(node.sent).toEqual([note('1')]);
   });
 
   test('a failed sync is fatal and releases nothing more, but is not a finding', () => {
-    const node = new ScriptedNode({ step: obey });
+    const node = new ScriptedNode({ step: runScript });
     node.note('p1 s1');
-    node.synced(new Error('no space left'));
+    node.finishFlush(new Error('no space left'));
     node.note('s2');
     expect(node.sent).toEqual([]);
     expect(node.crashes).toEqual([{ finding: false, error: new Error('no space left') }]);
   });
 
-  test('a compaction counts as a persist, and what is persisted after it is kept behind it', () => {
+  test('a compaction holds outputs like a persist, and later records follow it in the log', () => {
     const node = new ScriptedNode({
       step: (_input, effects) => {
         effects.persist({ entry: 'old' });
@@ -120,11 +120,11 @@ describe('rule 2: nothing leaves before what was persisted is durable', () => {
     node.note('x');
     expect(node.sent).toEqual([]);
     expect(node.flushes[0]?.write).toEqual({ kind: 'replace', records: ['{"entry":"whole"}', '{"entry":"new"}'] });
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('after')]);
   });
 
-  test('timers take effect at the end of the step: the last word on a name counts', () => {
+  test('timers take effect at the end of the step, and the last change to a timer wins', () => {
     const node = new ScriptedNode({
       step: (_input, effects) => {
         effects.setTimer('a', milliseconds(1));
@@ -138,8 +138,8 @@ describe('rule 2: nothing leaves before what was persisted is durable', () => {
   });
 });
 
-describe('rule 3: callbacks of an earlier life are inert', () => {
-  test('after stop, a late sync releases nothing and a late timer steps nothing', () => {
+describe('rule 3: callbacks of an earlier incarnation are ignored', () => {
+  test('after stop, a late sync releases nothing and a late timer causes no step', () => {
     const steps: string[] = [];
     const node = new ScriptedNode({
       step: (input, effects) => {
@@ -152,13 +152,13 @@ describe('rule 3: callbacks of an earlier life are inert', () => {
     node.note('x');
     node.host.stop();
     node.fireAll();
-    node.synced();
+    node.finishFlush();
     node.note('y');
     expect(steps).toEqual(['message']);
     expect(node.sent).toEqual([]);
   });
 
-  test('a timer that was reset or cleared does not fire, even if its callback was already on its way', () => {
+  test('a cleared timer does not fire, even if its callback was already scheduled', () => {
     const fired: string[] = [];
     const node = new ScriptedNode({
       step: (input, effects) => {
@@ -176,10 +176,10 @@ describe('rule 3: callbacks of an earlier life are inert', () => {
     expect(fired).toEqual(['t']);
   });
 
-  test('start is handed the records that survived, and may already send', () => {
+  test('start receives the surviving records and may send messages', () => {
     const seen: unknown[] = [];
     const node = new ScriptedNode({
-      step: obey,
+      step: runScript,
       records: ['{"entry":1}', '{"entry":2}'],
       start: (records, effects) => {
         seen.push(...records);
@@ -191,8 +191,8 @@ describe('rule 3: callbacks of an earlier life are inert', () => {
   });
 });
 
-describe('rule 4: all passes through the codec when it is handed over', () => {
-  test('changing an object after it was sent or persisted changes nothing', () => {
+describe('rule 4: messages and records are encoded immediately', () => {
+  test('mutating an object after it was sent or persisted has no effect', () => {
     const shared = { type: 'note' as const, text: 'first' };
     const entry = { entry: 'first' };
     const node = new ScriptedNode({
@@ -205,14 +205,14 @@ describe('rule 4: all passes through the codec when it is handed over', () => {
     });
     node.note('x');
     expect(node.flushes[0]?.write.records).toEqual(['{"entry":"first"}']);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual([note('first')]);
   });
 });
 
-describe('rule 8: the planted bug no-fsync', () => {
-  test('outputs go at once, and the log is written once a second', () => {
-    const node = new ScriptedNode({ step: obey, sync: 'every-second' });
+describe('the planted bug no-fsync', () => {
+  test('outputs are sent immediately, and the log is written once a second', () => {
+    const node = new ScriptedNode({ step: runScript, sync: 'every-second' });
     node.note('p1 s1');
     node.note('p2 s2');
     expect(node.sent).toEqual([note('1'), note('2')]);
@@ -226,7 +226,7 @@ describe('rule 8: the planted bug no-fsync', () => {
 });
 
 describe('requests', () => {
-  test('an answer carries the number of its request, and a second answer is dropped', () => {
+  test('a reply carries the id of its request, and a second reply is dropped', () => {
     const node = new ScriptedNode({
       step: (input, effects) => {
         if (input.kind !== 'request') return;
@@ -234,12 +234,12 @@ describe('requests', () => {
         effects.reply(input.id, { type: 'ok' });
       },
     });
-    node.ask({ type: 'read' }, 42);
+    node.request({ type: 'read' }, 42);
     expect(node.sent).toEqual(['c1 {"type":"ok","in_reply_to":42}']);
   });
 
-  test('what is no frame is dropped without a crash', () => {
-    const node = new ScriptedNode({ step: obey });
+  test('a malformed frame is dropped without a crash', () => {
+    const node = new ScriptedNode({ step: runScript });
     node.host.receiveClient('{"src":"c1"');
     node.host.receiveClient('null');
     node.host.receiveClient('{"src":"c1","dest":"n1","body":{}}');
@@ -247,14 +247,14 @@ describe('requests', () => {
     expect(node.host.alive).toBe(true);
   });
 
-  test('the harness may inspect, peek and probe without the machine noticing', () => {
+  test('control requests are handled without stepping the machine', () => {
     const steps: string[] = [];
     const node = new ScriptedNode({ step: (input) => void steps.push(input.kind) });
-    node.ask({ type: 'harness/inspect' }, 1);
-    node.ask({ type: 'harness/peek', key: 'k' }, 2);
-    node.ask({ type: 'harness/probe', to: 'n2', nonce: 9 }, 3);
+    node.request({ type: 'harness/inspect' }, 1);
+    node.request({ type: 'harness/peek', key: 'k' }, 2);
+    node.request({ type: 'harness/probe', to: 'n2', nonce: 9 }, 3);
     node.host.receivePeer('{"src":"n2","dest":"n1","body":{"type":"harness/probe","nonce":8}}');
-    node.ask({ type: 'harness/probes' }, 4);
+    node.request({ type: 'harness/probes' }, 4);
     expect(steps).toEqual([]);
     expect(node.sent).toEqual([
       'c1 {"type":"harness/inspect_ok","inspection":{"role":"scripted"},"in_reply_to":1}',
@@ -270,11 +270,11 @@ describe('scopes', () => {
   const script = (records: readonly string[] = []) => {
     const inputs: unknown[] = [];
     const loaded: unknown[] = [];
-    let child: Effects<TestDialect> | undefined;
+    let child: Effects<TestTypes> | undefined;
     const node = new ScriptedNode({
       records,
       start: (own, effects) => {
-        const scope = effects.scope<TestDialect>('config');
+        const scope = effects.scope<TestTypes>('config');
         child = scope.effects;
         loaded.push([...own], [...scope.records]);
       },
@@ -290,16 +290,16 @@ describe('scopes', () => {
     return { node, inputs, loaded };
   };
 
-  test("a child's messages, timers, requests and records come back to the child", () => {
+  test("a child's messages, timers and requests are routed to the child, and its records are tagged", () => {
     const { node, inputs } = script();
     node.host.receivePeer(
       '{"src":"n2","dest":"n1","body":{"type":"harness/scoped","scope":"config","message":{"type":"note","text":"in"}}}',
     );
     expect(node.flushes[0]?.write.records).toEqual(['{"harness/scope":"config","record":{"entry":"x"}}']);
-    node.synced();
+    node.finishFlush();
     expect(node.sent).toEqual(['n2 {"type":"harness/scoped","scope":"config","message":{"type":"note","text":"out"}}']);
     node.fireAll();
-    node.ask({ type: 'read', scope: 'config' });
+    node.request({ type: 'read', scope: 'config' });
     expect(inputs).toMatchObject([
       {
         kind: 'scoped',
@@ -311,7 +311,7 @@ describe('scopes', () => {
     ]);
   });
 
-  test("compacting a child's log leaves the parent's as it is, and each is handed its own at the next start", () => {
+  test("each scope recovers its own records, and compacting a child's log preserves the parent's", () => {
     const stored = ['{"entry":"mine"}', '{"harness/scope":"config","record":{"entry":"theirs"}}'];
     const { node, loaded } = script(stored);
     expect(loaded).toEqual([[{ entry: 'mine' }], [{ entry: 'theirs' }]]);
@@ -319,10 +319,68 @@ describe('scopes', () => {
       '{"src":"n2","dest":"n1","body":{"type":"harness/scoped","scope":"config","message":{"type":"note","text":"in"}}}',
     );
     node.fireAll();
-    node.synced();
+    node.finishFlush();
     expect(node.flushes[0]?.write).toEqual({
       kind: 'replace',
       records: ['{"entry":"mine"}', '{"harness/scope":"config","record":{"entry":"small"}}'],
     });
   });
+});
+
+/** Creates a node that takes on the role named in each message, logging an event before it does. */
+function createRoleChanger(logs: boolean): ScriptedNode & { readonly named: string[] } {
+  const named: string[] = [];
+  const state = { inspection: { role: 'follower', term: 1 } as Inspection };
+  const name = (text: string): string => {
+    named.push(text);
+    return text;
+  };
+  const step: Step = (input, effects) => {
+    if (input.kind !== 'message') return;
+    const { text } = input.message;
+    effects.log?.(name(`becomes ${text}`));
+    if (text === 'nothing') throw new Error('it has no role');
+    state.inspection = { role: text, term: 2 };
+  };
+  return Object.assign(new ScriptedNode({ step, logs, inspect: () => state.inspection }), { named });
+}
+
+test('a role change is logged after the events of the same step', () => {
+  const node = createRoleChanger(true);
+  for (const role of ['candidate', 'candidate', 'leader', 'nothing']) node.note(role);
+  expect(node.log).toEqual([
+    '[follower, term 1]',
+    'becomes candidate',
+    '[candidate, term 2]',
+    'becomes candidate',
+    'becomes leader',
+    '[leader, term 2, leads]',
+    'becomes nothing',
+  ]);
+  expect(node.crashes).toHaveLength(1);
+});
+
+test('log text is not built when logging is off', () => {
+  const node = createRoleChanger(false);
+  node.note('leader');
+  expect(node.host.inspect()).toEqual({ role: 'leader', term: 2 });
+  expect(node.named).toEqual([]);
+});
+
+test('events of a child machine are prefixed with its name', () => {
+  const node = new ScriptedNode({
+    step: () => {},
+    start: (_records, effects) => effects.scope('config').effects.log?.('has 3 members'),
+    logs: true,
+  });
+  expect(node.log).toEqual(['config: has 3 members', '[scripted]']);
+});
+
+test('an exception in inspect crashes the node', () => {
+  const step: Step = () => {};
+  const inspect = (): Inspection => {
+    throw new Error('inspect failed');
+  };
+  const node = new ScriptedNode({ step, inspect, logs: true });
+  expect(node.crashes).toEqual([{ finding: true, error: new Error('inspect failed') }]);
 });

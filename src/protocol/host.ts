@@ -1,45 +1,49 @@
 /**
- * The one place where a machine meets the world. Its rules:
+ * The host runs a node's state machine and performs its effects. It follows these rules:
  *
- * 1. A step is synchronous; a throw inside it is a crash of the node and a finding. `now` is read once, after the
- *    input was taken.
- * 2. Sends and replies are held until every record persisted in that step and in earlier ones is durable, and are then
- *    released in step order. So a protocol cannot send before saving. Timers take effect at the end of the step.
- *    Group commit is the host's business. A failed write or sync is fatal to the node: nothing more is released.
- * 3. After a crash or `stop` the host is inert: callbacks that were under way change nothing.
- * 4. Messages and records pass through the codec here, in every runtime, at the moment they are handed over.
- * 5. Timers run on the monotonic clock of the node.
+ * 1. A step is synchronous. An exception in a step crashes the node and is reported as a finding. `now` is read once,
+ *    after the input was received.
+ * 2. Sends and replies are held until every record persisted in that step and in earlier steps is durable, and are then
+ *    released in step order. A protocol therefore cannot send before it has saved. Timers take effect at the end of the
+ *    step. The host does group commit. A failed write or sync is fatal to the node: nothing more is released.
+ * 3. After a crash or `stop`, the host ignores all pending callbacks.
+ * 4. In every runtime, messages and records are encoded here, at the moment the machine passes them to the host.
+ * 5. Timers run on the node's monotonic clock.
  */
+import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
-import type { Cancel, Duration } from '../core/time.ts';
-import { seconds } from '../core/time.ts';
-import { invariant } from '../core/errors.ts';
+import { formatEvent, formatRole } from '../core/log-lines.ts';
+import { type Cancel, type Duration, seconds } from '../core/time.ts';
 import { Controls } from './controls.ts';
-import { DurableLog } from './durable-log.ts';
-import { EventLog } from './event-log.ts';
-import type { NodeRuntime } from './node-runtime.ts';
-import { Outbox } from './outbox.ts';
-import type { Dialect, Effects, Input, Machine, NodeContext, Protocol, RequestId } from './protocol.ts';
+import type { NodeRuntime, DiskWrite, NodeDisk, NodeNetwork } from './node-runtime.ts';
+import type { ProtocolTypes, Effects, Input, Machine, NodeContext, Protocol, RequestId } from './protocol.ts';
 import { Scopes } from './scopes.ts';
-import type { ClientId, Frame, RequestBody, ResponseBody } from './wire.ts';
-import { decodeFrame, encodeFrame, withField } from './wire.ts';
+import {
+  type ClientId,
+  type Frame,
+  type RequestBody,
+  type ResponseBody,
+  decodeFrame,
+  encodeFrame,
+  withField,
+} from './wire.ts';
 
-export interface HostOptions<D extends Dialect> {
+export interface HostOptions<D extends ProtocolTypes> {
   readonly protocol: Protocol<D>;
   readonly context: NodeContext;
   readonly runtime: NodeRuntime;
-  /** The records that survived the last life, as JSON texts. */
+  /** The records that survived the previous incarnation, as JSON strings. */
   readonly records: readonly string[];
-  /** `every-second` is the planted bug no-fsync: outputs go at once, the log is written and synced once a second. */
-  readonly sync: 'always' | 'every-second';
   /**
-   * Takes the lines of the node's log: the events that the machine names, and its role whenever a step has changed it.
-   * Default: nobody reads them.
+   * `every-second` implements the planted bug no-fsync: outputs are sent immediately, and the log is written and synced
+   * once a second.
    */
+  readonly sync: 'always' | 'every-second';
+  /** Receives the node's log lines: events reported by the machine, and role changes. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
-  /** Called once, when a step threw (a finding) or the disk failed (not one). The host is dead then. */
+  /** Called once if a step throws (a finding) or the disk fails (not a finding). The host has stopped by then. */
   onCrash(crash: Crash): void;
 }
 
@@ -48,36 +52,39 @@ export interface Crash {
   readonly error: unknown;
 }
 
-interface Asked {
+interface PendingRequest {
   readonly client: ClientId;
   readonly messageId: number;
 }
 
-/** Requests that a machine never answers are forgotten beyond this many, oldest first. */
-const requestLimit = 10_000;
+/** Maximum number of unanswered requests to remember. The oldest are dropped first. */
+const maxPendingRequests = 10_000;
 
-export class Host<D extends Dialect> {
+export class Host<D extends ProtocolTypes> {
   readonly #options: HostOptions<D>;
   readonly #runtime: NodeRuntime;
   readonly #self: NodeId;
   readonly #log: DurableLog;
   readonly #outbox: Outbox;
-  /** Null if nobody reads them. */
+  /** Null if logging is off. */
   readonly #events: EventLog | null;
   readonly #controls: Controls;
   readonly #scopes: Scopes;
   readonly #effects: Effects<D>;
   readonly #timers = new Map<string, Cancel>();
-  readonly #asked = new Map<RequestId, Asked>();
+  readonly #pendingRequests = new Map<RequestId, PendingRequest>();
   #machine: Machine<D> | null = null;
   #alive = true;
   #requests = 0;
   #stepping = false;
-  /** What the step in progress has asked for. Most steps ask for nothing, so the map is kept from one to the next. */
+  /**
+   * Timer changes requested by the current step; null clears a timer. The map is reused because most steps change no
+   * timer.
+   */
   readonly #timerChanges = new Map<string, Duration | null>();
   #syncTimer: Cancel | null = null;
 
-  /** Starts the machine at once: its `start` is the first step. */
+  /** Starts the machine immediately. Its `start` is the first step. */
   constructor(options: HostOptions<D>) {
     this.#options = options;
     this.#runtime = options.runtime;
@@ -86,7 +93,7 @@ export class Host<D extends Dialect> {
     this.#outbox = new Outbox(options.runtime.network);
     this.#scopes = new Scopes(options.records);
     this.#events = options.log === undefined ? null : new EventLog(options.log);
-    this.#effects = this.#effectsOf(null);
+    this.#effects = this.#createEffects(null);
     this.#controls = new Controls({
       inspect: () => this.inspect(),
       peek: (key) => this.peek(key),
@@ -95,7 +102,7 @@ export class Host<D extends Dialect> {
         this.#runtime.network.send(to, encodeFrame(this.#self, to, { type: 'harness/probe', nonce })),
     });
     this.#run(() => {
-      const records = this.#scopes.own<D['record']>();
+      const records = this.#scopes.rootRecords<D['record']>();
       this.#machine = options.protocol.start(this.#runtime.now(), options.context, records, this.#effects);
       this.#scopes.close();
     });
@@ -105,37 +112,42 @@ export class Host<D extends Dialect> {
     return this.#alive;
   }
 
-  /** How many records its log has once everything is on disk. */
+  /** The number of records in the log once all pending writes are on disk. */
   get records(): number {
     return this.#log.records;
   }
 
-  /** What the machine believes that it is; null when it is gone. */
+  /** Returns the machine's view of its own role, or null if it has stopped. */
   inspect(): Inspection | null {
     return this.#machine?.inspect() ?? null;
   }
 
-  /** What the machine has applied for the key; null when there is nothing, or no machine. */
+  /**
+   * Returns the value that the machine has applied for the key, or null if there is none or the machine has stopped.
+   */
   peek(key: string): Json {
     return this.#machine?.peek(key) ?? null;
   }
 
-  /** Whether a probe with this number has arrived over a link. */
+  /** Whether a probe with this nonce has arrived from a peer. */
   sawProbe(nonce: number): boolean {
-    return this.#controls.saw(nonce);
+    return this.#controls.sawProbe(nonce);
   }
 
-  /** One encoded frame of a peer. */
+  /** Handles an encoded frame from a peer. */
   receivePeer(text: string): void {
     if (!this.#alive) return;
     this.#run(() => {
       const frame = decodeFrame(text);
-      if (this.#controls.sees(frame.body)) return;
+      if (this.#controls.receiveProbe(frame.body)) return;
       this.#step(this.#scopes.message(frame.src as NodeId, frame.body));
     });
   }
 
-  /** One encoded frame of a client, or of the harness. What cannot be read is answered with code 12, or dropped. */
+  /**
+   * Handles an encoded frame from a client or from harness. A frame that cannot be decoded or has no `msg_id` is
+   * dropped.
+   */
   receiveClient(text: string): void {
     if (!this.#alive) return;
     let frame: Frame<RequestBody>;
@@ -146,16 +158,17 @@ export class Host<D extends Dialect> {
     }
     const client = frame.src as ClientId;
     const messageId = frame.body['msg_id'];
-    const control = this.#controls.answer(frame.body);
+    const control = this.#controls.handleRequest(frame.body);
     if (typeof messageId !== 'number') return;
-    if (control !== null) return this.#answer(client, messageId, control);
+    if (control !== null) return this.#reply(client, messageId, control);
     const id = ++this.#requests;
-    this.#asked.set(id, { client, messageId });
-    if (this.#asked.size > requestLimit) this.#asked.delete(this.#asked.keys().next().value as RequestId);
+    this.#pendingRequests.set(id, { client, messageId });
+    if (this.#pendingRequests.size > maxPendingRequests)
+      this.#pendingRequests.delete(this.#pendingRequests.keys().next().value as RequestId);
     this.#run(() => this.#step(this.#scopes.request({ kind: 'request', id, client, body: frame.body })));
   }
 
-  /** Ends this life: the machine, its timers and all held outputs are gone. */
+  /** Ends this incarnation, discarding the machine, its timers and all held outputs. */
   stop(): void {
     this.#alive = false;
     this.#machine = null;
@@ -165,13 +178,13 @@ export class Host<D extends Dialect> {
     this.#syncTimer?.();
   }
 
-  #step(input: Input<Dialect>): void {
-    invariant(this.#machine !== null, () => 'a step before the machine has started');
+  #step(input: Input<ProtocolTypes>): void {
+    invariant(this.#machine !== null, () => 'step called before the machine started');
     this.#machine.step(this.#runtime.now(), input, this.#effects);
   }
 
   #run(body: () => void): void {
-    invariant(!this.#stepping, () => 'a step inside a step');
+    invariant(!this.#stepping, () => 'step called from within another step');
     this.#stepping = true;
     try {
       body();
@@ -216,7 +229,7 @@ export class Host<D extends Dialect> {
     this.#options.onCrash(crash);
   }
 
-  #answer(client: ClientId, messageId: number, response: ResponseBody): void {
+  #reply(client: ClientId, messageId: number, response: ResponseBody): void {
     const body = withField(response, { in_reply_to: messageId });
     this.#runtime.network.answer(client, encodeFrame(this.#self, client, body));
   }
@@ -235,9 +248,9 @@ export class Host<D extends Dialect> {
     this.#timers.set(name, cancel);
   }
 
-  #effectsOf(scope: string | null): Effects<Dialect> {
+  #createEffects(scope: string | null): Effects<ProtocolTypes> {
     const inStep = (): Map<string, Duration | null> => {
-      invariant(this.#stepping, () => 'effects were used outside of the step that they were handed to');
+      invariant(this.#stepping, () => 'effects used outside the step that received them');
       return this.#timerChanges;
     };
     const events = this.#events;
@@ -250,12 +263,12 @@ export class Host<D extends Dialect> {
       },
       reply: (request, response) => {
         inStep();
-        const asked = this.#asked.get(request);
-        if (asked === undefined) return;
-        this.#asked.delete(request);
-        const body = withField(response, { in_reply_to: asked.messageId });
-        const frame = encodeFrame(this.#self, asked.client, body);
-        this.#outbox.answer(asked.client, frame);
+        const pending = this.#pendingRequests.get(request);
+        if (pending === undefined) return;
+        this.#pendingRequests.delete(request);
+        const body = withField(response, { in_reply_to: pending.messageId });
+        const frame = encodeFrame(this.#self, pending.client, body);
+        this.#outbox.answer(pending.client, frame);
       },
       setTimer: (timer, after) => void inStep().set(this.#scopes.timerName(scope, timer), after),
       clearTimer: (timer) => void inStep().set(this.#scopes.timerName(scope, timer), null),
@@ -273,8 +286,150 @@ export class Host<D extends Dialect> {
       scope: (name) => {
         inStep();
         const records = this.#scopes.open(scope, name);
-        return { effects: this.#effectsOf(name), records };
+        return { effects: this.#createEffects(name), records };
       },
     };
+  }
+}
+
+/**
+ * Buffers a state machine's writes on their way to disk. At most one flush is in progress at a time (group commit).
+ * Rule 2 of the host relies on `durable`.
+ */
+class DurableLog {
+  readonly #disk: NodeDisk;
+  readonly #onFlushed: (error: Error | null) => void;
+  /** The write for the next flush. A further append is merged into it, and a replacement supersedes it. */
+  #pending: { readonly kind: DiskWrite['kind']; readonly records: string[] } | null = null;
+  #flushing = false;
+  #written = 0;
+  #durable = 0;
+
+  #records: number;
+
+  /**
+   * `records` is the number of records already on disk. `onFlushed` is called after every flush, with null on success
+   * and with the error if the disk failed.
+   */
+  constructor(disk: NodeDisk, records: number, onFlushed: (error: Error | null) => void) {
+    this.#disk = disk;
+    this.#records = records;
+    this.#onFlushed = onFlushed;
+  }
+
+  /** The sequence number of the latest write. Later outputs must wait until `durable` has reached it. */
+  get written(): number {
+    return this.#written;
+  }
+
+  get durable(): number {
+    return this.#durable;
+  }
+
+  /** The number of records in the log once all pending writes are on disk. */
+  get records(): number {
+    return this.#records;
+  }
+
+  add(writes: readonly DiskWrite[]): void {
+    this.#written++;
+    for (const { kind, records } of writes) {
+      this.#records = records.length + (kind === 'append' ? this.#records : 0);
+      if (kind === 'append' && this.#pending !== null) this.#pending.records.push(...records);
+      else this.#pending = { kind, records: [...records] };
+    }
+  }
+
+  /** Starts flushing the pending writes, unless a flush is in progress. Later writes go into the next flush. */
+  flush(): void {
+    if (this.#flushing || this.#pending === null) return;
+    this.#flushing = true;
+    const upTo = this.#written;
+    const batch = this.#pending;
+    this.#pending = null;
+    this.#disk.flush(batch, (error) => {
+      this.#flushing = false;
+      if (error === null) this.#durable = upTo;
+      this.#onFlushed(error);
+    });
+  }
+}
+
+interface Output {
+  readonly client: boolean;
+  readonly to: string;
+  readonly frame: string;
+  /** The sequence number of the write that must be durable before this output is sent. Set at the end of the step. */
+  after: number;
+}
+
+/** Holds a node's outputs until all records persisted before them are durable, then releases them in order. */
+class Outbox {
+  readonly #network: NodeNetwork;
+  #held: Output[] = [];
+  /** The outputs of the current step. */
+  #outputs: Output[] = [];
+
+  constructor(network: NodeNetwork) {
+    this.#network = network;
+  }
+
+  send(to: NodeId, frame: string): void {
+    this.#outputs.push({ client: false, to, frame, after: 0 });
+  }
+
+  answer(to: ClientId, frame: string): void {
+    this.#outputs.push({ client: true, to, frame, after: 0 });
+  }
+
+  /** Ends a step. Its outputs are held until write number `write` is durable. */
+  hold(write: number): void {
+    if (this.#outputs.length === 0) return;
+    for (const output of this.#outputs) {
+      output.after = write;
+      this.#held.push(output);
+    }
+    this.#outputs = [];
+  }
+
+  /** Sends all outputs that were waiting for write number `durable` or an earlier one. */
+  release(durable: number): void {
+    if (this.#held.length === 0) return;
+    const held = this.#held;
+    let count = 0;
+    for (const { after, client, to, frame } of held) {
+      if (after > durable) break;
+      count++;
+      if (client) this.#network.answer(to as ClientId, frame);
+      else this.#network.send(to as NodeId, frame);
+    }
+    if (count === held.length) this.#held = [];
+    else if (count > 0) this.#held = held.slice(count);
+  }
+
+  clear(): void {
+    this.#held = [];
+  }
+}
+
+/** Writes a node's log lines: the events that its state machine reports, and its role changes. */
+class EventLog {
+  readonly #write: (text: string) => void;
+  #role = '';
+
+  constructor(write: (text: string) => void) {
+    this.#write = write;
+  }
+
+  /** Logs an event. `scope` names the child machine that reported it, or is null for the root machine. */
+  event(scope: string | null, text: string): void {
+    this.#write(formatEvent(`${scope === null ? '' : `${scope}: `}${text}`));
+  }
+
+  /** Logs the role if it has changed. Called after every step. */
+  role(inspection: Inspection): void {
+    const role = formatRole(inspection);
+    if (role !== this.#role) this.#write(role);
+    this.#role = role;
   }
 }

@@ -13,7 +13,7 @@ const cas: Call = { f: 'cas', key: 'a', value: [5, null] };
 const insert: Call = { f: 'insert', key: 'a', value: 5 };
 const txn: Call = { f: 'txn', key: noKey, value: [['r', 'a', null]] };
 
-test('a call becomes a request of lin-kv', () => {
+test('a call is encoded as a lin-kv request', () => {
   expect(requestOf(read)).toEqual({ type: 'read', key: 'a' });
   expect(requestOf(write)).toEqual({ type: 'write', key: 'a', value: 5 });
   expect(requestOf(cas)).toEqual({ type: 'cas', key: 'a', from: 5, to: null });
@@ -34,7 +34,7 @@ test.each<[Call, ResponseBody, Json]>([
   [insert, errorBody(21, '', { current: 9 }), { inserted: false, current: 9 }],
   [txn, { type: 'txn_ok', txn: [['r', 'a', 7]] }, { committed: true, parts: [['r', 'a', 7]] }],
   [txn, errorBody(22, '', { current: [['c', 'a', 2]] }), { committed: false, current: [['c', 'a', 2]] }],
-])('%j answered by %j is the result %j', (call, body, value) => {
+])('%j with the reply %j has the result %j', (call, body, value) => {
   expect(answerOf(call, body)).toEqual({ type: 'ok', value });
 });
 
@@ -54,6 +54,6 @@ test.each<[Call, ResponseBody]>([
   [write, { type: 'error' }],
   [write, { type: 'read_ok', value: 5 }],
   [read, { type: 'read_ok' }],
-])('%j answered by %j stays open', (call, body) => {
+])('%j with the reply %j is indefinite', (call, body) => {
   expect(answerOf(call, body).type).toBe('indefinite');
 });

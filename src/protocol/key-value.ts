@@ -1,18 +1,19 @@
 /**
- * The bodies of a key-value store: how a call becomes a request and what its answer means. The operations are those of
- * Maelstrom's lin-kv (doc/workloads.md); an answer that reveals the state (codes 20, 21 and 22) is a result. Two
- * operations are our own: `insert` writes a key that does not exist yet, and `txn` runs several operations atomically.
+ * The messages of a key-value store: how a call is encoded as a request and how the reply is interpreted. The
+ * operations are those of Maelstrom's lin-kv (doc/workloads.md). An error that reveals the state (codes 20, 21 and 22)
+ * counts as a result. Two operations are our own: `insert` writes a key that does not exist yet, and `txn` runs several
+ * operations atomically.
  */
 import { invariant } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import type { Call } from './client.ts';
-import { classOf, codes } from './outcomes.ts';
+import { classifyCode, codes } from './outcomes.ts';
 import type { OperationError } from './outcomes.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 
 /**
- * The request for a call. The `value` of a cas is `[from, to]`; from null, it creates the key. The `value` of a txn is
- * the list of its parts; it has no key.
+ * Returns the request for a call. The `value` of a cas is `[from, to]`; if `from` is null, the cas creates the key. A
+ * txn has no key, and its `value` is the list of its parts.
  */
 export function requestOf({ f, key, value }: Call): RequestBody {
   if (f === 'read') return { type: f, key };
@@ -23,8 +24,8 @@ export function requestOf({ f, key, value }: Call): RequestBody {
   return { type: f, key, from, to, ...(from === null ? { create_if_not_exists: true } : {}) };
 }
 
-/** Whether it cannot change the store: a read, or a transaction without a write. */
-export const changesNothing = ({ f, value }: Call): boolean =>
+/** Whether the call is a read or a transaction without writes. */
+export const isReadOnly = ({ f, value }: Call): boolean =>
   f === 'read' ||
   (f === 'txn' &&
     Array.isArray(value) &&
@@ -39,20 +40,20 @@ export type Answer =
 
 /** Interprets the reply to an attempt. A reply that is not understood leaves the attempt open. */
 export function answerOf(call: Call, body: ResponseBody): Answer {
-  if (body.type !== 'error') return resultOf(call, body);
+  if (body.type !== 'error') return parseResult(call, body);
   const code = typeof body['code'] === 'number' ? body['code'] : null;
   const error = { code, text: typeof body['text'] === 'string' ? body['text'] : JSON.stringify(body) };
-  const kind = code === null ? 'indefinite' : classOf(code);
+  const kind = code === null ? 'indefinite' : classifyCode(code);
   if (kind !== 'observation') return { type: kind, error };
-  const value = observationOf(call.f, code, body['current']);
+  const value = parseObservation(call.f, code, body['current']);
   return value === undefined ? { type: 'indefinite', error } : { type: 'ok', value };
 }
 
-function resultOf({ f, value }: Call, body: ResponseBody): Answer {
+function parseResult({ f, value }: Call, body: ResponseBody): Answer {
   const results = {
     read: body['value'],
     elements: body['value'],
-    // Not the amount, which would look like the new count.
+    // Returning the amount would make it look like the new count.
     increment: null,
     count: body['value'],
     dequeue: body['value'],
@@ -61,20 +62,20 @@ function resultOf({ f, value }: Call, body: ResponseBody): Answer {
     release: body['value'],
     cas: { swapped: true },
     insert: { inserted: true },
-    txn: doneOf(body['txn']),
+    txn: committedResult(body['txn']),
   };
   const result = f in results ? results[f as keyof typeof results] : value;
   if (body.type === `${f}_ok` && result !== undefined) return { type: 'ok', value: result };
-  return { type: 'indefinite', error: { code: null, text: `Not an answer to ${f}: ${JSON.stringify(body)}` } };
+  return { type: 'indefinite', error: { code: null, text: `Unexpected reply to ${f}: ${JSON.stringify(body)}` } };
 }
 
-const doneOf = (txn: Json | undefined): Json | undefined =>
+const committedResult = (txn: Json | undefined): Json | undefined =>
   txn === undefined ? undefined : { committed: true, parts: txn };
 
-function observationOf(f: string, code: number | null, current: Json | undefined): Json | undefined {
+function parseObservation(f: string, code: number | null, current: Json | undefined): Json | undefined {
   if (code === codes.keyDoesNotExist && f === 'read') return null;
   if (code === codes.keyDoesNotExist && f === 'cas') return { swapped: false, current: null };
-  const refused = refusals.find((one) => one.f === f && one.code === code)?.refused;
+  const refused = refusals.find((refusal) => refusal.f === f && refusal.code === code)?.refused;
   if (refused === undefined) return undefined;
   return current === undefined ? refused : { ...refused, current };
 }

@@ -1,7 +1,7 @@
 /**
- * The meaning of error codes in replies. There are three classes: observations of the state are results and are never
- * dropped; definite codes mean that the operation has not happened and never will; all others leave it open. The
- * numbers are Maelstrom's (doc/protocol.md, "Errors"); only treating 20, 21 and 22 as results is our own choice.
+ * The meaning of error codes in replies. There are three classes. Observations of the state are results and are never
+ * dropped. Definite errors mean that the operation has not happened and never will. All other errors are indefinite.
+ * The numbers are Maelstrom's (doc/protocol.md, "Errors"); only treating 20, 21 and 22 as results is our own choice.
  */
 import type { Json } from '../core/json.ts';
 
@@ -39,5 +39,5 @@ export type CodeClass = 'observation' | 'definite' | 'indefinite';
 const observations: ReadonlySet<number> = new Set([20, 21, 22]);
 const definites: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 30]);
 
-export const classOf = (code: number): CodeClass =>
+export const classifyCode = (code: number): CodeClass =>
   observations.has(code) ? 'observation' : definites.has(code) ? 'definite' : 'indefinite';

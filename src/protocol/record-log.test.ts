@@ -8,7 +8,7 @@ test('framed records are read back', () => {
   expect(readRecords(whole)).toEqual({ records, validLength: whole.length, torn: false });
 });
 
-test('a log cut at any place yields the records before the cut and says that it is torn', () => {
+test('a log truncated at any position yields the complete records and reports a torn tail', () => {
   const ends = records.map(
     (_, index) =>
       records
@@ -25,7 +25,7 @@ test('a log cut at any place yields the records before the cut and says that it 
   }
 });
 
-test('a changed character in the last record is a torn tail, in an earlier one it is damage', () => {
+test('a corrupt last record is a torn tail, and a corrupt earlier record is an error', () => {
   const last = `${whole.slice(0, -2)}x\n`;
   expect(readRecords(last)).toMatchObject({ records: records.slice(0, 2), torn: true });
   const earlier = whole.replace('{"a":1}', '{"a":2}');

@@ -1,17 +1,17 @@
 /**
- * The format of a node's log file: one line per record, `length checksum json`, so that a write that was interrupted by
- * a crash is detected and removed. The length counts UTF-16 units and the CRC-32 (polynomial of IEEE 802.3) runs over
- * them, so that the simulated disk, which keeps strings, and the real one agree.
+ * The format of a node's log file: one line per record, `length checksum json`, so that a write torn by a crash can be
+ * detected and removed. The length and the CRC-32 (IEEE 802.3 polynomial) are computed over UTF-16 code units, so that
+ * the real disk agrees with the simulated disk, which stores strings.
  */
 export interface LogContents {
   readonly records: readonly string[];
-  /** Number of UTF-16 units that contain complete records. The torn tail follows them. */
+  /** The length of the complete records in UTF-16 code units. Any torn tail starts here. */
   readonly validLength: number;
   readonly torn: boolean;
 }
 
 /**
- * A record in the middle of a log does not match its checksum. This is damage and not a torn tail, so it is not
+ * Thrown if a record in the middle of a log does not match its checksum. Unlike a torn tail, such corruption is not
  * repaired.
  */
 export class DamagedLogError extends Error {
@@ -28,11 +28,11 @@ export function readRecords(text: string): LogContents {
   let from = 0;
   while (from < text.length) {
     const end = text.indexOf('\n', from);
-    const record = end < 0 ? null : readFramed(text.slice(from, end));
+    const record = end < 0 ? null : parseLine(text.slice(from, end));
     if (record === null) {
       if (end >= 0 && end + 1 < text.length)
         throw new DamagedLogError(
-          `Record ${records.length + 1} of the log does not match its checksum, and ${text.length - end - 1} more characters follow. The log is damaged, not torn; move it away to start this node without data.`,
+          `Record ${records.length + 1} of the log does not match its checksum, and ${text.length - end - 1} more characters follow, so this is corruption and not a torn write. Move the log away to start this node without data.`,
         );
       return { records, validLength: from, torn: true };
     }
@@ -42,7 +42,7 @@ export function readRecords(text: string): LogContents {
   return { records, validLength: from, torn: false };
 }
 
-function readFramed(line: string): string | null {
+function parseLine(line: string): string | null {
   const first = line.indexOf(' ');
   const second = line.indexOf(' ', first + 1);
   if (first < 0 || second < 0) return null;

@@ -1,12 +1,12 @@
 /**
- * Scopes for child machines, for example a configuration service inside a chain. Each scope has its own messages,
- * timers, requests and log, which share those of the node; names keep them apart. Without a scope, everything passes
- * through unchanged. All scopes must be opened in `start`.
+ * Scopes for child machines, such as a configuration service inside a chain. Each scope has its own messages, timers,
+ * requests and log, which are multiplexed onto the node's by scope name. The root machine's data passes through
+ * unchanged. All scopes must be opened in `start`.
  */
 import { invariant } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import type { DiskWrite } from './node-runtime.ts';
-import type { Dialect, Input } from './protocol.ts';
+import type { ProtocolTypes, Input } from './protocol.ts';
 import type { Body, RequestBody } from './wire.ts';
 
 interface ScopedMessage extends Body {
@@ -20,34 +20,37 @@ interface ScopedRecord {
   readonly record: object;
 }
 
-const scopedRecordStart = '{"harness/scope":';
+const scopedRecordPrefix = '{"harness/scope":';
 
 export class Scopes {
   readonly #names = new Set<string>();
-  /** The encoded log of each scope ('' is the machine itself). Only kept if there are scopes, for `compact`. */
+  /**
+   * The encoded log of each scope; '' is the root machine. `compact` needs it, so it is retained only if there are
+   * scopes.
+   */
   readonly #logs = new Map<string, string[]>();
   #writes: DiskWrite[] = [];
   #opening = true;
 
   constructor(records: readonly string[]) {
-    for (const text of records) this.#logOf(scopeOfRecord(text)).push(text);
+    for (const text of records) this.#getLog(parseScope(text)).push(text);
   }
 
-  /** The records of the machine itself, decoded. */
-  own<R>(): R[] {
-    return this.#logOf('').map((text) => JSON.parse(text) as R);
+  /** Returns the decoded records of the root machine. */
+  rootRecords<R>(): R[] {
+    return this.#getLog('').map((text) => JSON.parse(text) as R);
   }
 
-  /** The records of a scope, decoded. Their type is only known to the dialect of the child machine, hence `never`. */
+  /** Opens a scope and returns its decoded records. Only the child machine knows their type, hence `never`. */
   open(parent: string | null, name: string): never[] {
     invariant(parent === null, () => `scope ${name} was opened inside scope ${parent}`);
     invariant(this.#opening, () => `scope ${name} was opened after start`);
     invariant(!this.#names.has(name), () => `scope ${name} was opened twice`);
     this.#names.add(name);
-    return this.#logOf(name).map((text) => (JSON.parse(text) as ScopedRecord).record as never);
+    return this.#getLog(name).map((text) => (JSON.parse(text) as ScopedRecord).record as never);
   }
 
-  /** Called at the end of `start`. Without scopes there is nothing to keep. */
+  /** Called at the end of `start`. Drops the logs if no scope was opened. */
   close(): void {
     this.#opening = false;
     if (this.#names.size === 0) this.#logs.clear();
@@ -56,12 +59,12 @@ export class Scopes {
   persist(scope: string | null, json: string): void {
     const text = encodeRecord(scope, json);
     this.#writes.push({ kind: 'append', records: [text] });
-    if (this.#keeps()) this.#logOf(scope ?? '').push(text);
+    if (this.#retainsLogs()) this.#getLog(scope ?? '').push(text);
   }
 
   compact(scope: string | null, jsons: readonly string[]): void {
     const texts = jsons.map((json) => encodeRecord(scope, json));
-    if (!this.#keeps()) {
+    if (!this.#retainsLogs()) {
       this.#writes.push({ kind: 'replace', records: texts });
       return;
     }
@@ -69,7 +72,7 @@ export class Scopes {
     this.#writes.push({ kind: 'replace', records: [...this.#logs.values()].flat() });
   }
 
-  /** Takes the writes of the current step, in order. */
+  /** Removes and returns the writes of the current step, in order. */
   takeWrites(): readonly DiskWrite[] {
     const writes = this.#writes;
     if (writes.length > 0) this.#writes = [];
@@ -82,13 +85,13 @@ export class Scopes {
     return wrapped;
   }
 
-  message(from: NodeId, body: Body): Input<Dialect> {
+  message(from: NodeId, body: Body): Input<ProtocolTypes> {
     if (body.type !== 'harness/scoped') return { kind: 'message', from, message: body };
     const { scope, message } = body as ScopedMessage;
     return { kind: 'scoped', scope, input: { kind: 'message', from, message } };
   }
 
-  request(input: Input<Dialect> & { readonly body: RequestBody }): Input<Dialect> {
+  request(input: Input<ProtocolTypes> & { readonly body: RequestBody }): Input<ProtocolTypes> {
     const scope = input.body['scope'];
     return typeof scope === 'string' && this.#names.has(scope) ? { kind: 'scoped', scope, input } : input;
   }
@@ -97,17 +100,17 @@ export class Scopes {
     return scope === null ? timer : `${scope}\u0000${timer}`;
   }
 
-  timer(name: string): Input<Dialect> {
+  timer(name: string): Input<ProtocolTypes> {
     const end = name.indexOf('\u0000');
     if (end < 0) return { kind: 'timer', timer: name };
     return { kind: 'scoped', scope: name.slice(0, end), input: { kind: 'timer', timer: name.slice(end + 1) } };
   }
 
-  #keeps(): boolean {
+  #retainsLogs(): boolean {
     return this.#opening || this.#names.size > 0;
   }
 
-  #logOf(scope: string): string[] {
+  #getLog(scope: string): string[] {
     let log = this.#logs.get(scope);
     if (log === undefined) this.#logs.set(scope, (log = []));
     return log;
@@ -115,8 +118,8 @@ export class Scopes {
 }
 
 const encodeRecord = (scope: string | null, json: string): string =>
-  scope === null ? json : `${scopedRecordStart}${JSON.stringify(scope)},"record":${json}}`;
+  scope === null ? json : `${scopedRecordPrefix}${JSON.stringify(scope)},"record":${json}}`;
 
-function scopeOfRecord(text: string): string {
-  return text.startsWith(scopedRecordStart) ? (JSON.parse(text) as ScopedRecord)['harness/scope'] : '';
+function parseScope(text: string): string {
+  return text.startsWith(scopedRecordPrefix) ? (JSON.parse(text) as ScopedRecord)['harness/scope'] : '';
 }

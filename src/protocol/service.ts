@@ -1,9 +1,9 @@
-/** What an existing service and its environment exchange: addresses, how a node is launched, and connections. */
+/** The types shared by an external service and its environment: addresses, launch settings and connections. */
 import type { NodeId } from '../core/ids.ts';
 import type { SystemOptions } from './protocol.ts';
 import type { RequestBody, ResponseBody } from './wire.ts';
 
-/** A node as the others reach it. Both addresses are `host:port`. */
+/** The addresses of a node as seen by the other nodes, both as `host:port`. */
 export interface ServiceNode {
   readonly name: NodeId;
   readonly client: string;
@@ -15,62 +15,63 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** The endpoints at which clients reach the nodes, by the `host:port` at which the other nodes do. */
+/** Maps a node's `host:port` inside the cluster to the endpoint at which clients reach it. */
 export type AddressMap = { readonly [internal: string]: Endpoint };
 
 /**
- * Translates an address that a node has announced, for example in a redirect to its primary, to one that clients can reach.
- * The two differ where containers are reached through published ports or tunnels. Unknown addresses stay as they are.
+ * Translates an address that a node has announced, for example in a redirect to its primary, to an address that clients
+ * can reach. The two differ when containers are reached through published ports or tunnels. Unknown addresses are
+ * returned unchanged.
  */
 export const translateAddress = ({ addresses }: { readonly addresses?: AddressMap }, announced: Endpoint): Endpoint =>
   addresses?.[`${announced.host}:${announced.port}`] ?? announced;
 
-export interface ConnectionPlace {
+export interface ConnectionContext {
   readonly node: NodeId;
   readonly options: SystemOptions;
-  /** Different for each run. */
+  /** An id that is unique to the run. */
   readonly run: string;
-  /** A file for what clients write to their standard error. */
+  /** The file that receives the standard error of clients. */
   readonly log?: string;
   /** Missing for a cluster that harness did not start. */
   readonly addresses?: AddressMap;
 }
 
-export interface ServicePlace {
+export interface LaunchContext {
   readonly self: NodeId;
-  /** The cluster to which it belongs. */
+  /** The nodes of the cluster. */
   readonly nodes: readonly NodeId[];
-  /** Whether the cluster was there before it: it was taken out, and came back with an empty directory. */
+  /** Whether the node joins an existing cluster: it was removed, and now returns with an empty directory. */
   readonly joins: boolean;
   readonly options: SystemOptions;
-  /** The addresses of the other nodes on the cluster's network. */
+  /** Returns the address of a node on the cluster's network. */
   readonly addressOf: (node: NodeId) => string;
-  /** `host:port` for the clients of a node. */
+  /** Returns the `host:port` on which a node serves clients. */
   readonly clientOf: (node: NodeId) => string;
-  /** `host:port` for the peers of a node. */
+  /** Returns the `host:port` on which a node serves its peers. */
   readonly peerOf: (node: NodeId) => string;
-  /** 1 for the first start. */
+  /** The incarnation number, counting from 1. */
   readonly life: number;
   /** The only writable folder besides /tmp and /run. It outlives the process. */
   readonly directory: string;
 }
 
 export interface ServiceLaunch {
-  /** For containers. Pulled if the engine does not have it. Default: the image of our own nodes. */
+  /** The container image, which is pulled if it is missing. Default: the image of the built-in systems. */
   readonly image?: string;
-  /** In containers: the user that runs the command. Default: that of the image. */
+  /** The user that runs the command in a container. Default: the image's user. */
   readonly user?: string;
   readonly command: readonly string[];
   readonly environment?: { readonly [name: string]: string };
-  /** Files that are written before the first life, by their path in the directory. */
+  /** Files to write before the first start, keyed by their path within the directory. */
   readonly files?: { readonly [path: string]: string };
 }
 
-/** Several requests may be in progress at the same time. */
+/** A connection to a service node. Several requests may be in progress at the same time. */
 export interface ServiceConnection {
   /** Rejects if it is unknown whether the request took effect. */
   request(body: RequestBody): Promise<ResponseBody>;
-  /** It failed between two requests, so the next request needs a new connection. */
+  /** Whether the connection failed between two requests, so that the next request needs a new one. */
   readonly isLost?: boolean;
   close(): void;
 }

@@ -1,4 +1,4 @@
-/** The interface of a system under test: its machines, what it promises with given options, and its planted bugs. */
+/** The interface of a system under test: its state machines, its claims for given options, and its planted bugs. */
 import {
   type ConsistencyModel,
   type IsolationLevel,
@@ -13,104 +13,112 @@ import type { Inspection } from '../core/inspection.ts';
 import type { Json } from '../core/json.ts';
 import { type Duration, milliseconds } from '../core/time.ts';
 import type { ClientContext, ClientMachine } from './client.ts';
-import type { RequestBody } from './wire.ts';
-import type { Dialect, Protocol, SystemOptions } from './protocol.ts';
+import type { ProtocolTypes, Protocol, SystemOptions } from './protocol.ts';
 import type {
-  ConnectionPlace,
+  ConnectionContext,
   Endpoint,
   ServiceConnection,
   ServiceLaunch,
   ServiceNode,
-  ServicePlace,
+  LaunchContext,
 } from './service.ts';
-import type { Violation } from './violation.ts';
+import type { RequestBody } from './wire.ts';
 
-/** Each isolation level has one name here: `strong-session-serializable` is `session-serializable`. */
-const isSecondName = (level: IsolationLevel): level is 'strong-session-serializable' =>
+/** Whether `level` is an alias. `strong-session-serializable` is listed only as `session-serializable`. */
+const isAlias = (level: IsolationLevel): level is 'strong-session-serializable' =>
   level === 'strong-session-serializable';
 
 export type AnyTransactionModel = TransactionModel | Exclude<IsolationLevel, 'strong-session-serializable'>;
 
-/** Each comes after all that imply it. */
+/** All transactional models. Each model comes after all models that imply it. */
 export const anyTransactionModels: readonly AnyTransactionModel[] = [
   ...new Set<AnyTransactionModel>([
     ...transactionModels,
-    ...isolationLevels.flatMap((level) => (isSecondName(level) ? [] : level)),
+    ...isolationLevels.flatMap((level) => (isAlias(level) ? [] : level)),
   ]),
 ];
 
-/** The models of knossos-ts, and `eventual`: replicas that are left alone converge to values that were written. */
+/**
+ * The models of knossos-ts, plus `eventual`: once writes and faults stop, replicas converge to values that were
+ * written.
+ */
 export type AnyConsistencyModel = ConsistencyModel | AnyTransactionModel | 'eventual';
 
-/** Strongest first. */
+/** All consistency models, strongest first. */
 export const anyConsistencyModels: readonly AnyConsistencyModel[] = [
   ...anyTransactionModels,
   ...consistencyModels,
   'eventual',
 ];
 
-export const isOfTransactions = (model: AnyConsistencyModel): model is AnyTransactionModel =>
+export const isAnyTransactionModel = (model: AnyConsistencyModel): model is AnyTransactionModel =>
   (anyTransactionModels as readonly AnyConsistencyModel[]).includes(model);
 
 /**
- * The time for a request and its answer if both are as slow as frames normally get. A system whose timeouts are shorter
- * may never finish anything, so it must not promise to recover.
+ * The round-trip time when both the request and the reply have the longest normal delay. A system with shorter timeouts
+ * may never make progress, so it must not claim to recover.
  */
-export const slowExchange: Duration = milliseconds(100);
+export const slowRoundTrip: Duration = milliseconds(100);
 
 export interface Claim {
   readonly model: AnyConsistencyModel;
-  /** The functions that the claim is about. */
+  /** The functions that the claim covers. */
   readonly operations: readonly string[];
-  /** Those of them that clients build from the others. Tables of what is promised leave them out. Default: none. */
+  /** The subset of `operations` that clients build from other functions. Tables of claims omit them. Default: none. */
   readonly derived?: readonly string[];
-  /** If a fault exceeds these limits, the model is reported but not judged. Default: no limits. */
+  /**
+   * The fault assumptions. If a fault exceeds them, the model's result is reported but does not affect the verdict.
+   * Default: no assumptions.
+   */
   readonly assumes: {
-    /** The drift of any node's clock, as a fraction: 0.01 is 1%. */
+    /** Maximum drift of any node's clock, as a fraction: 0.01 is 1%. */
     readonly maxDrift?: number;
-    /** Number of nodes that may be down or cut off at the same time. */
+    /** Maximum number of nodes that are down or cut off at the same time. */
     readonly maxDown?: number;
     /** No node is killed, and no disk fails. Being cut off or paused is not a crash. */
     readonly noCrash?: true;
-    /** Nothing at all is broken. */
+    /** No faults are injected. */
     readonly noFaults?: true;
   };
   /**
-   * The time until the cluster serves again after the last fault has healed, in normal network conditions. It also
-   * applies to a healthy set of nodes that `live` names, once it is left alone. Default: no promise, so a cluster that
-   * does not recover is not a finding.
+   * Maximum time until the cluster serves again after the last fault has healed, under normal network conditions. It
+   * also applies to any undisturbed set of healthy nodes for which `live` requires progress. Default: no guarantee, so
+   * failing to recover is not a finding.
    */
   readonly recoversWithin?: Duration;
   /**
-   * For `eventual`: the maximum time after the last fault has healed until this many keys are the same on all nodes.
-   * Default: as long as harness waits for convergence.
+   * For `eventual`: the maximum time, after the last fault has healed, until `keys` keys have the same value on all
+   * nodes. Default: as long as harness waits for convergence.
    */
   convergesWithin?(keys: number): Duration;
   /**
-   * The time after the last fault has healed until every node holds the same value for each of this many keys. Not being
-   * the same by then is a finding. Default: no promise, because most models do not require equal replicas.
+   * Maximum time, after the last fault has healed, until all nodes hold the same value for each of `keys` keys. Later
+   * disagreement is a finding. Default: no guarantee, because most models do not require equal replicas.
    */
   agreesWithin?(keys: number): Duration;
   /** The functions that must succeed while exactly these nodes are healthy and connected. */
   live(healthy: readonly NodeId[], nodes: readonly NodeId[]): readonly string[];
 }
 
-/** A planted bug: a bug of real implementations, as a named variant of one visible line. */
+/** A planted bug: a mistake found in real implementations, reproduced as a named variant of a single line. */
 export interface Bug<NemesisName extends string = string> {
   readonly name: string;
   /** What is wrong and how it becomes visible, in one sentence. */
   readonly summary: string;
-  /** The nemeses that reveal it, or single variants of them: `kill`, `partition:ring`. */
+  /** The nemeses or nemesis variants that reveal the bug, such as `kill` or `partition:ring`. */
   readonly nemeses: readonly (NemesisName | `${NemesisName}:${string}`)[];
-  /** Options that it needs. The correct variant is tested with the same options. */
+  /** The options needed to reveal the bug. The correct variant is tested with the same options. */
   readonly options: SystemOptions['values'];
-  /** The number of nodes that it needs. Optional: for bugs that do not show with every number. */
+  /** The number of nodes needed, if the bug does not show with every cluster size. */
   readonly nodeCount?: number;
-  /** Seconds between two faults. Optional: for bugs that only show when faults follow each other quickly. */
+  /** Seconds between faults, if the bug shows only when faults follow each other quickly. */
   readonly nemesisInterval?: number;
-  /** The workload whose histories reveal it. Default: the default workload. */
+  /** The workload that reveals the bug. Default: the default workload. */
   readonly workload?: string;
-  /** `every-second`: the host writes and syncs the log once a second and releases outputs at once (host rule 8). */
+  /**
+   * With `every-second`, the host writes and syncs the log once a second and sends outputs immediately, breaking host
+   * rule 2.
+   */
   readonly sync?: 'every-second';
 }
 
@@ -121,7 +129,7 @@ export interface OptionDefinition {
   /** The allowed values of a text option. */
   readonly choices?: readonly string[];
   /** The allowed range of a number. */
-  readonly range?: readonly [least: number, most: number];
+  readonly range?: readonly [min: number, max: number];
   /**
    * Values that `explore` chooses from if the user has not set the option. They should reach code that the default
    * rarely reaches, for example a snapshot every few entries. They may change what a claim assumes, but not which model
@@ -129,73 +137,75 @@ export interface OptionDefinition {
    */
   readonly explored?: readonly (string | number | boolean)[];
   /**
-   * For options of a workload: the function whose share of the calls this option sets. 0 leaves it out. If the option
-   * is not set, it is 0 for systems that do not support the function.
+   * For workload options: the function whose proportion of the calls this option sets. 0 disables the function. If the
+   * option is not set, it is 0 for systems that do not support the function.
    */
   readonly shareOf?: string;
-  /** Whether a number may have a fraction. Default: only if `fallback` has one. */
+  /** Whether non-integer values are allowed. Default: only if `fallback` is not an integer. */
   readonly fractions?: boolean;
-  /** `ms`: a time of the protocol, in milliseconds. `explore` makes all of them shorter together. */
+  /** `ms` marks a protocol time in milliseconds. `explore` scales all such options down together. */
   readonly unit?: 'ms';
 }
 
-/** What all systems have in common. */
+/** The fields common to all systems. */
 interface SystemBase {
   readonly name: string;
-  /** How reports spell it. Default: the name with a capital. */
+  /** The display name for reports. Default: the capitalized name. */
   readonly title?: string;
   readonly summary: string;
   client(context: ClientContext): ClientMachine;
   /**
-   * Throws a UsageError if the options contradict each other or do not work with this number of nodes. `exchange`: the time
-   * for a request and its answer if both are as slow as frames get in this run; default: `slowExchange`.
+   * Returns the system's claims. Throws a UsageError if the options contradict each other or do not work with this
+   * number of nodes. `roundTrip` is the round-trip time at the longest frame delay of this run, and defaults to
+   * `slowRoundTrip`.
    */
-  claims(options: SystemOptions, nodes: readonly NodeId[], exchange?: Duration): readonly Claim[];
+  claims(options: SystemOptions, nodes: readonly NodeId[], roundTrip?: Duration): readonly Claim[];
   /** Remarks about these options for readers of the report, in whole sentences. */
   remarks?(options: SystemOptions, nodes: readonly NodeId[]): readonly string[];
-  /** What is known about the system that would explain the violation, in whole sentences. */
+  /** Returns a known cause that would explain the violation, in whole sentences. */
   likelyCause?(violation: Violation, options: SystemOptions): string | undefined;
   readonly options: readonly OptionDefinition[];
   /**
-   * Options that are worth comparing with the defaults, in addition to each choice of each option: combinations, and
-   * numbers that change what is promised.
+   * Option sets worth comparing with the defaults, in addition to each choice of each option: combinations of options,
+   * and numbers that change the claims.
    */
   readonly combinations?: readonly SystemOptions['values'][];
   readonly bugs: readonly Bug[];
   /** The functions that its client supports. */
   readonly operations: readonly string[];
-  /** The data types whose transactions (`txn`) its client supports, as `decides` of workloads names them. Default: all. */
+  /** The data types for which the client supports `txn`, named as in a workload's `decides`. Default: all. */
   readonly transactions?: readonly string[];
   /** The roles that faults can target in addition to the primary, as `inspect` names them. Default: none. */
   readonly roles?: readonly string[];
   /**
-   * Why no leader can be targeted. `leaderless`: the system has none, so `kill:primary` chooses a random node. `unreported`:
-   * inspections do not reveal it, so that target is refused. Default: inspections show the leader.
+   * Why faults cannot target a leader. `leaderless`: the system has none, so `kill:primary` chooses a random node.
+   * `unreported`: inspections do not reveal the leader, so that target is rejected. Default: inspections show the
+   * leader.
    */
   readonly leadership?: 'leaderless' | 'unreported';
-  /** Remarks for readers of the report about the counters of the nodes, which are summed over all nodes and lives. */
+  /** Returns remarks for the report about the nodes' counters, which are summed over all nodes and incarnations. */
   figures?(counters: { readonly [name: string]: number }): readonly string[];
 }
 
-/** A system that is written for harness. It runs in every environment. */
-export interface ProtocolSystem<D extends Dialect> extends SystemBase {
+/** A system implemented as a harness protocol. It runs in every environment. */
+export interface ProtocolSystem<D extends ProtocolTypes> extends SystemBase {
   readonly kind: 'protocol';
   readonly protocol: Protocol<D>;
   /**
-   * Requests that add or remove a node and, if supported, transfer the leadership to one. They can be sent to any node;
-   * one that cannot handle them answers with code 11 and a hint. `members` reads the members from an inspection.
-   * Optional: for systems that can change their membership.
+   * Builds the requests that add or remove a node and, if supported, transfer leadership. They can be sent to any node;
+   * a node that cannot handle them replies with code 11 and a hint. `members` reads the members from an inspection.
+   * Absent if the system cannot change its membership.
    */
   readonly membership?: {
     change(change: { readonly type: 'add' | 'remove'; readonly node: NodeId }): RequestBody;
     transfer?(to: NodeId): RequestBody;
     members(inspection: Inspection): readonly NodeId[];
-    /** The fewest members that it can be reduced to. Default: half of the nodes, rounded up. */
+    /** The minimum number of members. Default: half of the nodes, rounded up. */
     readonly fewest?: number;
   };
 }
 
-/** The only documented `any`: the registry does not know the dialect, which only the host needs. */
+/** The only permitted `any`: the registry does not know the protocol's types, which only the host needs. */
 // oxlint-disable-next-line typescript/no-explicit-any
 export type AnyProtocolSystem = ProtocolSystem<any>;
 
@@ -205,39 +215,41 @@ export type AnyProtocolSystem = ProtocolSystem<any>;
  */
 export interface ServiceSystem extends SystemBase {
   readonly kind: 'service';
-  /** TCP ports of a node: those for its peers, which partitions block, and the one for clients. */
+  /** The TCP ports of a node: the peer ports, which partitions block, and the client port. */
   readonly ports: { readonly peers: readonly number[]; readonly clients: number };
-  /** Debian packages with its program. Images are made from them if there is no other one. */
+  /** The Debian packages that contain the service. An image is built from them if no other is available. */
   readonly packages?: readonly string[];
   /** How long a node may take to start. Default 30 s. */
   readonly startWithin?: Duration;
-  launch(place: ServicePlace): ServiceLaunch;
+  launch(context: LaunchContext): ServiceLaunch;
   /**
-   * If it rejects, no byte of a request can have been sent. A UsageError, here or from the first inspection, ends the
-   * start of the cluster at once: the user has to correct something.
+   * Opens a connection. A rejection means that no byte of a request was sent. A UsageError, thrown here or by the first
+   * inspection, aborts the cluster's startup because the user has to fix something.
    */
-  connect(host: string, port: number, place: ConnectionPlace): Promise<ServiceConnection>;
-  /** The node's view of its own role. Rejects if the node does not serve. */
+  connect(host: string, port: number, context: ConnectionContext): Promise<ServiceConnection>;
+  /** Returns the node's view of its own role. Rejects if the node is not serving. */
   inspect(connection: ServiceConnection): Promise<Inspection>;
   /** Nodes that start first, one after the other, before all others start together. Default: none. */
   readonly startFirst?: readonly string[];
-  /** Called once, when all nodes serve, with a connection to the first one. */
+  /** Called once all nodes are serving, with a connection to the first node. */
   setUp?(connection: ServiceConnection): Promise<void>;
-  /** The version of the program that this node runs. Optional: for services that can tell. */
+  /** Returns the version of the program that the node runs. */
   version?(connection: ServiceConnection): Promise<string>;
-  /** Whether a node serves after its first start. Default: as soon as `inspect` answers. */
+  /** Whether a node is serving after its first start. Default: as soon as `inspect` succeeds. */
   isReady?(connection: ServiceConnection): Promise<boolean>;
-  /** The address that has answered the last request of this type. Default: that of the connection. */
+  /** Returns the address that answered the last request of this type. Default: the connection's address. */
   answeredBy?(connection: ServiceConnection, type: string): Endpoint | undefined;
-  /** The value that this node itself has for the key. Optional: for services that can answer this. */
+  /** Returns the node's local value for the key. */
   peek?(connection: ServiceConnection, key: string): Promise<Json>;
-  /** The node's wall clock, in milliseconds since 1970. Optional: for services whose clock can be changed. */
+  /** Returns the node's wall clock in milliseconds since 1970. Only needed for services whose clock can be changed. */
   clock?(connection: ServiceConnection): Promise<number>;
-  /** Optional: for services that can change who belongs to the cluster. `all`: every node, whether it belongs to it or not. */
+  /** Present if the service supports membership changes. `all` lists every node, including non-members. */
   readonly membership?: {
-    /** The members, as this node knows them. */
+    /** Returns this node's view of the membership. */
     members(connection: ServiceConnection, all: readonly ServiceNode[]): Promise<readonly NodeId[]>;
-    /** Takes nodes out or in until exactly these are members. May be asked again while it is under way. */
+    /**
+     * Adds and removes nodes until the membership equals `members`. May be called again while a change is in progress.
+     */
     setMembers(
       connection: ServiceConnection,
       members: readonly ServiceNode[],
@@ -249,8 +261,31 @@ export interface ServiceSystem extends SystemBase {
 
 export type System = AnyProtocolSystem | ServiceSystem;
 
-/** Throws for a service, which has no protocol that our host could run. */
+/** Narrows a system to a protocol system. Throws for a service, which the host cannot run. */
 export function asProtocol(system: System): AnyProtocolSystem {
-  invariant(system.kind === 'protocol', () => `${system.name} is a service, which runs in containers only`);
+  invariant(system.kind === 'protocol', () => `${system.name} is an external service and has no protocol to run`);
   return system;
 }
+
+/** A summary of a violation, passed to a system so that it can suggest a known cause. */
+export interface Violation {
+  /** The consistency model or isolation level that was violated. */
+  readonly model: string;
+  /** The functions of the offending operations, as named in the history: `read`, `cas`, `txn`. */
+  readonly functions: readonly string[];
+  /** The nemeses whose faults were active or had just ended: `partition`, `power`. */
+  readonly faults: readonly string[];
+  /** Whether the leader changed around the time of the violation. */
+  readonly failover: boolean;
+}
+
+/**
+ * Returns a claim that `model` holds under any faults, with no liveness guarantee. A transactional model covers all
+ * operations; any other model covers all except `txn`.
+ */
+export const plainClaim = (model: AnyConsistencyModel, operations: readonly string[]): Claim => ({
+  model,
+  operations: isAnyTransactionModel(model) ? operations : operations.filter((f) => f !== 'txn'),
+  assumes: {},
+  live: () => [],
+});

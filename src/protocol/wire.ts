@@ -1,6 +1,6 @@
 /**
- * The wire format is Maelstrom's (doc/protocol.md): one JSON object a line, `{"src","dest","body"}`. A request body
- * carries `msg_id`, its answer `in_reply_to`; errors are `{"type":"error","code","text"}`.
+ * The wire format is Maelstrom's (doc/protocol.md): one JSON object per line, `{"src","dest","body"}`. A request body
+ * carries `msg_id` and its reply `in_reply_to`. Errors are `{"type":"error","code","text"}`.
  */
 import type { Brand, NodeId } from '../core/ids.ts';
 import type { Json } from '../core/json.ts';
@@ -37,7 +37,9 @@ export interface Frame<B extends Body = Body> {
 export const encodeFrame = <B extends Body>(src: string, dest: string, body: B): string =>
   JSON.stringify({ src, dest, body });
 
-/** The body with one more field. In Node 20, a spread that is followed by a new field takes several times as long. */
+/**
+ * Returns a copy of the body with one more field. In Node 20, a spread followed by a new field is several times slower.
+ */
 export const withField = (body: Body, field: { readonly msg_id: number } | { readonly in_reply_to: number }): Body =>
   Object.assign({}, body, field);
 
@@ -45,13 +47,13 @@ export const withField = (body: Body, field: { readonly msg_id: number } | { rea
 export function decodeFrame(text: string): Frame {
   const frame = JSON.parse(text) as Partial<Frame> | null;
   if (typeof frame?.src !== 'string' || typeof frame.dest !== 'string' || typeof frame.body?.type !== 'string')
-    throw new SyntaxError(`Not a frame with src, dest and a typed body: ${text.slice(0, 200)}`);
+    throw new SyntaxError(`Invalid frame: expected src, dest and a body with a type, got ${text.slice(0, 200)}`);
   return frame as Frame;
 }
 
 export const clientId = (process: number): ClientId => `c${process}` as ClientId;
 
-/** A refusal or a failure in Maelstrom's terms; outcomes.ts defines the meaning of the codes. */
+/** Builds an error reply in Maelstrom's format. outcomes.ts defines the meaning of the codes. */
 export const errorBody = (
   code: number,
   text: string,

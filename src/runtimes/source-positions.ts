@@ -6,10 +6,10 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /**
- * Replaces the positions in a stack trace by those in the sources, relative to the package's root. Works for files that
- * have a source map next to them.
+ * Replaces the positions in a stack trace with source positions, relative to the package root. Requires a source map
+ * next to the compiled file.
  */
-export function inSources(stack: string): string {
+export function mapStackToSources(stack: string): string {
   const maps = new SourceMaps();
   return stack.replace(/(file:\/\/[^\s()]+):(\d+):(\d+)/g, (position, url: string, line: string, column: string) => {
     return maps.translate({ path: fileURLToPath(url), line, column }) ?? position;
@@ -17,17 +17,18 @@ export function inSources(stack: string): string {
 }
 
 /**
- * Where the code of a system has thrown, as in `systems/raft/node.ts:120:7`. If it has called a function of ours, such as
- * an assertion, or of a package, that is the place of the call. Null if the error does not tell.
+ * Returns the position at which a system's code threw, such as `systems/raft/node.ts:120:7`. If the error came from
+ * harness (an assertion, for example) or from a package, this is the position of the call. Returns null if the stack
+ * has no such frame.
  */
-export function placeInSystem(error: unknown): string | null {
+export function findSystemPosition(error: unknown): string | null {
   const lines = error instanceof Error ? (error.stack?.split('\n') ?? []) : [];
   const maps = new SourceMaps();
-  for (const frame of lines.flatMap(frameIn)) {
+  for (const frame of lines.flatMap(parseFrame)) {
     const { path, line, column } = frame;
-    const place = maps.translate(frame) ?? `${shortened(path)}:${line}:${column}`;
-    const isOurs = path.startsWith(home) && /^(?:knossos-ts\/)?src\//.test(place);
-    if (!isOurs && !place.includes('node_modules/')) return place;
+    const position = maps.translate(frame) ?? `${shortenPath(path)}:${line}:${column}`;
+    const isOurs = path.startsWith(packageRoot) && /^(?:knossos-ts\/)?src\//.test(position);
+    if (!isOurs && !position.includes('node_modules/')) return position;
   }
   return null;
 }
@@ -38,35 +39,35 @@ interface Frame {
   readonly column: string;
 }
 
-/** The folder of all our code, with the systems and the bundled programs. */
-const home = fileURLToPath(new URL('../../', import.meta.url));
+/** The package root, which contains the systems and the bundled programs. */
+const packageRoot = fileURLToPath(new URL('../../', import.meta.url));
 
-function frameIn(text: string): readonly Frame[] {
+function parseFrame(text: string): readonly Frame[] {
   const [, url, line, column] = /^ +at (?:.* \()?((?:file:\/\/)?\/.*):(\d+):(\d+)\)?$/.exec(text) ?? [];
   if (url === undefined || line === undefined || column === undefined) return [];
   return [{ path: url.startsWith('file:') ? fileURLToPath(url) : url, line, column }];
 }
 
-/** From the package's root, or from the current folder, if the file is there. */
-function shortened(path: string): string {
-  const short = [home, process.cwd()].map((folder) => relative(folder, path));
-  return short.find((one) => !one.startsWith('..')) ?? path;
+/** Returns the path relative to the package root or the working directory, if the file is inside either. */
+function shortenPath(path: string): string {
+  const short = [packageRoot, process.cwd()].map((folder) => relative(folder, path));
+  return short.find((candidate) => !candidate.startsWith('..')) ?? path;
 }
 
 class SourceMaps {
   readonly #maps = new Map<string, SourceMap | null>();
 
-  /** Null if the file has no map. */
+  /** Returns the source position of a frame, or null if the file has no source map. */
   translate({ path, line, column }: Frame): string | null {
     let map = this.#maps.get(path);
-    if (map === undefined) this.#maps.set(path, (map = mapOf(path)));
+    if (map === undefined) this.#maps.set(path, (map = readSourceMap(path)));
     const origin: Partial<SourceOrigin> = map?.findOrigin(Number(line), Number(column)) ?? {};
     if (origin.fileName === undefined) return null;
     return `${origin.fileName.replace(/^(?:\.\.\/)+/, '')}:${origin.lineNumber}:${origin.columnNumber}`;
   }
 }
 
-function mapOf(path: string): SourceMap | null {
+function readSourceMap(path: string): SourceMap | null {
   try {
     return new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload);
   } catch {

@@ -3,8 +3,8 @@ import { UsageError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/ids.ts';
 import { unknownName } from '../core/suggest.ts';
 import { seconds } from '../core/time.ts';
-import { plainClaim } from '../protocol/plain-claims.ts';
-import type { ConnectionPlace, ServiceLaunch, ServicePlace } from '../protocol/service.ts';
+import { plainClaim } from '../protocol/system.ts';
+import type { ConnectionContext, ServiceLaunch, LaunchContext } from '../protocol/service.ts';
 import {
   type ServiceSystem,
   type Claim,
@@ -12,7 +12,7 @@ import {
   anyConsistencyModels,
   anyTransactionModels,
 } from '../protocol/system.ts';
-import type { Violation } from '../protocol/violation.ts';
+import type { Violation } from '../protocol/system.ts';
 import type {
   StartedNode,
   StoreAddress,
@@ -157,7 +157,7 @@ function validateClock(result: unknown): number {
   throw new TypeError(`clock must return milliseconds since 1970; got ${String(result)}`);
 }
 
-function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: ServicePlace): ServiceLaunch {
+function buildLaunch<C extends StoreClient>(store: StoreDefinition<C>, place: LaunchContext): ServiceLaunch {
   if (store.command === undefined)
     throw new UsageError(
       `The store ${store.name} has no command, so harness cannot start it. Add one, or pass the addresses of a running cluster with --nodes.`,
@@ -206,7 +206,7 @@ function requireFunctions(
 const toStoreAddress = (
   host: string,
   port: number,
-  { node, options, log, addresses }: ConnectionPlace,
+  { node, options, log, addresses }: ConnectionContext,
 ): StoreAddress => ({
   host,
   port,
@@ -217,13 +217,13 @@ const toStoreAddress = (
   ...(addresses === undefined ? {} : { addresses }),
 });
 
-const toStoreNode = ({ clientOf, peerOf }: ServicePlace, node: NodeId): StoreNode => ({
+const toStoreNode = ({ clientOf, peerOf }: LaunchContext, node: NodeId): StoreNode => ({
   name: node,
   client: clientOf(node),
   peer: peerOf(node),
 });
 
-const toStartedNode = (place: ServicePlace): StartedNode => ({
+const toStartedNode = (place: LaunchContext): StartedNode => ({
   ...toStoreNode(place, place.self),
   folder: place.directory,
   life: place.life,

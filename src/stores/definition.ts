@@ -1,9 +1,8 @@
 /** The types with which users describe their own store. `defineStore` turns a definition into a system. */
 import type { Json } from '../core/json.ts';
-import type { TransactionPart } from '../protocol/transactions.ts';
 import type { AddressMap } from '../protocol/service.ts';
-import type { AnyConsistencyModel, AnyTransactionModel } from '../protocol/system.ts';
-import type { Violation } from '../protocol/violation.ts';
+import type { AnyConsistencyModel, AnyTransactionModel, Violation } from '../protocol/system.ts';
+import type { TransactionPart } from '../protocol/transactions.ts';
 
 export type Options = { readonly [name: string]: string | number | boolean };
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { UsageError, clauseOf } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
 import { unknownName } from '../core/suggest.ts';
-import { Lines, textsOf } from '../runtimes/real/lines.ts';
+import { Lines, decodeLines } from '../runtimes/real/lines.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
 import { Refused } from './failures.ts';
 import { reach } from './reach.ts';
@@ -225,7 +225,7 @@ class ProgramProcess {
   #onStdout(chunk: Buffer): void {
     try {
       const whole = this.#lines.push(chunk);
-      if (whole !== null) for (const text of textsOf(whole)) this.#onLine(text);
+      if (whole !== null) for (const text of decodeLines(whole)) this.#onLine(text);
     } catch (error) {
       this.#fail(`wrote too much output: ${clauseOf(error)}. It must write one line for each request.`);
     }

@@ -3,7 +3,7 @@ import type { NodeId } from '../core/ids.ts';
 import type { Now } from '../core/time.ts';
 import { Attempts } from '../protocol/attempts.ts';
 import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../protocol/client.ts';
-import { answerOf, changesNothing, requestOf } from '../protocol/key-value.ts';
+import { answerOf, isReadOnly, requestOf } from '../protocol/key-value.ts';
 import type { Outcome } from '../protocol/outcomes.ts';
 
 const readOnlyFunctions: ReadonlySet<string> = new Set(['elements', 'count']);
@@ -41,7 +41,7 @@ export class SingleAttemptClient implements ClientMachine {
     this.#attempts.beginOperation();
     const attempt = this.#attempts.open(
       home,
-      readOnlyFunctions.has(call.f) || changesNothing(call) ? 'harmless' : 'effect',
+      readOnlyFunctions.has(call.f) || isReadOnly(call) ? 'harmless' : 'effect',
     );
     effects.setTimer('answer', attemptTimeout);
     effects.request(attempt, home, requestOf(call));

@@ -2,7 +2,7 @@
 import type { Json } from '../core/json.ts';
 import { codes } from '../protocol/outcomes.ts';
 import type { ServiceConnection } from '../protocol/service.ts';
-import { partsOf, transactionPartOf, type TransactionPart } from '../protocol/transactions.ts';
+import { parseParts, parseTransactionPart, type TransactionPart } from '../protocol/transactions.ts';
 import { type RequestBody, type ResponseBody, errorBody } from '../protocol/wire.ts';
 import { isolated } from '../runtimes/real/isolation.ts';
 import type { StoreAddress, StoreClient } from './definition.ts';
@@ -70,7 +70,7 @@ const functions: {
     return { type: 'release_ok', value: isReleased(await client.release?.(key as string, value as string)) };
   },
   async txn(client, { txn }, numbers, keyOf) {
-    return { type: 'txn_ok', txn: await transact(client, partsOf(txn, transactionPartOf) ?? [], numbers, keyOf) };
+    return { type: 'txn_ok', txn: await transact(client, parseParts(txn, parseTransactionPart) ?? [], numbers, keyOf) };
   },
 };
 

@@ -13,7 +13,7 @@ import type { Now } from '../../src/core/time.ts';
 import { assertion } from '../../src/protocol/assertion.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import type {
-  Dialect,
+  ProtocolTypes,
   Effects,
   Input,
   Machine,
@@ -87,7 +87,7 @@ export class CraqMachine implements Machine<CraqDialect> {
     return store.asOf(key, store.committed)?.value ?? null;
   }
 
-  #onScoped(now: Now, input: Input<Dialect>): void {
+  #onScoped(now: Now, input: Input<ProtocolTypes>): void {
     if (input.kind !== 'request') return this.#service.step(now, input as Input<RaftDialect>);
     const text = 'The configuration can only be changed with remove_node and add_node';
     this.node.effects.reply(input.id, errorBody(codes.notSupported, text));

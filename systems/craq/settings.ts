@@ -1,11 +1,9 @@
 import { UsageError } from '../../src/core/errors.ts';
-import { milliseconds, nanoseconds } from '../../src/core/time.ts';
-import type { Duration } from '../../src/core/time.ts';
+import { milliseconds, nanoseconds, type Duration } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
+import { numberOptions, type PlantedBugs, plantedBugs } from '../../src/protocol/system-options.ts';
 import type { OptionDefinition } from '../../src/protocol/system.ts';
-import { numbersIn } from '../../src/protocol/option-values.ts';
 import { options as raftOptions, parseSettings as serviceSettingsOf } from '../raft/settings.ts';
-import { type PlantedBugs, plantedBugs } from '../../src/protocol/planted-bugs.ts';
 import type { BugName } from './bugs.ts';
 
 /** Options passed through to the embedded Raft, which also shares `heartbeat`. */
@@ -99,7 +97,7 @@ export interface Settings {
 
 /** Parses the options. Throws a UsageError if leases could not be renewed in time or Raft rejects the timeouts. */
 export function parseSettings(given: SystemOptions): Settings {
-  const number = numbersIn(options, given);
+  const number = numberOptions(options, given);
   const lease = milliseconds(number('lease'));
   const maxDrift = number('maxDrift');
   const settings: Settings = {

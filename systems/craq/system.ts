@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowExchange, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
+import { slowRoundTrip, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { RaftClient } from '../raft/client.ts';
 import { bugs } from './bugs.ts';
 import type { CraqDialect } from './messages.ts';
@@ -49,7 +49,7 @@ export const craq: ProtocolSystem<CraqDialect> & { readonly bugs: typeof bugs } 
   summary: 'Chain replication in which any node can serve reads: linearizable while clock drift is bounded.',
   protocol: craqProtocol,
   client: (context) => new RaftClient(context),
-  claims: (given, _nodes, exchange = slowExchange) => {
+  claims: (given, _nodes, exchange = slowRoundTrip) => {
     const settings = parseSettings(given);
     const { reads, maxDrift } = settings;
     const recovery = recoversWithin(settings, exchange);

@@ -1,10 +1,8 @@
 import { UsageError } from '../../src/core/errors.ts';
-import { milliseconds } from '../../src/core/time.ts';
-import type { Duration } from '../../src/core/time.ts';
+import { milliseconds, type Duration } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
+import { numberOptions, type PlantedBugs, plantedBugs } from '../../src/protocol/system-options.ts';
 import type { OptionDefinition } from '../../src/protocol/system.ts';
-import { numbersIn } from '../../src/protocol/option-values.ts';
-import { type PlantedBugs, plantedBugs } from '../../src/protocol/planted-bugs.ts';
 import type { BugName } from './bugs.ts';
 
 const onOff = (name: string, summary: string): OptionDefinition => ({
@@ -86,7 +84,7 @@ export interface Settings {
 export function parseSettings(given: SystemOptions, n: number): Settings {
   const valueOf = (name: string) =>
     given.values[name] ?? options.find((option) => option.name === name)?.fallback ?? null;
-  const number = numbersIn(options, given);
+  const number = numberOptions(options, given);
   const isOn = (name: string): boolean => valueOf(name) === 'on';
   const quorum = (name: string): number => {
     const size = number(name);

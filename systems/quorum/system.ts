@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowExchange, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
+import { slowRoundTrip, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { QuorumClient } from './client.ts';
 import type { QuorumDialect } from './messages.ts';
@@ -63,7 +63,7 @@ export const quorum: ProtocolSystem<QuorumDialect> & { readonly bugs: typeof bug
   protocol: quorumProtocol,
   leadership: 'leaderless',
   client: (context) => new QuorumClient(context),
-  claims: (given, nodes, exchange = slowExchange) => deriveClaims(parseSettings(given, nodes.length), exchange),
+  claims: (given, nodes, exchange = slowRoundTrip) => deriveClaims(parseSettings(given, nodes.length), exchange),
   remarks: (given, nodes) => {
     const settings = parseSettings(given, nodes.length);
     const { n, r, w, versions } = settings;

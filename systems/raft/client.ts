@@ -22,7 +22,7 @@ import type {
   ClientInput,
   ClientMachine,
 } from '../../src/protocol/client.ts';
-import { answerOf, changesNothing, requestOf } from '../../src/protocol/key-value.ts';
+import { answerOf, isReadOnly, requestOf } from '../../src/protocol/key-value.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import type { OperationError } from '../../src/protocol/outcomes.ts';
 import type { RequestBody, ResponseBody } from '../../src/protocol/wire.ts';
@@ -75,7 +75,7 @@ export class RaftClient implements ClientMachine {
 
   #sendAttempt(progress: Progress, node: NodeId, effects: ClientEffects): void {
     const body = this.#buildRequest(progress.call);
-    const isHarmless = changesNothing(progress.call) || body.type === 'open_session';
+    const isHarmless = isReadOnly(progress.call) || body.type === 'open_session';
     progress.node = node;
     progress.attempt = this.#attempts.open(node, isHarmless ? 'harmless' : 'effect');
     effects.setTimer('attempt', this.#context.attemptTimeout);

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
-import { partsOf, transactionPartOf } from '../../src/protocol/transactions.ts';
+import { parseParts, parseTransactionPart } from '../../src/protocol/transactions.ts';
 import { errorBody, type ErrorBody, type RequestBody } from '../../src/protocol/wire.ts';
 import type { Command, Operation } from './messages.ts';
 import type { RaftNode, ChangeType } from './node.ts';
@@ -30,7 +30,7 @@ export function parseRequest(
     case 'cas':
       return parseOperation(type, body);
     case 'txn': {
-      const parts = partsOf(body['txn'], transactionPartOf);
+      const parts = parseParts(body['txn'], parseTransactionPart);
       if (parts === null) return malformed(type, 'a list of [read|append|write, key, ...]');
       const early = settings.bugs.has('read-before-log') ? { early: stateMachine.dryRun(parts) } : {};
       return withSession(body, { type, parts, ...early });

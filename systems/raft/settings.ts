@@ -1,10 +1,8 @@
 import { UsageError } from '../../src/core/errors.ts';
-import { milliseconds, nanoseconds } from '../../src/core/time.ts';
-import type { Duration } from '../../src/core/time.ts';
+import { milliseconds, nanoseconds, type Duration } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
+import { numberOptions, type PlantedBugs, plantedBugs } from '../../src/protocol/system-options.ts';
 import type { OptionDefinition } from '../../src/protocol/system.ts';
-import { numbersIn } from '../../src/protocol/option-values.ts';
-import { type PlantedBugs, plantedBugs } from '../../src/protocol/planted-bugs.ts';
 import type { BugName } from './bugs.ts';
 
 export const options: readonly OptionDefinition[] = [
@@ -103,7 +101,7 @@ export interface Settings {
 
 /** Parses the options. Throws a UsageError if the timeouts would prevent a stable leader. */
 export function parseSettings(given: SystemOptions): Settings {
-  const number = numbersIn(options, given);
+  const number = numberOptions(options, given);
   const electionMin = milliseconds(number('electionMin'));
   const maxDrift = number('maxDrift');
   const bugs = plantedBugs(given);

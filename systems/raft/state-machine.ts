@@ -6,14 +6,13 @@
  * replica evicts the least recently used session at the same log entry. Session IDs are indexes of committed entries
  * and are never reused, so an expired session stays expired.
  */
-import type { Json } from '../../src/core/json.ts';
-import { sameJson } from '../../src/core/json.ts';
-import { type TransactionPart, carryOut } from '../../src/protocol/transactions.ts';
+import { type Json, sameJson } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import { errorBody } from '../../src/protocol/wire.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
 import type { Command, Operation, SnapshotItem } from './messages.ts';
-import type { PlantedBugs } from '../../src/protocol/planted-bugs.ts';
+import type { PlantedBugs } from '../../src/protocol/system-options.ts';
+import { type TransactionPart, executeTransaction } from '../../src/protocol/transactions.ts';
 import type { BugName } from './bugs.ts';
 
 interface Session {
@@ -50,7 +49,7 @@ export class StateMachine {
 
   /** Returns a transaction's response without applying it. Used only by the bug read-before-log. */
   dryRun(parts: readonly TransactionPart[]): ResponseBody {
-    return carryOut(parts, (key) => this.peek(key)).answer;
+    return executeTransaction(parts, (key) => this.peek(key)).answer;
   }
 
   /** Returns the applied value, or null if there is none. */
@@ -110,7 +109,7 @@ export class StateMachine {
       return { type: 'write_ok' };
     }
     if (operation.type === 'txn') {
-      const { changed, answer } = carryOut(operation.parts, (key) => this.peek(key));
+      const { changed, answer } = executeTransaction(operation.parts, (key) => this.peek(key));
       for (const [key, value] of changed) this.#values.set(key, value);
       return operation.early ?? answer;
     }

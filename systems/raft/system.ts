@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, milliseconds, nanoseconds } from '../../src/core/time.ts';
-import { slowExchange } from '../../src/protocol/system.ts';
+import { slowRoundTrip } from '../../src/protocol/system.ts';
 import type { AnyConsistencyModel, Claim, ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { RaftClient } from './client.ts';
@@ -49,7 +49,7 @@ export const raft: ProtocolSystem<RaftDialect> & { readonly bugs: typeof bugs } 
   summary: 'Raft: linearizable, and available while a majority is connected.',
   protocol: raftProtocol,
   client: (context) => new RaftClient(context),
-  claims: (given, _nodes, exchange = slowExchange) => {
+  claims: (given, _nodes, exchange = slowRoundTrip) => {
     // Parsing here reports inconsistent timeouts before any node starts.
     const settings = parseSettings(given);
     const { reads, maxDrift } = settings;

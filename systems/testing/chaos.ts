@@ -17,11 +17,11 @@ import type {
   ClientMachine,
 } from '../../src/protocol/client.ts';
 import type { Outcome } from '../../src/protocol/outcomes.ts';
-import type { Dialect, Machine } from '../../src/protocol/protocol.ts';
+import type { ProtocolTypes, Machine } from '../../src/protocol/protocol.ts';
 import type { TestCluster } from './cluster.ts';
 
 /** The system under a chaos test. */
-export interface ChaosTarget<D extends Dialect, M extends Machine<D>> {
+export interface ChaosTarget<D extends ProtocolTypes, M extends Machine<D>> {
   readonly names: readonly NodeId[];
   readonly cluster: TestCluster<D, M>;
   readonly keys: readonly string[];
@@ -47,7 +47,7 @@ interface Client {
 
 const clientCount = 4;
 
-export class Chaos<D extends Dialect, M extends Machine<D>> {
+export class Chaos<D extends ProtocolTypes, M extends Machine<D>> {
   readonly history: HistoryEvent[] = [];
   readonly #target: ChaosTarget<D, M>;
   readonly #random: Random;

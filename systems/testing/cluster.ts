@@ -9,7 +9,7 @@ import { invariant } from '../../src/core/errors.ts';
 import { nodeId, nodeNames, type NodeId } from '../../src/core/ids.ts';
 import { seeded } from '../../src/core/random.ts';
 import { instant, milliseconds, type Now } from '../../src/core/time.ts';
-import type { Dialect, Effects, Input, Machine, NodeContext } from '../../src/protocol/protocol.ts';
+import type { ProtocolTypes, Effects, Input, Machine, NodeContext } from '../../src/protocol/protocol.ts';
 import type { ClientId, RequestBody, ResponseBody } from '../../src/protocol/wire.ts';
 
 interface NodeState<M> {
@@ -58,14 +58,14 @@ export interface ClusterOptions {
 }
 
 /** Starts a system's nodes and formats their messages and records for the trace. */
-export interface SystemAdapter<D extends Dialect, M extends Machine<D>> {
+export interface SystemAdapter<D extends ProtocolTypes, M extends Machine<D>> {
   start(now: Now, context: NodeContext, records: Iterable<D['record']>, effects: Effects<D>): M;
   /** Returns an empty string to omit the message from the trace, as for a routine heartbeat. */
   formatMessage(message: D['message']): string;
   formatRecord(record: D['record']): string;
 }
 
-export class TestCluster<D extends Dialect, M extends Machine<D>> {
+export class TestCluster<D extends ProtocolTypes, M extends Machine<D>> {
   /** Messages in flight, oldest first. */
   readonly inFlight: Envelope[] = [];
   readonly #adapter: SystemAdapter<D, M>;
@@ -306,7 +306,7 @@ export class TestCluster<D extends Dialect, M extends Machine<D>> {
     return { ...this.#scopedEffects(null, self, node), scope: (name) => this.#scope(name, self, node) };
   }
 
-  #scope<E extends Dialect>(
+  #scope<E extends ProtocolTypes>(
     name: string,
     self: NodeId,
     node: NodeState<M>,
@@ -318,7 +318,7 @@ export class TestCluster<D extends Dialect, M extends Machine<D>> {
     return { effects, records: readRecords<E['record']>(node.disk, name) };
   }
 
-  #scopedEffects(scope: string | null, self: NodeId, node: NodeState<M>): Omit<Effects<Dialect>, 'scope'> {
+  #scopedEffects(scope: string | null, self: NodeId, node: NodeState<M>): Omit<Effects<ProtocolTypes>, 'scope'> {
     const scopedTimer = (timer: string): string => (scope === null ? timer : `${scope}/${timer}`);
     const addLine = (line: string): void => {
       if (scope === null) this.#lines.push(line);
@@ -378,8 +378,8 @@ const messageType = ({ scope, text }: Envelope): string =>
 const readRecords = <R>(disk: readonly StoredRecord[], scope: string | null): R[] =>
   disk.filter((one) => one.scope === scope).map(({ text }) => JSON.parse(text) as R);
 
-const withScope = <D extends Dialect>(scope: string | null, input: Input<D>): Input<D> =>
-  scope === null ? input : { kind: 'scoped', scope, input: input as Input<Dialect> };
+const withScope = <D extends ProtocolTypes>(scope: string | null, input: Input<D>): Input<D> =>
+  scope === null ? input : { kind: 'scoped', scope, input: input as Input<ProtocolTypes> };
 
 /** Formats a response as one line, for traces and expectations. */
 export const formatResponse = ({ type, ...rest }: ResponseBody): string =>

@@ -18,7 +18,7 @@ import type {
   ClientInput,
   ClientMachine,
 } from '../../src/protocol/client.ts';
-import { answerOf, changesNothing, requestOf } from '../../src/protocol/key-value.ts';
+import { answerOf, isReadOnly, requestOf } from '../../src/protocol/key-value.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
 import type { OperationError, Outcome } from '../../src/protocol/outcomes.ts';
 import type { ResponseBody } from '../../src/protocol/wire.ts';
@@ -66,7 +66,7 @@ export class TwoPhaseClient implements ClientMachine {
   }
 
   #attempt(pending: Pending, node: NodeId, effects: ClientEffects): void {
-    const isRead = changesNothing(pending.call);
+    const isRead = isReadOnly(pending.call);
     pending.node = node;
     pending.tries++;
     pending.attempt = this.#attempts.open(node, isRead ? 'harmless' : 'effect');

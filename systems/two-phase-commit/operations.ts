@@ -12,7 +12,12 @@
  */
 import { sameJson, type Json } from '../../src/core/json.ts';
 import { codes } from '../../src/protocol/outcomes.ts';
-import { type TransactionPart, carryOut, partsOf, transactionPartOf } from '../../src/protocol/transactions.ts';
+import {
+  type TransactionPart,
+  executeTransaction,
+  parseParts,
+  parseTransactionPart,
+} from '../../src/protocol/transactions.ts';
 import { errorBody, type ErrorBody, type RequestBody, type ResponseBody } from '../../src/protocol/wire.ts';
 import type { Write } from './messages.ts';
 
@@ -97,7 +102,7 @@ function transact(parts: readonly Part[], lookup: Lookup): Effect {
 
 /** Executes a transaction of reads, appends and writes, without versions. */
 function transactUnversioned(parts: readonly TransactionPart[], lookup: Lookup): Effect {
-  const { changed, answer } = carryOut(parts, (key) => lookup(key)?.value ?? null);
+  const { changed, answer } = executeTransaction(parts, (key) => lookup(key)?.value ?? null);
   return { writes: [...changed].map(([key, value]) => nextWrite(key, value, lookup)), answer };
 }
 
@@ -118,9 +123,9 @@ const mismatch = (code: number, key: string, current: Json): ErrorBody =>
 export function parseOperation(body: RequestBody): Operation | ErrorBody {
   const { type, key, value, from, to, txn } = body;
   if (type === 'txn') {
-    const plain = partsOf(txn, transactionPartOf);
+    const plain = parseParts(txn, parseTransactionPart);
     if (plain !== null && plain.length > 0) return { f: type, plain };
-    const parts = partsOf(txn, parsePart);
+    const parts = parseParts(txn, parsePart);
     if (parts === null) return malformed(type, 'a list of [r|w|c, key, ...], or of [read|append|write, key, ...]');
     const written = parts.flatMap(([f, target]) => (f === 'w' ? target : []));
     if (new Set(written).size < written.length) return malformed(type, 'distinct keys for its writes');

@@ -1,9 +1,7 @@
-import { milliseconds } from '../../src/core/time.ts';
-import type { Duration } from '../../src/core/time.ts';
+import { milliseconds, type Duration } from '../../src/core/time.ts';
 import type { SystemOptions } from '../../src/protocol/protocol.ts';
+import { numberOptions, type PlantedBugs, plantedBugs } from '../../src/protocol/system-options.ts';
 import type { OptionDefinition } from '../../src/protocol/system.ts';
-import { numbersIn } from '../../src/protocol/option-values.ts';
-import { type PlantedBugs, plantedBugs } from '../../src/protocol/planted-bugs.ts';
 import type { BugName } from './bugs.ts';
 
 export const options: readonly OptionDefinition[] = [
@@ -55,7 +53,7 @@ export interface Settings {
 }
 
 export function parseSettings(given: SystemOptions): Settings {
-  const number = numbersIn(options, given);
+  const number = numberOptions(options, given);
   return {
     resend: milliseconds(number('resend')),
     timeout: milliseconds(number('timeout')),

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Duration, nanoseconds } from '../../src/core/time.ts';
-import { slowExchange, type Claim, type AnyConsistencyModel, type ProtocolSystem } from '../../src/protocol/system.ts';
+import { slowRoundTrip, type Claim, type AnyConsistencyModel, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { TwoPhaseClient } from './client.ts';
 import type { TwoPhaseDialect } from './messages.ts';
@@ -39,7 +39,7 @@ export const twoPhaseCommit: ProtocolSystem<TwoPhaseDialect> & { readonly bugs: 
   protocol: twoPhaseProtocol,
   leadership: 'leaderless',
   client: (context) => new TwoPhaseClient(context),
-  claims: (given, _nodes, exchange = slowExchange) => {
+  claims: (given, _nodes, exchange = slowRoundTrip) => {
     const settings = parseSettings(given);
     const claim = (model: AnyConsistencyModel, about: readonly string[]): Claim => ({
       model,

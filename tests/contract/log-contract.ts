@@ -34,7 +34,7 @@ export function logContract(name: string, environment: () => Environment): void 
       '[ledger]',
       'ready',
       'was paused',
-      'runs again',
+      'was resumed',
       'was killed',
       '[down]',
       'incarnation 2 of ledger',

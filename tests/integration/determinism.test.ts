@@ -8,12 +8,12 @@ import { expand } from '../../src/harness/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 import type { ClientContext, ClientMachine } from '../../src/protocol/client.ts';
-import type { Dialect, Protocol } from '../../src/protocol/protocol.ts';
+import type { ProtocolTypes, Protocol } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';
 import { workloads } from '../../workloads/index.ts';
 
 /** Sends a number to its peers from time to time, and answers every request with null. */
-const whispering = (number: (life: number) => number): Protocol<Dialect> => ({
+const whispering = (number: (life: number) => number): Protocol<ProtocolTypes> => ({
   name: 'whispering',
   start(_now, context, _records, effects) {
     effects.setTimer('whisper', milliseconds(50));
@@ -46,7 +46,7 @@ class DirectClient implements ClientMachine {
   }
 }
 
-const system = (protocol: Protocol<Dialect>): AnyProtocolSystem => ({
+const system = (protocol: Protocol<ProtocolTypes>): AnyProtocolSystem => ({
   kind: 'protocol',
   name: protocol.name,
   summary: 'Whispers.',
@@ -59,7 +59,7 @@ const system = (protocol: Protocol<Dialect>): AnyProtocolSystem => ({
 });
 
 /** Uses a new simulation for each run, as the threads do. */
-function twinOf(protocol: Protocol<Dialect>): SeedThread {
+function twinOf(protocol: Protocol<ProtocolTypes>): SeedThread {
   const catalogue = {
     systems: { whispering: system(protocol) },
     workloads,

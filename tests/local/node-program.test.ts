@@ -6,8 +6,8 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { exitCodes } from '../../src/runtimes/real/exit-codes.ts';
 import { frameRecord } from '../../src/protocol/record-log.ts';
-import { crashIn } from '../../src/runtimes/crash-text.ts';
-import { inSources } from '../../src/runtimes/source-positions.ts';
+import { findLastCrash } from '../../src/runtimes/crash-format.ts';
+import { mapStackToSources } from '../../src/runtimes/source-positions.ts';
 import { bundle, ledgerNode } from './programs.ts';
 
 const run = (input: string) => execa(process.execPath, [fileURLToPath(ledgerNode), '-'], { input, reject: false });
@@ -58,7 +58,7 @@ test("a crash reports the system's source line, although all systems are bundled
   });
   rmSync(directory, { recursive: true });
   expect(exitCode).toBe(exitCodes.crashed);
-  expect(crashIn(stdout)).toMatch(/^Invariant broken: a gap: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/);
+  expect(findLastCrash(stdout)).toMatch(/^Invariant broken: a gap: .* \(systems\/raft\/log\.ts:\d+:\d+\)$/);
 });
 
 test('a position in the bundle is mapped to its source position', () => {
@@ -67,7 +67,7 @@ test('a position in the bundle is mapped to its source position', () => {
     readFileSync(bundle, 'utf8')
       .split('\n')
       .findIndex((text) => text.includes(declaration)) + 1;
-  const translated = inSources(`at step (${bundle.href}:${line}:1)`);
+  const translated = mapStackToSources(`at step (${bundle.href}:${line}:1)`);
   const source = /^at step \(src\/runtimes\/real\/disk\.ts:(\d+):\d+\)$/.exec(translated)?.[1];
   const sources = readFileSync(new URL('../../src/runtimes/real/disk.ts', import.meta.url), 'utf8');
   expect(sources.split('\n')[Number(source) - 1]).toContain(declaration);
@@ -75,13 +75,13 @@ test('a position in the bundle is mapped to its source position', () => {
 
 test('a position in a program without a source map is unchanged', () => {
   const stack = `Error: x\n    at step (${import.meta.url}:7:3)\n    at node:internal/timers:1:2`;
-  expect(inSources(stack)).toBe(stack);
+  expect(mapStackToSources(stack)).toBe(stack);
 });
 
 test('a position in a program with a broken source map is unchanged', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-'));
   const program = pathToFileURL(join(folder, 'program.js')).href;
   writeFileSync(join(folder, 'program.js.map'), '{"version":3,');
-  expect(inSources(`at step (${program}:7:3)`)).toBe(`at step (${program}:7:3)`);
+  expect(mapStackToSources(`at step (${program}:7:3)`)).toBe(`at step (${program}:7:3)`);
   rmSync(folder, { recursive: true });
 });

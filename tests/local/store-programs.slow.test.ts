@@ -9,7 +9,7 @@ import { findProgram } from '../../src/environments/docker/images/host-programs.
 import { local } from '../../src/environments/local/local.ts';
 import { ProcessLauncher } from '../../src/environments/local/process-launcher.ts';
 import { identify, stoppedThreads } from '../../src/environments/real/process-table.ts';
-import type { ConnectionPlace } from '../../src/protocol/service.ts';
+import type { ConnectionContext } from '../../src/protocol/service.ts';
 import type { ServiceSystem } from '../../src/protocol/system.ts';
 import type { NodeCommand } from '../../src/stores/definition.ts';
 import { nodeCommand } from '../../src/stores/node-command.ts';
@@ -114,7 +114,7 @@ test.each([
   await using cluster = await deploy(system, project);
   expect(cluster.findings()).toEqual([]);
   const [host = '', port = 0, given] = connect.mock.lastCall ?? [];
-  const { addresses: _, ...foreign } = given as ConnectionPlace;
+  const { addresses: _, ...foreign } = given as ConnectionContext;
   // Close the open clients. Otherwise pg throws an uncaught error when the node is killed, which only the CLI handles.
   for (const opened of connect.mock.settledResults) if (opened.type === 'fulfilled') opened.value.close();
   await expect(system.connect(host, port, foreign)).rejects.toThrow(refusal);

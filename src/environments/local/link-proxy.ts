@@ -5,7 +5,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
-import { Lines, textsOf } from '../../runtimes/real/lines.ts';
+import { Lines, decodeLines } from '../../runtimes/real/lines.ts';
 import type { ProbeFate } from '../real/link-checker.ts';
 
 export interface LinkAddress {
@@ -103,7 +103,7 @@ export class LinkProxy {
     if (passes) this.#forwarded += countFrames(whole);
     else this.#dropped += countFrames(whole);
     if (!whole.includes('"harness/probe"')) return;
-    for (const line of textsOf(whole)) {
+    for (const line of decodeLines(whole)) {
       const probe = /"type":"harness\/probe","nonce":(\d+)/.exec(line);
       if (probe !== null) this.#onProbe(Number(probe[1]), this.cut ? 'cut' : passes ? 'forwarded' : 'lost');
     }

@@ -12,7 +12,7 @@ import type { ClientId, RequestBody, ResponseBody } from '../../protocol/wire.ts
 import { decodeFrame, encodeFrame } from '../../protocol/wire.ts';
 import type { Address } from '../../runtimes/real/address.ts';
 import { connectOptions } from '../../runtimes/real/address.ts';
-import { Lines, textsOf } from '../../runtimes/real/lines.ts';
+import { Lines, decodeLines } from '../../runtimes/real/lines.ts';
 import type { ClientReceiver } from '../environment.ts';
 
 /** Timeout for connecting, in milliseconds. */
@@ -80,7 +80,7 @@ export class ClientChannel {
     try {
       const whole = lines.push(chunk);
       if (whole === null) return;
-      for (const text of textsOf(whole)) {
+      for (const text of decodeLines(whole)) {
         if (this.#closed) return;
         const body = decodeFrame(text).body as ResponseBody;
         const attempt = body['in_reply_to'];

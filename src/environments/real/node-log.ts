@@ -8,7 +8,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
 import { formatLogLine } from '../../core/log-lines.ts';
 import type { Instant } from '../../core/time.ts';
-import { crashIn } from '../../runtimes/crash-text.ts';
+import { findLastCrash } from '../../runtimes/crash-format.ts';
 
 const tailLines = 15;
 const tailBytes = 16 * 1024;
@@ -38,7 +38,7 @@ export function withLog(sentence: string, folder: string, isExplained = false): 
 /** Returns the cause of the node's crash as one line, or null if the log does not contain it. */
 export function readCrash(folder: string): string | null {
   try {
-    return crashIn(readTail(folder));
+    return findLastCrash(readTail(folder));
   } catch {
     return null;
   }

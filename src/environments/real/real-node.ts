@@ -264,7 +264,7 @@ export class RealNode {
     const incarnation = this.#current;
     this.#state = 'changing';
     const running = (await incarnation?.resume(this.#timeoutsMs.change)) ?? null;
-    if (running !== null) this.#log('runs again');
+    if (running !== null) this.#log('was resumed');
     let why = '';
     const answered = await poll(this.#timeoutsMs.change, () =>
       this.#options.responds(this.#incarnations).then(

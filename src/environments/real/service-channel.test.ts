@@ -3,21 +3,21 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
-import type { ConnectionPlace, ServiceConnection } from '../../protocol/service.ts';
+import type { ConnectionContext, ServiceConnection } from '../../protocol/service.ts';
 import type { ServiceSystem } from '../../protocol/system.ts';
 import type { ClientId, ResponseBody } from '../../protocol/wire.ts';
 import { serviceChannels } from './service-channel.ts';
 
-const [node] = nodeNames(1) as [ConnectionPlace['node']];
+const [node] = nodeNames(1) as [ConnectionContext['node']];
 const place = { options: { bug: null, values: { serializable: true } }, run: 'r1' };
 
 /** Returns a channel to a fake service that hands out these connections in order, and the outcomes of its requests. */
 function channelTo(...connections: readonly Partial<ServiceConnection>[]) {
-  const opened: ConnectionPlace[] = [];
+  const opened: ConnectionContext[] = [];
   const closed: number[] = [];
   const seen: unknown[] = [];
   const system = {
-    connect: async (_host: string, _port: number, at: ConnectionPlace) => {
+    connect: async (_host: string, _port: number, at: ConnectionContext) => {
       const number = opened.push(at) - 1;
       return { close: () => void closed.push(number), ...connections[number] };
     },

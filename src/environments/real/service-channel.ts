@@ -11,7 +11,7 @@ import type { Json } from '../../core/json.ts';
 import type { Attempt } from '../../protocol/client.ts';
 import { codes } from '../../protocol/outcomes.ts';
 import {
-  type ConnectionPlace,
+  type ConnectionContext,
   type ServiceConnection,
   type ServiceNode,
   translateAddress,
@@ -33,7 +33,7 @@ export const serviceChannels =
     system: ServiceSystem,
     addressOf: (node: NodeId) => Address,
     /** Called for each connection, because addresses are only known once the nodes' networks exist. */
-    place: () => Omit<ConnectionPlace, 'node'>,
+    place: () => Omit<ConnectionContext, 'node'>,
     /** Called when the system's client throws an error that the user must fix. */
     onUsageError: (error: UsageError) => void = () => {},
     /** The nodes that may respond in place of the requested one. */
@@ -51,7 +51,7 @@ class ServiceChannel implements Channel {
   readonly #system: ServiceSystem;
   /** A function, because a node's address is only known after it has started. */
   readonly #address: (node: NodeId) => Address;
-  readonly #place: () => ConnectionPlace;
+  readonly #place: () => ConnectionContext;
   readonly #ends: ServiceEnds;
   /** If null, the next request opens a connection. */
   #connection: Promise<ServiceConnection> | null = null;
@@ -62,7 +62,7 @@ class ServiceChannel implements Channel {
   constructor(
     system: ServiceSystem,
     address: (node: NodeId) => Address,
-    place: () => ConnectionPlace,
+    place: () => ConnectionContext,
     ends: ServiceEnds,
   ) {
     this.#system = system;

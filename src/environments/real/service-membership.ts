@@ -7,7 +7,7 @@ import { posix } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/ids.ts';
-import type { ServiceNode, ServicePlace } from '../../protocol/service.ts';
+import type { ServiceNode, LaunchContext } from '../../protocol/service.ts';
 import { failure, success, type Result, type Done } from '../faults.ts';
 import type { Control } from './control.ts';
 import type { MembershipFault, MembershipFaults } from './real-faults.ts';
@@ -186,7 +186,7 @@ export class Roster {
   /**
    * `folder` is the node's data folder. A rejoined node gets a subfolder, so that its old data remains for inspection.
    */
-  placement(self: NodeId, folder: string): Pick<ServicePlace, 'self' | 'nodes' | 'joins' | 'directory'> {
+  placement(self: NodeId, folder: string): Pick<LaunchContext, 'self' | 'nodes' | 'joins' | 'directory'> {
     const joined = this.#joined.get(self);
     if (joined === undefined) return { self, nodes: this.#nodes, joins: false, directory: folder };
     return { self, nodes: joined.members, joins: true, directory: posix.join(folder, `again-${joined.times}`) };

@@ -178,7 +178,7 @@ export class ClockFaults implements FaultHandler<ClockFault> {
     return {
       ...node.clocks.now(),
       true: this.#parts.timeline.now(),
-      incarnation: node.life,
+      incarnation: node.incarnation,
       rate: this.#rate(id),
     };
   }

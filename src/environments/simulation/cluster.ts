@@ -4,9 +4,9 @@ import { seeded } from '../../core/random.ts';
 import { type Duration, milliseconds } from '../../core/time.ts';
 import type { Crash } from '../../protocol/host.ts';
 import { asProtocol } from '../../protocol/system.ts';
-import { crashStory } from '../../runtimes/crash-text.ts';
+import { crashDetails } from '../../runtimes/crash-format.ts';
 import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import { ordinaryWeather, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
+import { defaultProfile, SimulatedNetwork } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { type StepObserver, Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { Cluster, Deployment, Finding, NetworkProfile, World } from '../environment.ts';
@@ -62,7 +62,7 @@ export class SimulatedCluster implements Cluster {
     const onCrash = (self: NodeId, crash: Crash): void => {
       clients.reset(self);
       if (crash.finding)
-        this.#findings.push({ kind: 'crash', node: self, at: timeline.now(), text: crashStory(crash.error) });
+        this.#findings.push({ kind: 'crash', node: self, at: timeline.now(), text: crashDetails(crash.error) });
     };
     this.#nodes = new Map(
       deployment.nodes.map((self) => [
@@ -149,6 +149,6 @@ export class SimulatedCluster implements Cluster {
 /** Applies the defaults, and ensures that slow frames are never faster than normal ones. */
 function resolveProfile(deployment: Deployment): NetworkProfile {
   const punctual = { lateShare: 0, latest: milliseconds(0), echoShare: 0, echoWithin: milliseconds(0) };
-  const profile = { ...ordinaryWeather, ...punctual, ...deployment.networkProfile };
+  const profile = { ...defaultProfile, ...punctual, ...deployment.networkProfile };
   return { ...profile, slowest: Math.max(profile.slowest, profile.delay[1]) as Duration };
 }

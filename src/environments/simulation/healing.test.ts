@@ -5,7 +5,7 @@ import { encodeFrame } from '../../protocol/wire.ts';
 import { seeded } from '../../core/random.ts';
 import { seconds } from '../../core/time.ts';
 import { SimulatedClients } from '../../runtimes/simulated/clients.ts';
-import { SimulatedNetwork, ordinaryWeather } from '../../runtimes/simulated/network.ts';
+import { SimulatedNetwork, defaultProfile } from '../../runtimes/simulated/network.ts';
 import { SimulatedNode } from '../../runtimes/simulated/node.ts';
 import { Timeline } from '../../runtimes/simulated/timeline.ts';
 import type { Result, Fault } from '../faults.ts';
@@ -32,7 +32,7 @@ beforeEach(() => {
   const timeline = new Timeline();
   const random = seeded(1);
   const nodes = new Map<(typeof names)[0], SimulatedNode>();
-  const network = new SimulatedNetwork(timeline, random.fork('network'), ordinaryWeather, (to, frame) =>
+  const network = new SimulatedNetwork(timeline, random.fork('network'), defaultProfile, (to, frame) =>
     nodes.get(to)?.receivePeer(frame),
   );
   const clients = new SimulatedClients(timeline, random.fork('clients'), (id) => nodes.get(id));
@@ -152,7 +152,7 @@ describe('a simulated full disk', () => {
     expect(settle((done) => disks.heal(1, full, done))).toMatchObject({ ok: true });
     expect(settle((done) => nodes.heal(2, pause, done))).toMatchObject({ ok: true });
     settle((done) => void parts.timeline.after(seconds(1), () => done({ ok: true, value: '' })));
-    expect(node.life).toBe(2);
+    expect(node.incarnation).toBe(2);
     expect(node.running).toBe(true);
   });
 });

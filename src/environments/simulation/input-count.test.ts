@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { instant } from '../../core/time.ts';
-import type { Dialect, Effects, Machine, NodeContext, Protocol } from '../../protocol/protocol.ts';
+import type { ProtocolTypes, Effects, Machine, NodeContext, Protocol } from '../../protocol/protocol.ts';
 import { InputCount } from './input-count.ts';
 import { involvedNodes, withWatchers } from './node-step.ts';
 
 const now = { wall: instant(0), monotonic: instant(0) };
-const effects = {} as Effects<Dialect>;
+const effects = {} as Effects<ProtocolTypes>;
 
 /** A protocol whose node becomes leader when its first timer fires. */
-const selfElecting = (taken: string[]): Protocol<Dialect> => ({
+const selfElecting = (taken: string[]): Protocol<ProtocolTypes> => ({
   name: 'climbing',
   start: () => {
     const state = { role: 'follower' };
@@ -32,7 +32,7 @@ describe('InputCount', () => {
       counter,
       { onStep: (step) => observed.push(`${step.name}: ${involvedNodes(step).join(' ')}`) },
     ]);
-    const machine: Machine<Dialect> = protocol.start(now, { self: 'n1' } as NodeContext, [], effects);
+    const machine: Machine<ProtocolTypes> = protocol.start(now, { self: 'n1' } as NodeContext, [], effects);
     const from = 'n2' as never;
     machine.step(now, { kind: 'message', from, message: { type: 'append' } }, effects);
     machine.step(now, { kind: 'timer', timer: 'election' }, effects);

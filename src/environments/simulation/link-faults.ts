@@ -48,7 +48,7 @@ export class LinkFaults implements FaultHandler<Partition> {
   /** Probes each link. After `wait`, reports the links that delivered at least one probe. */
   #probe(links: readonly Link[], wait: Duration, done: (arrived: ReadonlySet<Link>) => void): void {
     const { network, timeline } = this.#parts;
-    const plan: ProbePlan = { perLink: probesPerLink(network.weather.loss), spacing: nanoseconds(0) };
+    const plan: ProbePlan = { perLink: probesPerLink(network.profile.loss), spacing: nanoseconds(0) };
     const probes = links.map((link) => [link, new LinkProbes(this.#parts, [link], plan)] as const);
     timeline.after(wait, () => done(new Set(probes.flatMap(([link, sent]) => (sent.hasArrived ? [link] : [])))));
   }
@@ -58,7 +58,7 @@ export class LinkFaults implements FaultHandler<Partition> {
    * state of the network, which is the thing being checked.
    */
   #shouldDeliver([from, to]: Link): boolean {
-    if (this.#parts.network.isTroubled(from, to)) return false;
+    if (this.#parts.network.hasFault(from, to)) return false;
     for (const cut of this.#active.values()) if (cut.some(([one, other]) => one === from && other === to)) return false;
     return true;
   }

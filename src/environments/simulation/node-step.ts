@@ -1,11 +1,11 @@
 /** Lets watchers observe the steps of simulated nodes. */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
-import type { Dialect, Input, Protocol } from '../../protocol/protocol.ts';
+import type { ProtocolTypes, Input, Protocol } from '../../protocol/protocol.ts';
 
 export interface NodeStep {
   readonly node: NodeId;
-  readonly input: Input<Dialect>;
+  readonly input: Input<ProtocolTypes>;
   /** The kind of the input, such as `append` or `timer election`. */
   readonly name: string;
   readonly before: Inspection;
@@ -19,7 +19,7 @@ export interface StepWatcher {
 }
 
 /** Wraps a protocol so that the watchers see its steps. */
-export const withWatchers = <D extends Dialect>(
+export const withWatchers = <D extends ProtocolTypes>(
   protocol: Protocol<D>,
   watchers: readonly StepWatcher[],
 ): Protocol<D> => ({
@@ -45,13 +45,13 @@ export const withWatchers = <D extends Dialect>(
   },
 });
 
-function inputName(input: Input<Dialect>): string {
+function inputName(input: Input<ProtocolTypes>): string {
   if (input.kind === 'message') return input.message.type;
   if (input.kind === 'request') return `request ${input.body.type}`;
   return input.kind === 'timer' ? `timer ${input.timer}` : `${input.scope} ${inputName(input.input)}`;
 }
 
-const unscoped = (input: Input<Dialect>): Input<Dialect> => (input.kind === 'scoped' ? input.input : input);
+const unscoped = (input: Input<ProtocolTypes>): Input<ProtocolTypes> => (input.kind === 'scoped' ? input.input : input);
 
 /** Returns the node that handled the input and, for a message, its sender. */
 export function involvedNodes({ node, input }: NodeStep): readonly NodeId[] {

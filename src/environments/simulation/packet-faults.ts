@@ -6,8 +6,8 @@
 import { seeded } from '../../core/random.ts';
 import type { Duration } from '../../core/time.ts';
 import { microseconds, milliseconds, nanoseconds } from '../../core/time.ts';
-import { type LinkTrouble, noTrouble } from '../../runtimes/simulated/link-trouble.ts';
-import type { NetworkWeather } from '../../runtimes/simulated/network.ts';
+import { type LinkFault, noLinkFault } from '../../runtimes/simulated/link-fault.ts';
+import type { SimulatedProfile } from '../../runtimes/simulated/network.ts';
 import type { Result, Done, Fault, FaultId, Link, PacketInterference, MessageFilter } from '../faults.ts';
 import { formatElapsed } from '../faults.ts';
 import { maxArrivalTime, sendDuration, LinkProbes, type ProbeCounts, type ProbePlan } from './link-probes.ts';
@@ -49,7 +49,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     if (quickChecks && (effect.type === 'delay' || effect.type === 'hold'))
       return this.#injectQuickly(id, links, effect, done);
     const open = this.#open(links);
-    const detector = createDetector(effect, network.weather, Math.max(1, open.length));
+    const detector = createDetector(effect, network.profile, Math.max(1, open.length));
     const before = new LinkProbes(this.#parts, open, detector.plan);
     // A frame's delay is fixed when it is sent, so the fault does not affect the baseline probes.
     timeline.after(sendDuration(detector.plan), () => {
@@ -64,23 +64,23 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     active?.cancel();
     if (effect.type === 'rate') return done({ ok: true, value: 'nothing was changed' });
     const { network, timeline } = this.#parts;
-    const free = this.#open(links).filter((link) => !network.isTroubled(...link));
+    const free = this.#open(links).filter((link) => !network.hasFault(...link));
     if (free.length === 0) return done({ ok: true, value: 'its links are still affected by another fault' });
-    const detector = createDetector(effect, network.weather, free.length);
+    const detector = createDetector(effect, network.profile, free.length);
     const after = new LinkProbes(this.#parts, free, detector.plan);
     timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
-      const isDisturbed = free.some((link) => network.isTroubled(...link));
+      const isDisturbed = free.some((link) => network.hasFault(...link));
       const counts = after.counts();
       if (isDisturbed || 2 * counts.sent <= detector.plan.perLink * free.length)
         return done({ ok: true, value: 'another fault affected its links during the check' });
-      if (detector.isAffected(counts, baselineCounts(network.weather)))
+      if (detector.isAffected(counts, baselineCounts(network.profile)))
         return done({ ok: false, error: `the fault is still active: ${detector.describe(counts, counts)}` });
       done(confirmReleased(active?.during ?? null, free, `${detector.describe(counts, counts)} after healing`));
     });
   }
 
   #apply(id: FaultId, links: readonly Link[], effect: SimulatedInterference, during: LinkProbes | null): void {
-    const cancels = links.map((link) => this.#parts.network.trouble(...link, linkEffect(effect, link)));
+    const cancels = links.map((link) => this.#parts.network.addFault(...link, linkEffect(effect, link)));
     const cancel = (): void => {
       for (const each of cancels) each();
     };
@@ -98,9 +98,9 @@ export class PacketFaults implements FaultHandler<PacketFault> {
     const probes = new LinkProbes(
       this.#parts,
       open,
-      createDetector(effect, network.weather, Math.max(1, open.length)).plan,
+      createDetector(effect, network.profile, Math.max(1, open.length)).plan,
     );
-    const wait = (network.weather.delay[1] + microseconds(100)) as Duration;
+    const wait = (network.profile.delay[1] + microseconds(100)) as Duration;
     timeline.after(wait, () => {
       const { sent, lost } = probes.counts();
       const active = this.#active.get(id);
@@ -124,7 +124,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
   ): void {
     const { network, timeline } = this.#parts;
     const open = this.#open(it.links);
-    const detector = createDetector(it.effect, network.weather, Math.max(1, open.length));
+    const detector = createDetector(it.effect, network.profile, Math.max(1, open.length));
     const during = new LinkProbes(this.#parts, open, detector.plan);
     timeline.after((sendDuration(detector.plan) + maxArrivalTime(this.#parts)) as Duration, () => {
       const counts = during.counts();
@@ -135,7 +135,7 @@ export class PacketFaults implements FaultHandler<PacketFault> {
       const active = this.#active.get(it.id);
       if (active !== undefined && it.effect.type === 'hold') this.#active.set(it.id, { ...active, during });
       const before = it.before.counts();
-      const base = before.sent === 0 ? baselineCounts(network.weather) : before;
+      const base = before.sent === 0 ? baselineCounts(network.profile) : before;
       const text = detector.describe(counts, base);
       done(
         detector.isAffected(counts, base)
@@ -158,18 +158,18 @@ function confirmReleased(held: LinkProbes | null, free: readonly Link[], text: s
   return lost * 2 > sent ? { ok: false, error: `only ${words}` } : { ok: true, value: `${words}; ${text}` };
 }
 
-function linkEffect(effect: SimulatedInterference, link: Link): LinkTrouble {
+function linkEffect(effect: SimulatedInterference, link: Link): LinkFault {
   if (effect.type === 'delay') {
     const { delay, jitter, only } = effect;
-    return { ...noTrouble, delay, jitter, concerns: createFilter(only, link) };
+    return { ...noLinkFault, delay, jitter, concerns: createFilter(only, link) };
   }
-  if (effect.type === 'loss') return { ...noTrouble, loss: effect.share };
-  if (effect.type === 'duplicate') return { ...noTrouble, duplication: effect.share };
-  if (effect.type === 'reorder') return { ...noTrouble, reordering: effect.share, within: effect.within };
-  return { ...noTrouble, hold: true, concerns: createFilter(effect.only, link) };
+  if (effect.type === 'loss') return { ...noLinkFault, loss: effect.share };
+  if (effect.type === 'duplicate') return { ...noLinkFault, duplication: effect.share };
+  if (effect.type === 'reorder') return { ...noLinkFault, reordering: effect.share, within: effect.within };
+  return { ...noLinkFault, hold: true, concerns: createFilter(effect.only, link) };
 }
 
-function createFilter(only: MessageFilter | undefined, link: Link): LinkTrouble['concerns'] {
+function createFilter(only: MessageFilter | undefined, link: Link): LinkFault['concerns'] {
   if (only === undefined) return undefined;
   const chosen = new Map<string, boolean>();
   const { draw, share, frames } = only;
@@ -184,7 +184,7 @@ function createFilter(only: MessageFilter | undefined, link: Link): LinkTrouble[
 
 const minProbes = 40;
 
-function createDetector(effect: SimulatedInterference, normal: NetworkWeather, links: number): Detector {
+function createDetector(effect: SimulatedInterference, normal: SimulatedProfile, links: number): Detector {
   const { loss, duplication, slowShare, delay } = normal;
   const atOnce = nanoseconds(0);
   if (effect.type === 'loss') return fractionDetector('lost', [loss, effect.share], atOnce, links);
@@ -248,7 +248,7 @@ function fractionDetector(
 const maxProbes = 4_000;
 
 /** Returns the expected probe counts in the absence of faults. */
-const baselineCounts = ({ delay }: NetworkWeather): ProbeCounts => ({
+const baselineCounts = ({ delay }: SimulatedProfile): ProbeCounts => ({
   sent: 0,
   lost: 0,
   duplicated: 0,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeNames } from '../../core/ids.ts';
-import type { Dialect, Machine } from '../../protocol/protocol.ts';
+import type { ProtocolTypes, Machine } from '../../protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../protocol/system.ts';
 import { ledger } from '../../../tests/fixtures/ledger.ts';
 import { seconds } from '../../core/time.ts';
@@ -11,7 +11,7 @@ const echoing = (echoes: number): AnyProtocolSystem => ({
   ...ledger,
   protocol: {
     name: 'echoing',
-    start: (_now, { self, nodes }, _records, effects): Machine<Dialect> => {
+    start: (_now, { self, nodes }, _records, effects): Machine<ProtocolTypes> => {
       effects.setTimer('first', seconds(0.1));
       const [other] = nodes.filter((node) => node !== self);
       return {

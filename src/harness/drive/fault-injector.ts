@@ -11,7 +11,7 @@ import type { ChurnOptions } from '../../nemesis/churn/scheduler.ts';
 import type { FaultChange, FaultRecord, ScheduleEffects } from '../../nemesis/fault-record.ts';
 import { Schedule, type ScheduleInput, type ShortFaultOptions } from '../../nemesis/schedule.ts';
 import type { CompletedOperation } from '../../nemesis/scheduler.ts';
-import { changesNothing } from '../../protocol/key-value.ts';
+import { isReadOnly } from '../../protocol/key-value.ts';
 import { strictestAssumptions } from '../judge/assumptions.ts';
 import { isRefused } from '../judge/observed.ts';
 import { type Test, claimsOf, primaryTargets } from '../plan/plan.ts';
@@ -133,7 +133,7 @@ export class FaultInjector {
 function toCompletedOperation({ call, outcome, node }: EndedOperation): CompletedOperation {
   const { f, key } = call;
   const isDone = outcome.type === 'ok' && !isRefused({ f, type: 'ok', output: outcome.value });
-  if (changesNothing(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
+  if (isReadOnly(call)) return { f, key, node, result: isDone ? 'read-ok' : 'read-not-ok' };
   return { f, key, node, result: isDone ? 'write-ok' : 'write-not-ok' };
 }
 

@@ -13,7 +13,7 @@ import { rate } from '../../generators/combinators.ts';
 import type { Generator } from '../../generators/generator.ts';
 import { Interpreter, type InterpreterEffects, homeOf } from '../../generators/interpreter.ts';
 import type { Call, ClientContext, ClientMachine, ClientEffects, ClientInput } from '../../protocol/client.ts';
-import { changesNothing } from '../../protocol/key-value.ts';
+import { isReadOnly } from '../../protocol/key-value.ts';
 import type { Outcome } from '../../protocol/outcomes.ts';
 import { clientId } from '../../protocol/wire.ts';
 import { type Test, systemOptionsOf, workloadPlanOf } from '../plan/plan.ts';
@@ -132,7 +132,7 @@ export class Operations {
   /** Has a client of `home` issue a write or a read now. See `ScheduleEffects`. */
   sendRequest(home: NodeId, purpose: 'write' | 'read', key?: string): void {
     const accepts = (call: Call): boolean =>
-      changesNothing(call) === (purpose === 'read') && (key === undefined || key === call.key);
+      isReadOnly(call) === (purpose === 'read') && (key === undefined || key === call.key);
     this.#options.interpreter.step(this.#options.world.now(), { kind: 'sendRequest', home, accepts }, this.#effects);
   }
 

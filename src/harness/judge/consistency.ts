@@ -20,7 +20,7 @@ import {
 import { messageOf } from '../../core/errors.ts';
 import { formatCount, pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { type AnyConsistencyModel, anyTransactionModels, isOfTransactions } from '../../protocol/system.ts';
+import { type AnyConsistencyModel, anyTransactionModels, isAnyTransactionModel } from '../../protocol/system.ts';
 import { modelNoun } from '../../report/labels.ts';
 import type { ModelReport } from '../../report/run-report.ts';
 import { type ModelResult, noKeys, undecided, checkMemory } from './model-result.ts';
@@ -45,9 +45,9 @@ export async function checkModels(
 ): Promise<ReadonlyMap<AnyConsistencyModel, ModelResult>> {
   const found = new Map<AnyConsistencyModel, ModelResult>();
   const requested = models.filter(
-    (model): model is ConsistencyModel => model !== 'eventual' && !isOfTransactions(model),
+    (model): model is ConsistencyModel => model !== 'eventual' && !isAnyTransactionModel(model),
   );
-  for (const model of models.filter(isOfTransactions)) found.set(model, undecided(whyUndecided(workload, model)));
+  for (const model of models.filter(isAnyTransactionModel)) found.set(model, undecided(whyUndecided(workload, model)));
   for (const [model, one] of checkTransactionModels(models, workload, events, budget.milliseconds))
     found.set(model, one);
   const decidable = requested.filter((model) => isDecidable(workload, model));

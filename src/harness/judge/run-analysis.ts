@@ -2,8 +2,7 @@
 import { type HistoryEvent, type Operation, operationsIn } from 'knossos-ts';
 import { capitalize } from '../../core/format.ts';
 import { inSeconds, nanoseconds } from '../../core/time.ts';
-import { anyConsistencyModels } from '../../protocol/system.ts';
-import type { Violation } from '../../protocol/violation.ts';
+import { anyConsistencyModels, type Violation } from '../../protocol/system.ts';
 import type { Counts, FindingReport, FunctionReport, RunPlanSummary, RunReport } from '../../report/run-report.ts';
 import { storedOptions } from '../../core/aliases.ts';
 import { repeatCommand } from '../plan/command.ts';
@@ -23,12 +22,12 @@ import { failoverRemark, type FaultCoverageInput, unservedRemarks } from './faul
 import { type LoggedFault, faultLog, withinAnyFault } from './fault-log.ts';
 import { faultReports } from './fault-reports.ts';
 import { findIncidents } from './incidents/incidents.ts';
-import { findDecider } from './transactions.ts';
 import { type CheckLimits, modelReports, unclaimedFunctions } from './model-reports.ts';
 import { type ModelResult, noKeys, undecided } from './model-result.ts';
 import { operationErrors } from './operation-errors.ts';
 import { type OutcomeInput, judge } from './outcome.ts';
 import { checkConvergence, stalenessReport } from './replicas.ts';
+import { findDecider } from './transactions.ts';
 
 export interface Recording {
   readonly test: Test;

@@ -15,7 +15,7 @@ import {
 import { messageOf } from '../../core/errors.ts';
 import { pluralize } from '../../core/format.ts';
 import type { Workload } from '../../generators/workload.ts';
-import { type AnyConsistencyModel, isOfTransactions, type AnyTransactionModel } from '../../protocol/system.ts';
+import { type AnyConsistencyModel, isAnyTransactionModel, type AnyTransactionModel } from '../../protocol/system.ts';
 import { checkMemory, type ModelResult, noKeys, undecided } from './model-result.ts';
 
 /** The data types whose transactions can be checked against every isolation level. */
@@ -32,7 +32,7 @@ export function checkTransactionModels(
   milliseconds: number,
 ): ReadonlyMap<AnyConsistencyModel, ModelResult> {
   const decidable = models
-    .filter(isOfTransactions)
+    .filter(isAnyTransactionModel)
     .filter((model) => transactional.has(findDecider({ decides }, model)?.dataModel ?? ''));
   if (decidable.length === 0) return new Map();
   const reason = checkMemory(events);
@@ -102,8 +102,8 @@ export const findDecider = (
   model: AnyConsistencyModel,
 ): Workload['decides'][number] | undefined =>
   decides.find((one) => one.model === model) ??
-  (isOfTransactions(model) && !isTransactionModel(model)
-    ? decides.find((one) => isOfTransactions(one.model) && isolationDataTypes.includes(one.dataModel))
+  (isAnyTransactionModel(model) && !isTransactionModel(model)
+    ? decides.find((one) => isAnyTransactionModel(one.model) && isolationDataTypes.includes(one.dataModel))
     : undefined);
 
 /** Returns the strongest levels that hold and the weakest levels that are violated. */

@@ -11,7 +11,7 @@ import { UsageError } from '../../core/errors.ts';
 import { unknownName } from '../../core/suggest.ts';
 import { type Duration, inMilliseconds, milliseconds } from '../../core/time.ts';
 import type { NetworkProfile } from '../../environments/environment.ts';
-import { slowExchange } from '../../protocol/system.ts';
+import { slowRoundTrip } from '../../protocol/system.ts';
 import { currentNetworkKey } from '../../core/aliases.ts';
 
 export type PlannedNetwork = Partial<NetworkProfile>;
@@ -93,10 +93,10 @@ export const allowsProgress = ({ delay, slowShare = 0, slowest, loss = 0 }: Plan
 
 /**
  * The round-trip time, with a margin, if both the request and the response have the maximum delay. Capped at
- * `slowExchange`.
+ * `slowRoundTrip`.
  */
 export const maxRoundTrip = ({ slowest }: PlannedNetwork): Duration =>
-  slowest === undefined ? slowExchange : (Math.min(slowExchange, 2.5 * slowest) as Duration);
+  slowest === undefined ? slowRoundTrip : (Math.min(slowRoundTrip, 2.5 * slowest) as Duration);
 
 /** Formats a profile in `--network` syntax. Returns an empty string for the defaults. */
 export function formatNetwork(network: PlannedNetwork): string {

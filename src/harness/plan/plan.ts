@@ -8,9 +8,8 @@ import type { EnvironmentName } from '../../environments/environment.ts';
 import type { OptionValues, Workload, WorkloadPlan } from '../../generators/workload.ts';
 import type { ScriptedFault } from '../../nemesis/scripted-scheduler.ts';
 import type { NemesisSelection } from '../../nemesis/selection.ts';
-import { plainClaim } from '../../protocol/plain-claims.ts';
 import type { SystemOptions } from '../../protocol/protocol.ts';
-import type { AnyConsistencyModel, Bug, Claim, System } from '../../protocol/system.ts';
+import { plainClaim, type AnyConsistencyModel, type Bug, type Claim, type System } from '../../protocol/system.ts';
 import { type PlannedNetwork, maxRoundTrip } from './network.ts';
 
 /** A user's file that defines parts of the run. */

@@ -8,25 +8,25 @@ import { instant } from '../../core/time.ts';
 import type { Crash } from '../host.ts';
 import { Host } from '../host.ts';
 import type { DiskWrite, NodeRuntime } from '../node-runtime.ts';
-import type { Dialect, Effects, Input, Machine } from '../protocol.ts';
+import type { ProtocolTypes, Effects, Input, Machine } from '../protocol.ts';
 import { encodeFrame } from '../wire.ts';
 
-export interface TestDialect extends Dialect {
+export interface TestTypes extends ProtocolTypes {
   readonly message: { readonly type: 'note'; readonly text: string };
   readonly record: { readonly entry: unknown };
   readonly timer: string;
 }
 
-export type Step = (input: Input<TestDialect>, effects: Effects<TestDialect>, now: Now) => void;
+export type Step = (input: Input<TestTypes>, effects: Effects<TestTypes>, now: Now) => void;
 
 export interface Script {
   readonly step: Step;
-  readonly start?: (records: readonly TestDialect['record'][], effects: Effects<TestDialect>, now: Now) => void;
+  readonly start?: (records: readonly TestTypes['record'][], effects: Effects<TestTypes>, now: Now) => void;
   readonly records?: readonly string[];
   readonly sync?: 'always' | 'every-second';
   /** Default: a node whose role never changes. */
   readonly inspect?: () => Inspection;
-  /** Whether somebody keeps its log. */
+  /** Whether to collect the node's log lines. */
   readonly logs?: boolean;
 }
 
@@ -47,17 +47,17 @@ export class ScriptedNode {
   readonly timers: Timer[] = [];
   readonly crashes: Crash[] = [];
   readonly log: string[] = [];
-  readonly host: Host<TestDialect>;
+  readonly host: Host<TestTypes>;
   time = 0;
   reads = 0;
 
   constructor(script: Script) {
-    const machine: Machine<TestDialect> = {
+    const machine: Machine<TestTypes> = {
       step: (now, input, effects) => script.step(input, effects, now),
       inspect: script.inspect ?? (() => ({ role: 'scripted' })),
       peek: (key) => `peeked ${key}`,
     };
-    this.host = new Host<TestDialect>({
+    this.host = new Host<TestTypes>({
       protocol: {
         name: 'scripted',
         start: (now, _context, records, effects) => {
@@ -85,14 +85,14 @@ export class ScriptedNode {
     this.host.receivePeer(encodeFrame(from, 'n1', { type: 'note', text }));
   }
 
-  ask(body: { readonly type: string; readonly [field: string]: unknown }, messageId = 1): void {
+  request(body: { readonly type: string; readonly [field: string]: unknown }, messageId = 1): void {
     this.host.receiveClient(encodeFrame('c1', 'n1', { ...body, msg_id: messageId }));
   }
 
-  /** Answers the oldest flush in progress. */
-  synced(error: Error | null = null): void {
+  /** Completes the oldest flush in progress. */
+  finishFlush(error: Error | null = null): void {
     const flush = this.flushes.shift();
-    if (flush === undefined) throw new Error('no flush is under way');
+    if (flush === undefined) throw new Error('no flush is in progress');
     flush.done(error);
   }
 
@@ -119,12 +119,12 @@ export class ScriptedNode {
         };
       },
       network: {
-        send: (to: NodeId, frame) => this.sent.push(`${to} ${bodyOf(frame)}`),
-        answer: (client, frame) => this.sent.push(`${client} ${bodyOf(frame)}`),
+        send: (to: NodeId, frame) => this.sent.push(`${to} ${formatBody(frame)}`),
+        answer: (client, frame) => this.sent.push(`${client} ${formatBody(frame)}`),
       },
       disk: { flush: (write, done) => this.flushes.push({ write, done }) },
     };
   }
 }
 
-const bodyOf = (frame: string): string => JSON.stringify((JSON.parse(frame) as { body: unknown }).body);
+const formatBody = (frame: string): string => JSON.stringify((JSON.parse(frame) as { body: unknown }).body);

@@ -15,10 +15,10 @@ describe('an address', () => {
     },
   );
 
-  test('with a path that sockets cannot have is refused, with what to do about it', () => {
+  test('is rejected with advice if the socket path is too long', () => {
     const path = (bytes: number): string => `/${'x'.repeat(bytes - 1)}`;
     expect(parseAddress(`unix:${path(103)}`)).toEqual({ kind: 'unix', path: path(103) });
-    expect(() => parseAddress(`unix:${path(104)}`)).toThrow(/has 104 bytes, .* allows 103\. Set TMPDIR/);
-    expect(() => parseAddress(`unix:/${'ü'.repeat(52)}`)).toThrow(/has 105 bytes/);
+    expect(() => parseAddress(`unix:${path(104)}`)).toThrow(/is 104 bytes long, .* allows only 103\. Set TMPDIR/);
+    expect(() => parseAddress(`unix:/${'ü'.repeat(52)}`)).toThrow(/is 105 bytes long/);
   });
 });

@@ -26,7 +26,7 @@ export function checkedSocketPath(path: string): string {
   const bytes = Buffer.byteLength(path);
   if (bytes > socketPathLimit)
     throw new MachineError(
-      `The socket path ${path} has ${bytes} bytes, but a Unix socket allows ${socketPathLimit}. Set TMPDIR to a folder with a shorter path.`,
+      `The socket path ${path} is ${bytes} bytes long, but a Unix socket allows only ${socketPathLimit}. Set TMPDIR to a folder with a shorter path.`,
     );
   return path;
 }
@@ -35,8 +35,8 @@ export const connectOptions = (address: Address): NetConnectOpts =>
   address.kind === 'unix' ? { path: address.path } : { host: address.host, port: address.port, noDelay: true };
 
 /**
- * Options for `server.listen`. Removes a socket file that was left by an earlier life, since the address would
- * otherwise count as in use.
+ * Returns the options for `server.listen`. Removes any socket file left by an earlier incarnation, since the address
+ * would otherwise be in use.
  */
 export function listenOptions(address: Address): ListenOptions {
   if (address.kind === 'tcp') return { host: address.host, port: address.port };

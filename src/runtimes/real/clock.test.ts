@@ -18,7 +18,7 @@ describe('the real clock', () => {
     expect(late.filter((by) => by < 0)).toEqual([]);
   });
 
-  test('fires in a later turn, even when there is nothing to wait for', async () => {
+  test('fires asynchronously even with a zero delay', async () => {
     const order: string[] = [];
     const fired = new Promise<void>((resolve) => {
       clock.after(nanoseconds(0), () => resolve(void order.push('fired')));
@@ -28,7 +28,7 @@ describe('the real clock', () => {
     expect(order).toEqual(['arranged', 'fired']);
   });
 
-  test('does not fire what was cancelled', async () => {
+  test('does not fire a canceled timer', async () => {
     let fired = false;
     const cancel = clock.after(milliseconds(5), () => (fired = true));
     cancel();

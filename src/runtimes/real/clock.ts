@@ -1,7 +1,7 @@
 /**
- * The clocks of a real machine. Both count from the start of the run. The wall clock is that of the operating system,
- * with a resolution of one millisecond. The monotonic clock starts at the wall clock's time when this process began, so
- * that the log lines of all nodes can be compared.
+ * The clocks of a real machine. Both count from the start of the run. The wall clock is the operating system's, with a
+ * resolution of one millisecond. The monotonic clock is aligned with the wall clock when the process starts, so that
+ * the log lines of all nodes can be compared.
  */
 import { performance } from 'node:perf_hooks';
 import type { Cancel, Duration, Instant, Now } from '../../core/time.ts';
@@ -15,9 +15,9 @@ export interface Clock {
 }
 
 /** A longer setTimeout would fire immediately, so longer delays are split into several timeouts. */
-const longestTimeout = 2 ** 31 - 1;
+const maxTimeoutMs = 2 ** 31 - 1;
 
-/** `epoch`: the start of the run in milliseconds since 1970. */
+/** Creates a clock. `epoch` is the start of the run in milliseconds since 1970. */
 export function realClock(epoch: number): Clock {
   const offset = (Date.now() - epoch - performance.now()) * 1e6;
   const monotonic = (): Instant => instant(Math.round(performance.now() * 1e6 + offset));
@@ -31,7 +31,7 @@ export function realClock(epoch: number): Clock {
         const left = Math.max(0, due - monotonic());
         timeout = setTimeout(
           () => (monotonic() >= due ? fire() : wait()),
-          Math.min(longestTimeout, Math.ceil(left / 1e6)),
+          Math.min(maxTimeoutMs, Math.ceil(left / 1e6)),
         );
       };
       wait();

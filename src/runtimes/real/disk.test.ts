@@ -24,8 +24,8 @@ const recovered = async (): Promise<readonly string[]> => {
   return records;
 };
 
-/** Writes in one life and returns what the next life finds. */
-const survivors = async (...writes: DiskWrite[]): Promise<readonly string[]> => {
+/** Performs the writes, reopens the disk, and returns the recovered records. */
+const writeAndRecover = async (...writes: DiskWrite[]): Promise<readonly string[]> => {
   const { disk } = await RealDisk.open(folder);
   for (const write of writes) expect(await flush(disk, write)).toBeNull();
   await disk.close();
@@ -33,17 +33,17 @@ const survivors = async (...writes: DiskWrite[]): Promise<readonly string[]> => 
 };
 
 describe('the real disk', () => {
-  test('keeps what was appended, in order, over several lives', async () => {
-    expect(await survivors(append('1', '2'), append('{"ü":"😀"}'))).toEqual(['1', '2', '{"ü":"😀"}']);
-    expect(await survivors(append('4'))).toEqual(['1', '2', '{"ü":"😀"}', '4']);
+  test('preserves appended records in order across restarts', async () => {
+    expect(await writeAndRecover(append('1', '2'), append('{"ü":"😀"}'))).toEqual(['1', '2', '{"ü":"😀"}']);
+    expect(await writeAndRecover(append('4'))).toEqual(['1', '2', '{"ü":"😀"}', '4']);
   });
 
   test('replaces the whole log, and appends to the new one', async () => {
-    expect(await survivors(append('1', '2'), replace('3'), append('4'))).toEqual(['3', '4']);
-    expect(await survivors(replace())).toEqual([]);
+    expect(await writeAndRecover(append('1', '2'), replace('3'), append('4'))).toEqual(['3', '4']);
+    expect(await writeAndRecover(replace())).toEqual([]);
   });
 
-  test('cuts off a torn tail, wherever it was torn, and goes on behind it', async () => {
+  test('truncates a tail torn at any byte, and appends after it', async () => {
     const whole = Buffer.from(frameRecord('"ünbroken"'));
     for (let left = 1; left < whole.length; left++) {
       await writeFile(join(folder, 'log'), Buffer.concat([Buffer.from(frameRecord('"ä"')), whole.subarray(0, left)]));
@@ -55,8 +55,8 @@ describe('the real disk', () => {
     }
   });
 
-  test('refuses a log that is damaged before its end, and leaves it as it is', async () => {
-    await survivors(append('"one"', '"two"', '"three"'));
+  test('rejects a log that is corrupt before its end, and does not modify it', async () => {
+    await writeAndRecover(append('"one"', '"two"', '"three"'));
     const path = join(folder, 'log');
     const damaged = (await readFile(path, 'utf8')).replace('two', 'owt');
     await writeFile(path, damaged);
@@ -66,11 +66,11 @@ describe('the real disk', () => {
     expect(await readFile(path, 'utf8')).toBe(damaged);
   });
 
-  test('refuses to begin again without its log', async () => {
+  test('refuses to restart without its log', async () => {
     await expect(RealDisk.open(join(folder, 'deleted'), true)).rejects.toMatchObject({ code: 'ENOENT' });
     await expect(RealDisk.open(folder, true)).rejects.toMatchObject({ code: 'ENOENT' });
     expect(await readdir(folder)).toEqual([]);
-    await survivors(append('1'));
+    await writeAndRecover(append('1'));
     const { disk, records } = await RealDisk.open(folder, true);
     expect(records).toEqual(['1']);
     expect(await flush(disk, append('2'))).toBeNull();
@@ -79,13 +79,13 @@ describe('the real disk', () => {
   });
 
   test('keeps the old log when a replacement was not finished', async () => {
-    await survivors(append('"old"'));
+    await writeAndRecover(append('"old"'));
     await writeFile(join(folder, 'log.next'), frameRecord('"new"').slice(0, 5));
-    expect(await survivors(append('"more"'))).toEqual(['"old"', '"more"']);
+    expect(await writeAndRecover(append('"more"'))).toEqual(['"old"', '"more"']);
     await expect(readFile(join(folder, 'log.next'))).rejects.toThrow('ENOENT');
   });
 
-  test('has written everything when it says so', async () => {
+  test('has written all records when the flush completes', async () => {
     const { disk } = await RealDisk.open(folder);
     expect(await flush(disk, append('1'))).toBeNull();
     expect(await readFile(join(folder, 'log'), 'utf8')).toBe(frameRecord('1'));
@@ -94,7 +94,7 @@ describe('the real disk', () => {
     await disk.close();
   });
 
-  test('passes an error on, and refuses a second flush while one is in progress', async () => {
+  test('reports write errors, and rejects a second flush while one is in progress', async () => {
     const { disk } = await RealDisk.open(folder);
     const first = flush(disk, append('1'));
     expect(() => disk.flush(append('2'), () => {})).toThrow('a flush was started while another one was in progress');

@@ -13,7 +13,7 @@ import { DamagedLogError, frameRecord, readRecords } from '../../protocol/record
 
 export interface OpenedDisk {
   readonly disk: RealDisk;
-  /** The records that survived the last life, as JSON texts. */
+  /** The records that survived the previous incarnation, as JSON strings. */
   readonly records: readonly string[];
   /** Number of bytes that were removed as a torn tail. */
   readonly cut: number;
@@ -30,19 +30,19 @@ export class RealDisk implements NodeDisk {
   }
 
   /**
-   * Opens the log in the folder and removes a torn tail. Throws DamagedLogError on any other damage. Creates the log
-   * only in the first life of the node: if the log was deleted later, a node that starts without its data would break
-   * its promise.
+   * Opens the log in the folder and removes a torn tail. Throws DamagedLogError on any other corruption. The log is
+   * created only on the first start: if it was deleted later, restarting without its data would violate the system's
+   * guarantees.
    */
-  static async open(directory: string, hasLived = false): Promise<OpenedDisk> {
-    if (!hasLived) await mkdir(directory, { recursive: true });
+  static async open(directory: string, isRestart = false): Promise<OpenedDisk> {
+    if (!isRestart) await mkdir(directory, { recursive: true });
     await rm(nextPath(directory), { force: true });
     const path = logPath(directory);
-    const log = await open(path, hasLived ? constants.O_WRONLY | constants.O_APPEND : 'a');
+    const log = await open(path, isRestart ? constants.O_WRONLY | constants.O_APPEND : 'a');
     try {
       const bytes = await readFile(path);
       const text = bytes.toString('utf8');
-      const { records, validLength, torn } = readRecordsOf(path, text);
+      const { records, validLength, torn } = parseLogFile(path, text);
       // A torn character decodes to a different length, but only after the valid part.
       const valid = torn ? Buffer.byteLength(text.slice(0, validLength)) : bytes.length;
       if (torn) await log.truncate(valid);
@@ -94,7 +94,7 @@ export class RealDisk implements NodeDisk {
 const logPath = (directory: string): string => join(directory, 'log');
 const nextPath = (directory: string): string => join(directory, 'log.next');
 
-function readRecordsOf(path: string, text: string): ReturnType<typeof readRecords> {
+function parseLogFile(path: string, text: string): ReturnType<typeof readRecords> {
   try {
     return readRecords(text);
   } catch (error) {

@@ -1,11 +1,11 @@
-/** Exit codes that a node process chooses itself. Any other code, or a signal, was not its own decision. */
+/** The exit codes that a node process uses deliberately. Any other code, or a signal, has an external cause. */
 export const exitCodes = {
-  /** Its standard input ended, so harness is gone. */
+  /** Standard input was closed, which means that harness has exited. */
   orphaned: 0,
-  /** It could not start: its configuration is wrong, or its address is taken. */
+  /** The node could not start: its configuration is invalid, or its address is in use. */
   cannotStart: 64,
-  /** A throw in a step of its machine: a finding. */
+  /** A step of the state machine threw. This is a finding. */
   crashed: 70,
-  /** Its disk failed, or its log is damaged: not a finding. */
+  /** The disk failed, or the log is corrupt. This is not a finding. */
   diskFailed: 71,
 } as const;

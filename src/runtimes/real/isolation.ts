@@ -1,16 +1,20 @@
 /**
- * Client libraries throw outside of any call: an `error` event that nobody handles, a callback of a timer. Such an error
- * belongs to the client whose code started what threw it, and must not end the program.
+ * Attributes uncaught errors to clients. Client libraries can throw outside of any call, for example from an unhandled
+ * `error` event or a timer callback. Such an error belongs to the client that started the asynchronous work, and must
+ * not end the program.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 const owners = new AsyncLocalStorage<(error: unknown) => void>();
 
-/** Runs foreign code. `owner` gets every error that nobody else handles and that comes of it, at any time. */
+/** Runs third-party code. `owner` receives every uncaught error that the code causes, now or later. */
 export const isolated = <T>(owner: (error: unknown) => void, run: () => T): T => owners.run(owner, run);
 
-/** To be called where an error reached the process. False: no foreign code has caused it. */
-export function handOver(error: unknown): boolean {
+/**
+ * Passes an uncaught error to its owner. Call it from the process's error handlers. Returns false if no isolated code
+ * caused the error.
+ */
+export function reportToOwner(error: unknown): boolean {
   const owner = owners.getStore();
   owner?.(error);
   return owner !== undefined;

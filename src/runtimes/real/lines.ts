@@ -3,8 +3,8 @@
  * multi-byte character, and lines can be forwarded without decoding them.
  */
 
-/** Limit in bytes. A longer line means that the other side does not speak our protocol. */
-export const longestFrame: number = 16 * 1024 * 1024;
+/** Maximum line length in bytes. A longer line means that the peer does not speak our protocol. */
+export const maxFrameBytes: number = 16 * 1024 * 1024;
 
 export class FrameTooLongError extends Error {
   override readonly name: string = 'FrameTooLongError';
@@ -17,18 +17,18 @@ export class Lines {
   #pending: Buffer[] = [];
   #pendingBytes = 0;
 
-  constructor(limit: number = longestFrame) {
+  constructor(limit: number = maxFrameBytes) {
     this.#limit = limit;
   }
 
   /**
-   * Takes the next bytes and returns all lines that they complete, each with its newline, or null if there are none.
-   * Throws FrameTooLongError if a line exceeds the limit.
+   * Adds a chunk and returns all lines that it completes, each with its newline, or null if there are none. Throws
+   * FrameTooLongError if a line exceeds the limit.
    */
   push(chunk: Buffer): Buffer | null {
     const first = chunk.indexOf(newline);
     if (this.#pendingBytes + (first < 0 ? chunk.length : first) > this.#limit)
-      throw new FrameTooLongError(`A frame of more than ${this.#limit} bytes`);
+      throw new FrameTooLongError(`Frame exceeds the limit of ${this.#limit} bytes`);
     const end = first < 0 ? 0 : chunk.lastIndexOf(newline) + 1;
     const whole = first < 0 ? null : this.#join(chunk.subarray(0, end));
     if (end < chunk.length) {
@@ -48,7 +48,7 @@ export class Lines {
 }
 
 /** Decodes complete lines, without their newlines. Empty lines are dropped. */
-export const textsOf = (whole: Buffer): string[] =>
+export const decodeLines = (whole: Buffer): string[] =>
   whole
     .toString('utf8')
     .split('\n')

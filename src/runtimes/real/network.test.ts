@@ -9,14 +9,14 @@ import type { ClientId } from '../../protocol/wire.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
 import type { Address } from './address.ts';
 import { connectOptions, listenOptions } from './address.ts';
-import { longestFrame } from './lines.ts';
+import { maxFrameBytes } from './lines.ts';
 import { RealNetwork } from './network.ts';
 import { PeerLink, queueLimit } from './peer-link.ts';
 
 const n1 = nodeId('n1');
 const n2 = nodeId('n2');
 const timing = { pingEvery: 20, silence: 100, redialAfter: 10, dialTimeout: 500 };
-const patient = { ...timing, silence: 60_000, dialTimeout: 60_000 };
+const longTimeouts = { ...timing, silence: 60_000, dialTimeout: 60_000 };
 const nowhere: Address = { kind: 'unix', path: '/nonexistent/socket' };
 
 let folder = '';
@@ -51,17 +51,17 @@ const node = async (
   listen: { peers: Address; clients: Address },
   others = new Map<typeof n1, Address>(),
 ): Promise<Node> => {
-  const network = new RealNetwork({ listen, peers: others, timing: patient });
+  const network = new RealNetwork({ listen, peers: others, timing: longTimeouts });
   closing.push(() => network.close());
-  const heard = { network, peers: [] as string[], clients: [] as string[] };
+  const received = { network, peers: [] as string[], clients: [] as string[] };
   await network.listen({
-    receivePeer: (frame) => heard.peers.push(frame),
+    receivePeer: (frame) => received.peers.push(frame),
     receiveClient: (frame) => {
-      heard.clients.push(frame);
+      received.clients.push(frame);
       network.answer((JSON.parse(frame) as { src: ClientId }).src, frame);
     },
   });
-  return heard;
+  return received;
 };
 
 const client = (
@@ -75,13 +75,13 @@ const client = (
   return { socket, heard: () => heard, closed: () => socket.closed };
 };
 
-/** Listens like a node. The test decides what happens to a connection. */
-const stranger = async (address: Address, take: (socket: Socket) => void): Promise<Server> => {
+/** Starts a fake peer whose connections are handled by the test. */
+const listenAsPeer = async (address: Address, onConnection: (socket: Socket) => void): Promise<Server> => {
   const sockets: Socket[] = [];
   const server = createServer((socket) => {
     sockets.push(socket);
     socket.on('error', () => {});
-    take(socket);
+    onConnection(socket);
   });
   closing.push(() => {
     server.close();
@@ -97,7 +97,7 @@ describe.each([
   ['Unix sockets', unix],
   ['TCP', tcp],
 ])('the real network on %s', (_name, address) => {
-  test('carries frames to a peer, whole and in order, large ones too', async () => {
+  test('delivers frames to a peer intact and in order, including large frames', async () => {
     const to = { peers: await address('b'), clients: await address('bc') };
     const receiver = await node(to);
     const sender = await node({ peers: await address('a'), clients: await address('ac') }, new Map([[n2, to.peers]]));
@@ -107,7 +107,7 @@ describe.each([
     expect(receiver.peers).toEqual(frames);
   });
 
-  test('dials again when the receiver starts again, and then delivers', async () => {
+  test('redials and delivers after the receiver restarts', async () => {
     const to = { peers: await address('b'), clients: await address('bc') };
     const first = await node(to);
     const sender = await node({ peers: await address('a'), clients: await address('ac') }, new Map([[n2, to.peers]]));
@@ -122,7 +122,7 @@ describe.each([
     await expect.poll(heardAfterOneMore).toContain(note('to the second'));
   });
 
-  test('answers each client on its own connection, and nobody who has left', async () => {
+  test('replies to each client on its own connection, and drops replies to disconnected clients', async () => {
     const listen = { peers: await address('a'), clients: await address('ac') };
     const { network, clients } = await node(listen);
     const [one, other] = [client(listen.clients), client(listen.clients)];
@@ -142,10 +142,10 @@ describe.each([
   });
 
   test.each([
-    ['what is no JSON', 'nonsense\n'],
-    ['JSON that is no frame', '{"src":1}\n'],
-    ['a frame without an end', 'x'.repeat(longestFrame + 1)],
-  ])('closes the connection of a client that sends %s, and goes on', async (_what, bytes) => {
+    ['invalid JSON', 'nonsense\n'],
+    ['JSON that is not a frame', '{"src":1}\n'],
+    ['an oversized line', 'x'.repeat(maxFrameBytes + 1)],
+  ])('disconnects a client that sends %s, and keeps serving', async (_what, bytes) => {
     const listen = { peers: await address('a'), clients: await address('ac') };
     const { clients } = await node(listen);
     const [bad, good] = [client(listen.clients), client(listen.clients)];
@@ -164,11 +164,11 @@ describe('a link to a peer', () => {
     return made;
   };
 
-  test('that falls silent is torn down and dialled again', async () => {
+  test('is closed and redialed when the peer goes silent', async () => {
     const address = await unix('silent');
     let accepted = 0;
     const closed: number[] = [];
-    await stranger(address, (socket) => {
+    await listenAsPeer(address, (socket) => {
       const connection = accepted++;
       socket.resume().on('close', () => closed.push(connection));
     });
@@ -177,11 +177,11 @@ describe('a link to a peer', () => {
     expect(closed.slice(0, 2)).toEqual([0, 1]);
   });
 
-  test('that is answered stays, however little there is to say', async () => {
+  test('stays open while idle if its pings are answered', async () => {
     const address = await unix('alive');
     let accepted = 0;
     let pings = 0;
-    await stranger(address, (socket) => {
+    await listenAsPeer(address, (socket) => {
       accepted++;
       socket.on('data', (chunk: Buffer) => {
         pings += chunk.toString().split('\n').length - 1;
@@ -197,18 +197,18 @@ describe('a link to a peer', () => {
     const address = await unix('slow');
     let received = '';
     let reader: Socket | null = null;
-    await stranger(address, (socket) => {
+    await listenAsPeer(address, (socket) => {
       reader = socket.pause();
       socket.on('data', (chunk: Buffer) => (received += chunk.toString()));
       socket.pause();
     });
-    const sender = link(address, patient);
+    const sender = link(address, longTimeouts);
     await expect.poll(() => reader).not.toBeNull();
     const frame = (n: number): string => `{"src":"n1","n":${n},"fill":"${'x'.repeat(1_000)}"}`;
     const sent = 5_000;
     for (let n = 0; n < sent; n++) {
       sender.send(frame(n));
-      // Each in a separate turn of the event loop, as a node sends them.
+      // Yield to the event loop regularly, as a node does.
       if (n % 10 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
     const { dropped } = sender.state;
@@ -223,7 +223,7 @@ describe('a link to a peer', () => {
     expect(arrived.slice(-queueLimit)).toEqual(Array.from({ length: queueLimit }, (_, n) => sent - queueLimit + n));
   });
 
-  test('keeps no more than its limit while nobody listens', () => {
+  test('bounds its queue while disconnected', () => {
     const sender = link(nowhere);
     for (let n = 0; n < queueLimit + 5; n++) sender.send(note(`${n}`));
     expect(sender.state).toEqual({ dropped: 5, dials: 1, connected: false });

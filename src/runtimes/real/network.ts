@@ -10,7 +10,7 @@ import type { ClientId } from '../../protocol/wire.ts';
 import { decodeFrame } from '../../protocol/wire.ts';
 import type { Address } from './address.ts';
 import { listenOptions } from './address.ts';
-import { Lines, textsOf } from './lines.ts';
+import { Lines, decodeLines } from './lines.ts';
 import type { LinkTiming } from './peer-link.ts';
 import { PeerLink, linkTiming, ping, pong } from './peer-link.ts';
 
@@ -23,14 +23,13 @@ export interface NetworkOptions {
 }
 
 export interface FrameReceiver {
-  /** One frame of a peer or of a client. */
   receivePeer(frame: string): void;
   receiveClient(frame: string): void;
 }
 
-/** Limit for answers that a client has not read, in bytes. Beyond it, the client is disconnected. */
-const unreadLimit = 64 * 1024 * 1024;
-/** A peer's connection that is silent for this long was left behind by a dead link. Milliseconds. */
+/** Maximum size of the replies that a client has not read yet, in bytes. Beyond it, the client is disconnected. */
+const maxUnreadBytes = 64 * 1024 * 1024;
+/** A peer connection that is idle for this long belongs to a dead link and is closed. */
 const peerIdleTimeoutMs = 60_000;
 
 export class RealNetwork implements NodeNetwork {
@@ -62,7 +61,7 @@ export class RealNetwork implements NodeNetwork {
   answer(client: ClientId, frame: string): void {
     const socket = this.#clients.get(client);
     if (socket === undefined) return;
-    if (socket.writableLength > unreadLimit) socket.destroy();
+    if (socket.writableLength > maxUnreadBytes) socket.destroy();
     else socket.write(`${frame}\n`);
   }
 
@@ -84,7 +83,7 @@ export class RealNetwork implements NodeNetwork {
       server.once('error', reject);
       server.listen(listenOptions(address), () => {
         server.off('error', reject);
-        // For example, no file descriptors are left: the connection is lost, but the node continues.
+        // If accepting fails, for example for lack of file descriptors, the connection is lost but the node continues.
         server.on('error', () => {});
         resolve();
       });
@@ -107,7 +106,7 @@ export class RealNetwork implements NodeNetwork {
       for (const name of names) if (this.#clients.get(name) === socket) this.#clients.delete(name);
     });
     eachLine(socket, (line) => {
-      const name = senderOf(line);
+      const name = parseSender(line);
       if (name === null) {
         socket.destroy();
         return;
@@ -119,7 +118,7 @@ export class RealNetwork implements NodeNetwork {
   }
 }
 
-function eachLine(socket: Socket, take: (line: string) => void): void {
+function eachLine(socket: Socket, onLine: (line: string) => void): void {
   const lines = new Lines();
   socket.on('data', (chunk: Buffer) => {
     let whole: Buffer | null;
@@ -130,14 +129,14 @@ function eachLine(socket: Socket, take: (line: string) => void): void {
       return;
     }
     if (whole === null) return;
-    for (const line of textsOf(whole)) {
+    for (const line of decodeLines(whole)) {
       if (socket.destroyed) return;
-      take(line);
+      onLine(line);
     }
   });
 }
 
-function senderOf(line: string): ClientId | null {
+function parseSender(line: string): ClientId | null {
   try {
     return decodeFrame(line).src as ClientId;
   } catch {

@@ -19,16 +19,16 @@ const config = {
 };
 
 describe('the configuration of a node', () => {
-  test('is read as it was written', () => {
+  test('round-trips through JSON', () => {
     expect(parseNodeConfig(JSON.stringify(config))).toEqual(config);
   });
 
   test.each([
     ['not JSON', 'nonsense', 'is not JSON'],
-    ['a life of 0', { ...config, life: 0 }, 'at life'],
+    ['incarnation 0', { ...config, life: 0 }, 'at life'],
     ['no address for a peer', { ...config, peers: {} }, 'peer n2 has no address'],
-    ['a node that is not one of all', { ...config, self: 'n3' }, 'self n3 is not among the nodes'],
-    ['a member that is not one of all', { ...config, members: ['n4'] }, 'member n4 is not among the nodes'],
+    ['self is not in nodes', { ...config, self: 'n3' }, 'self n3 is not among the nodes'],
+    ['a member is not in nodes', { ...config, members: ['n4'] }, 'member n4 is not among the nodes'],
     ['a malformed address', { ...config, peers: { n2: 'somewhere' } }, 'Invalid address "somewhere"'],
     ['an unknown field', { ...config, extra: 1 }, 'is not a known field\n  → at extra'],
     ['an invalid name', { ...config, self: 'n 1' }, 'is not a valid node name\n  → at self'],
@@ -38,7 +38,7 @@ describe('the configuration of a node', () => {
     expect(() => parseNodeConfig(typeof given === 'string' ? given : JSON.stringify(given))).toThrow(reason);
   });
 
-  test('is rejected with all problems and their places', () => {
+  test('is rejected with all problems and their paths', () => {
     const given = { ...config, life: 0, listen: { ...config.listen, peers: 5 }, more: 1, evenMore: 2 };
     expect(() => parseNodeConfig(JSON.stringify(given))).toThrow(
       [

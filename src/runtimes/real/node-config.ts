@@ -1,7 +1,7 @@
 /**
- * The configuration that an environment passes to a node process: one JSON text as its only argument. If the argument
- * is `-`, it is the first line of standard input instead, because the arguments of a container cannot change between
- * its lives.
+ * The configuration that an environment passes to a node process, as JSON in its only argument. If the argument is `-`,
+ * the JSON is read from the first line of standard input, because a container's arguments cannot change between
+ * restarts.
  */
 import * as v from 'valibot';
 import type { NodeId } from '../../core/ids.ts';
@@ -14,10 +14,10 @@ export interface NodeConfig {
   /** `every-second` is the planted bug no-fsync. */
   readonly sync: 'always' | 'every-second';
   readonly self: NodeId;
-  /** All nodes, including spares, and those of them that are in the initial configuration. */
+  /** All nodes, including spares. `members` is the initial configuration. */
   readonly nodes: readonly NodeId[];
   readonly members: readonly NodeId[];
-  /** The number of starts of this node, including this one. */
+  /** The incarnation number, counting from 1. */
   readonly life: number;
   readonly seed: number;
   /** The start of the run in milliseconds since 1970. */
@@ -25,13 +25,16 @@ export interface NodeConfig {
   readonly listen: { readonly peers: string; readonly clients: string };
   /** The addresses of the other nodes. */
   readonly peers: { readonly [node: string]: string };
-  /** The folder of its log of records. */
+  /** The folder that holds the node's durable log. */
   readonly directory: string;
-  /** Where faults can change the wall clock: a file that begins with the seconds by which it is ahead, as in `+0.25s`. */
+  /**
+   * A file that starts with the wall clock's offset in seconds, as in `+0.25s`. Set only if faults can change the wall
+   * clock.
+   */
   readonly clockFile?: string | undefined;
   /** `frames` also logs every frame that is received or sent. */
   readonly logLevel: 'events' | 'frames';
-  /** Whether the node exits when its standard input ends. Harness keeps it open as long as it lives. */
+  /** Whether the node exits when its standard input is closed. Harness keeps it open until harness exits. */
   readonly exitWithStdin: boolean;
 }
 

@@ -13,7 +13,7 @@ import { Host } from '../../protocol/host.ts';
 import type { NodeRuntime } from '../../protocol/node-runtime.ts';
 import type { AnyProtocolSystem, System } from '../../protocol/system.ts';
 import { asProtocol } from '../../protocol/system.ts';
-import { crashText } from '../crash-text.ts';
+import { formatCrash } from '../crash-format.ts';
 import { parseAddress } from './address.ts';
 import type { Clock } from './clock.ts';
 import { realClock } from './clock.ts';
@@ -28,17 +28,19 @@ export async function runNode(argument: string, find: (name: string) => System |
   let config: NodeConfig;
   let system: AnyProtocolSystem;
   try {
-    config = parseNodeConfig(argument === '-' ? await firstLine(process.stdin) : argument);
+    config = parseNodeConfig(argument === '-' ? await readFirstLine(process.stdin) : argument);
     system = requireSystem(find(config.system), config.system);
   } catch (error) {
     process.stdout.write(`${messageOf(error)}\n`);
     process.exit(exitCodes.cannotStart);
   }
-  // The disk with the log may be full. That must not end the node, especially not with one of Node's exit codes.
+  // Ignore write errors: the disk that holds the log may be full. That must not end the node, least of all with one of
+  // Node's exit codes.
   process.stdout.on('error', () => {});
   const clock = realClock(config.epoch);
-  // `clock` counts from the wall clock as it was found. The log has the true time, also if a fault had changed that.
-  const ahead = config.clockFile === undefined ? 0 : offsetIn(config.clockFile);
+  // `clock` includes any offset that a fault had applied to the wall clock at startup. Subtract it so that the log
+  // shows true time.
+  const ahead = config.clockFile === undefined ? 0 : readClockOffset(config.clockFile);
   const log = (text: string): void => {
     process.stdout.write(`${formatLogLine(instant(clock.monotonic() - ahead), config.self, text)}\n`);
   };
@@ -46,7 +48,7 @@ export async function runNode(argument: string, find: (name: string) => System |
     log(`exit ${code}: ${why}`);
     process.exit(code);
   };
-  if (config.exitWithStdin) process.stdin.resume().on('close', () => exit(exitCodes.orphaned, 'the harness is gone'));
+  if (config.exitWithStdin) process.stdin.resume().on('close', () => exit(exitCodes.orphaned, 'harness has exited'));
   log(`${formatStart(config.life, config.system, config.options.bug)}, process ${process.pid}`);
   const { disk, records, cut } = await RealDisk.open(config.directory, config.life > 1).catch((error: unknown) =>
     exit(exitCodes.diskFailed, messageOf(error)),
@@ -60,8 +62,8 @@ export async function runNode(argument: string, find: (name: string) => System |
   log('ready');
 }
 
-/** In nanoseconds. */
-function offsetIn(clockFile: string): number {
+/** Returns the wall clock's offset in nanoseconds, or 0 if the file cannot be read. */
+function readClockOffset(clockFile: string): number {
   try {
     return Math.round(Number.parseFloat(readFileSync(clockFile, 'utf8')) * 1e9);
   } catch {
@@ -116,7 +118,7 @@ async function start(
     records,
     sync: config.sync,
     log,
-    onCrash: (crash) => exit(crash.finding ? exitCodes.crashed : exitCodes.diskFailed, crashText(crash)),
+    onCrash: (crash) => exit(crash.finding ? exitCodes.crashed : exitCodes.diskFailed, formatCrash(crash)),
   });
   await network.listen({
     receivePeer: (frame) => (frames && log(`< ${frame}`), host.receivePeer(frame)),
@@ -133,17 +135,18 @@ function requireSystem(system: System | undefined, name: string): AnyProtocolSys
  * Reads the first line. The stream can be used afterwards, except for data that arrived together with the line. Rejects
  * if the stream ends before the line does.
  */
-async function firstLine(stream: NodeJS.ReadableStream): Promise<string> {
+async function readFirstLine(stream: NodeJS.ReadableStream): Promise<string> {
   let text = '';
   await new Promise<void>((resolve, reject) => {
-    const ended = (): void => reject(new Error('The node received no configuration: its standard input ended.'));
-    const take = (chunk: string): void => {
+    const ended = (): void =>
+      reject(new Error('The node received no configuration before its standard input was closed.'));
+    const onData = (chunk: string): void => {
       text += chunk;
       if (!text.includes('\n')) return;
-      stream.pause().off('data', take).off('end', ended);
+      stream.pause().off('data', onData).off('end', ended);
       resolve();
     };
-    stream.setEncoding('utf8').on('data', take).on('end', ended);
+    stream.setEncoding('utf8').on('data', onData).on('end', ended);
   });
   return text.slice(0, text.indexOf('\n'));
 }

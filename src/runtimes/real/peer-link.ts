@@ -1,9 +1,9 @@
 /**
- * The sending end of the link from one node to another: a separate connection, opened by the sender. It is a datagram
- * service: frames that cannot be sent soon are dropped, the oldest first. While connected, it sends `ping` every 250 ms
- * and the receiver answers `pong`. A link that stays silent for a second is closed and dialled again, so the time to
- * recover does not depend on TCP's back-off. Silence is measured in unanswered pings and not in time, so a node that
- * was paused does not mistake its own pause for the silence of others.
+ * The sending end of a link between two nodes, on its own connection opened by the sender. It is a datagram service:
+ * frames that cannot be sent soon are dropped, oldest first. While connected, the sender pings every 250 ms and the
+ * receiver replies with `pong`. A link that stays silent for a second is closed and redialed, so recovery time does not
+ * depend on TCP's backoff. Silence is measured in unanswered pings and not in time, so a node that was paused does not
+ * mistake its own pause for a dead peer.
  */
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
@@ -23,9 +23,9 @@ export interface LinkTiming {
 
 export const linkTiming: LinkTiming = { pingEvery: 250, silence: 1000, redialAfter: 75, dialTimeout: 1000 };
 
-/** Number of frames that may wait while the socket is full or not connected. */
+/** Maximum number of frames queued while the socket is full or disconnected. */
 export const queueLimit = 1024;
-/** Number of UTF-16 units that may wait. */
+/** Maximum total length of the queued frames, in UTF-16 code units. */
 const queuedTextLimit = 8 * 1024 * 1024;
 
 export class PeerLink {
@@ -92,9 +92,9 @@ export class PeerLink {
     this.#timer = setTimeout(() => socket.destroy(), this.#timing.dialTimeout);
     socket.on('connect', () => this.#opened(socket));
     socket.on('drain', () => this.#flush());
-    // Only pongs come back; any byte is a sign of life.
+    // The peer sends only pongs, so any data counts as one.
     socket.on('data', () => (this.#unanswered = 0));
-    // The reason does not matter: 'close' follows, and the link is dialled again.
+    // The cause does not matter: 'close' follows, and the link is redialed.
     socket.on('error', () => {});
     socket.on('end', () => socket.destroy());
     socket.on('close', () => this.#lost());

@@ -1,7 +1,7 @@
 /**
- * The connections between clients and simulated nodes. They are short and never cut, because clients run next to the
- * control node; only requests can be late. A node that is down refuses connections, so no byte of a request was sent. A
- * node that dies before it has answered resets the connection.
+ * The connections between clients and simulated nodes. They have low latency and are never partitioned, because clients
+ * run on the control node. Only requests can be delayed. A node that is down refuses connections, so no byte of the
+ * request is sent. A node that dies before replying resets the connection.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
@@ -22,30 +22,30 @@ export interface SimulatedConnection {
   close(): void;
 }
 
-/** How long requests take. */
-export interface ClientWeather {
-  /** The share of requests that arrive up to `latest` late. */
+/** The network conditions for client requests. */
+export interface ClientProfile {
+  /** The fraction of requests that are delayed by up to `latest`. */
   readonly lateShare: number;
   readonly latest: Duration;
 }
 
-const punctual: ClientWeather = { lateShare: 0, latest: milliseconds(0) };
+const noDelays: ClientProfile = { lateShare: 0, latest: milliseconds(0) };
 
 interface Client {
   readonly receive: SimulatedReceiver;
-  /** By node: the attempts that it has received and not answered. */
+  /** The attempts that each node has received but not answered. */
   readonly pending: Map<NodeId, Set<number>>;
 }
 
-const nearest = microseconds(50);
-const farthest = microseconds(250);
+const minLatency = microseconds(50);
+const maxLatency = microseconds(250);
 
 export class SimulatedClients {
   readonly #timeline: Timeline;
   readonly #random: Random;
   /** A separate stream, so that late requests do not affect the other random numbers. */
   readonly #late: Random;
-  readonly #weather: ClientWeather;
+  readonly #profile: ClientProfile;
   readonly #node: (id: NodeId) => SimulatedNode | undefined;
   readonly #clients = new Map<ClientId, Client>();
 
@@ -53,23 +53,23 @@ export class SimulatedClients {
     timeline: Timeline,
     random: Random,
     node: (id: NodeId) => SimulatedNode | undefined,
-    weather: ClientWeather = punctual,
+    profile: ClientProfile = noDelays,
   ) {
     this.#timeline = timeline;
     this.#random = random;
     this.#late = random.fork('late');
-    this.#weather = weather;
+    this.#profile = profile;
     this.#node = node;
   }
 
-  /** `isPunctual`: its requests are never late. */
-  connect(id: ClientId, receive: SimulatedReceiver, isPunctual = false): SimulatedConnection {
+  /** Opens a connection. With `isUndelayed`, its requests are exempt from the profile's delays. */
+  connect(id: ClientId, receive: SimulatedReceiver, isUndelayed = false): SimulatedConnection {
     const client: Client = { receive, pending: new Map() };
     this.#clients.set(id, client);
     return {
       request: (attempt, to, body) => {
         const frame = encodeFrame(id, to, withField(body, { msg_id: attempt }));
-        this.#later(() => this.#arrive(client, attempt, to, frame), isPunctual ? 0 : this.#lateness());
+        this.#schedule(() => this.#arrive(client, attempt, to, frame), isUndelayed ? 0 : this.#drawExtraDelay());
       },
       close: () => {
         if (this.#clients.get(id) === client) this.#clients.delete(id);
@@ -77,9 +77,9 @@ export class SimulatedClients {
     };
   }
 
-  /** Delivers a node's answer. It is lost if the client has closed, or if the node has died since the request. */
+  /** Delivers a node's reply. It is lost if the client has closed, or if the node has died since the request. */
   answer(from: NodeId, to: ClientId, frame: string): void {
-    this.#later(() => {
+    this.#schedule(() => {
       const client = this.#clients.get(to);
       if (client === undefined) return;
       const body = decodeFrame(frame).body as ResponseBody;
@@ -90,14 +90,14 @@ export class SimulatedClients {
     });
   }
 
-  /** Called when the node has died: clients that wait for its answer see that the connection was reset. */
+  /** Resets the connections of all clients that are waiting for a reply from `node`. Called when the node dies. */
   reset(node: NodeId): void {
     for (const [id, client] of this.#clients) {
       const attempts = client.pending.get(node);
       if (attempts === undefined) continue;
       client.pending.delete(node);
       for (const attempt of attempts)
-        this.#later(() => this.#fail(id, client, attempt, 'after', `connection to ${node} was reset`));
+        this.#schedule(() => this.#fail(id, client, attempt, 'after', `connection to ${node} was reset`));
     }
   }
 
@@ -105,7 +105,7 @@ export class SimulatedClients {
     const node = this.#node(to);
     if (node === undefined || !node.running) {
       const id = decodeFrame(frame).src as ClientId;
-      this.#later(() => this.#fail(id, client, attempt, 'before', `connection to ${to} was refused`));
+      this.#schedule(() => this.#fail(id, client, attempt, 'before', `connection to ${to} was refused`));
       return;
     }
     let pending = client.pending.get(to);
@@ -120,12 +120,12 @@ export class SimulatedClients {
     client.receive.undeliverable(attempt, when, why);
   }
 
-  #later(fire: () => void, lateness = 0): void {
-    this.#timeline.after((nearest + this.#random.below(farthest - nearest) + lateness) as Duration, fire);
+  #schedule(fire: () => void, extraDelay = 0): void {
+    this.#timeline.after((minLatency + this.#random.below(maxLatency - minLatency) + extraDelay) as Duration, fire);
   }
 
-  #lateness(): number {
-    const { lateShare, latest } = this.#weather;
+  #drawExtraDelay(): number {
+    const { lateShare, latest } = this.#profile;
     return lateShare > 0 && this.#late.chance(lateShare) ? Math.floor(this.#late.unit() * latest) : 0;
   }
 }

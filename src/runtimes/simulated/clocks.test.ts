@@ -6,7 +6,7 @@ import { Timeline } from './timeline.ts';
 
 const offset = milliseconds(7);
 
-function stage(): { timeline: Timeline; clocks: SimulatedClocks; wait: (ms: number) => void; finish: () => void } {
+function setUp(): { timeline: Timeline; clocks: SimulatedClocks; wait: (ms: number) => void; finish: () => void } {
   const timeline = new Timeline();
   const clocks = new SimulatedClocks(timeline, offset);
   const finish = (): void => {
@@ -20,8 +20,8 @@ function stage(): { timeline: Timeline; clocks: SimulatedClocks; wait: (ms: numb
   return { timeline, clocks, wait, finish };
 }
 
-test('without faults the clocks are correct: the wall clock keeps its offset, the monotonic clock counts from the start of the life', () => {
-  const { clocks, wait } = stage();
+test('without faults, the wall clock keeps its offset and the monotonic clock counts from the restart', () => {
+  const { clocks, wait } = setUp();
   wait(10);
   clocks.restart(instant(500));
   wait(20);
@@ -30,15 +30,15 @@ test('without faults the clocks are correct: the wall clock keeps its offset, th
 });
 
 test('a step moves only the wall clock, forwards and backwards', () => {
-  const { clocks } = stage();
+  const { clocks } = setUp();
   clocks.step(milliseconds(-3_600_000));
   expect(clocks.now()).toEqual({ wall: offset - milliseconds(3_600_000), monotonic: 0 });
   clocks.step(milliseconds(3_600_000));
   expect(clocks.now()).toEqual({ wall: offset, monotonic: 0 });
 });
 
-test('drift changes the rate of both clocks, and its end keeps the accumulated difference, so that no clock jumps', () => {
-  const { clocks, wait } = stage();
+test('drift changes the rate of both clocks, and neither clock jumps when it ends', () => {
+  const { clocks, wait } = setUp();
   wait(100);
   const before = clocks.now();
   clocks.runAt(1.05);
@@ -55,7 +55,7 @@ test('drift changes the rate of both clocks, and its end keeps the accumulated d
 });
 
 test('timers set before and during a drift follow the drifting clock', () => {
-  const { timeline, clocks, wait, finish } = stage();
+  const { timeline, clocks, wait, finish } = setUp();
   const fired: string[] = [];
   const set = (name: string, ms: number): void => {
     clocks.after(milliseconds(ms), () => fired.push(`${name} ${Math.round(timeline.now() / 1e5) / 10}`));
@@ -76,23 +76,23 @@ test('a timer is never early on the clock that it was set on, at any rate', () =
   const seed = 11;
   const random = seeded(seed);
   for (let turn = 0; turn < 300; turn++) {
-    const { clocks, wait, finish } = stage();
+    const { clocks, wait, finish } = setUp();
     const delay = nanoseconds(1 + random.below(1_000_000));
-    const begun = clocks.now().monotonic;
+    const start = clocks.now().monotonic;
     let firedAt = 0;
     clocks.after(delay, () => (firedAt = clocks.now().monotonic));
     clocks.runAt(0.5 + random.unit());
     wait(random.unit() * 0.3);
     clocks.runAt(0.5 + random.unit());
     finish();
-    expect(firedAt - begun, `seed ${seed}, turn ${turn}`).toBeGreaterThanOrEqual(delay);
+    expect(firedAt - start, `seed ${seed}, turn ${turn}`).toBeGreaterThanOrEqual(delay);
     // One nanosecond of true time may be two nanoseconds of a fast clock.
-    expect(firedAt - begun, `seed ${seed}, turn ${turn}`).toBeLessThanOrEqual(Math.max(delay, milliseconds(0.6)) + 3);
+    expect(firedAt - start, `seed ${seed}, turn ${turn}`).toBeLessThanOrEqual(Math.max(delay, milliseconds(0.6)) + 3);
   }
 });
 
-test('a cancelled timer does not come back when the rate changes', () => {
-  const { clocks, finish } = stage();
+test('a canceled timer is not rearmed when the rate changes', () => {
+  const { clocks, finish } = setUp();
   const cancel = clocks.after(milliseconds(10), () => expect.unreachable());
   cancel();
   clocks.runAt(3);
@@ -100,5 +100,5 @@ test('a cancelled timer does not come back when the rate changes', () => {
 });
 
 test('a clock that stands still or runs backwards is rejected', () => {
-  expect(() => stage().clocks.runAt(0)).toThrow('does not advance');
+  expect(() => setUp().clocks.runAt(0)).toThrow('clock rate must be positive');
 });

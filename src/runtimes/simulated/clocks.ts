@@ -1,7 +1,7 @@
 /**
  * The two clocks of a simulated node. Both run at the node's rate, which a fault may change (drift). A new rate applies
- * from then on, so no clock jumps, and timers that were already set follow it, too. Only the wall clock can be stepped.
- * Both clocks continue across the lives of the node, but the monotonic clock gets a new starting value in each life.
+ * from that moment on, so no clock jumps, and it also applies to pending timers. Only the wall clock can be stepped.
+ * Both clocks keep running across restarts, but the monotonic clock gets a new origin in each incarnation.
  */
 import { invariant } from '../../core/errors.ts';
 import type { Cancel, Duration, Instant, Now } from '../../core/time.ts';
@@ -17,7 +17,7 @@ interface Alarm {
 
 export class SimulatedClocks {
   readonly #timeline: Timeline;
-  /** By these clocks, this much time had passed at `#since` on the timeline. Since then they run at `#rate`. */
+  /** At true time `#since`, these clocks had advanced by `#passedThen`. They have run at `#rate` since then. */
   #since = 0;
   #passedThen = 0;
   #rate = 1;
@@ -35,12 +35,12 @@ export class SimulatedClocks {
     return { wall: instant(passed + this.#wallOffset), monotonic: instant(passed + this.#monotonicOffset) };
   }
 
-  /** How far the wall clock is ahead of true time, as a comparison with the control clock shows. */
+  /** Returns how far the wall clock is ahead of true time. */
   ahead(): Duration {
     return (this.#passed() + this.#wallOffset - this.#timeline.now()) as Duration;
   }
 
-  /** Called at the start of a life: its monotonic clock now shows `at`. */
+  /** Sets the monotonic clock to `at`. Called at the start of an incarnation. */
   restart(at: Instant): void {
     this.#monotonicOffset = at - this.#passed();
   }
@@ -63,7 +63,7 @@ export class SimulatedClocks {
 
   /** From now on, both clocks advance by `rate` per unit of true time. 1 is a correct clock. */
   runAt(rate: number): void {
-    invariant(rate > 0, () => `a clock of rate ${rate} does not advance`);
+    invariant(rate > 0, () => `clock rate must be positive, got ${rate}`);
     if (rate === this.#rate) return;
     this.#passedThen = this.#passed();
     this.#since = this.#timeline.now();

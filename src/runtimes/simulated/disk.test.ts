@@ -19,7 +19,7 @@ function diskWith(seed: number, write: DiskWrite): { disk: SimulatedDisk; finish
 
 const append: DiskWrite = { kind: 'append', records: ['"a"', '"b"', '"c"'] };
 
-test('flushed records are read back in order, and the flush is answered once', () => {
+test('flushed records are read back in order, and the flush completes once', () => {
   const { disk, finish, answers } = diskWith(1, append);
   expect(answers).toEqual([]);
   finish();
@@ -27,7 +27,7 @@ test('flushed records are read back in order, and the flush is answered once', (
   expect(disk.read().records).toEqual(['"old"', '"a"', '"b"', '"c"']);
 });
 
-test('a crash during an append keeps a prefix of it, every possible one over many seeds, and never loses earlier records', () => {
+test('a crash during an append keeps earlier records and an arbitrary prefix of the append', () => {
   const survivors = new Set<string>();
   for (let seed = 1; seed <= 100; seed++) {
     const { disk } = diskWith(seed, append);
@@ -37,12 +37,12 @@ test('a crash during an append keeps a prefix of it, every possible one over man
   expect([...survivors].toSorted()).toEqual(['"old"', '"old" "a"', '"old" "a" "b"', '"old" "a" "b" "c"']);
 });
 
-test('a full disk rejects every write until there is room, and a crash leaves nothing of a rejected write', () => {
+test('a full disk rejects every write until space is freed, and a crash leaves nothing of a rejected write', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const { disk, finish } = diskWith(seed, append);
     finish();
-    const [answers, struck]: [unknown[], number[]] = [[], []];
-    const makeRoom = disk.fillUp(new Error('no room'), () => struck.push(answers.length));
+    const [answers, triggered]: [unknown[], number[]] = [[], []];
+    const freeSpace = disk.fillUp(new Error('no space'), () => triggered.push(answers.length));
     for (const write of [append, { kind: 'replace', records: ['"x"'] } as const]) {
       disk.flush(write, (error) => answers.push(error?.message));
       if (seed % 2 === 0) disk.crash();
@@ -51,13 +51,13 @@ test('a full disk rejects every write until there is room, and a crash leaves no
     }
     disk.probe((error) => answers.push(error?.message));
     finish();
-    expect([answers, struck]).toEqual([
-      ['no room', 'no room', 'no room'],
+    expect([answers, triggered]).toEqual([
+      ['no space', 'no space', 'no space'],
       [1, 2],
     ]);
     expect(disk.read().records).toEqual(['"old"', '"a"', '"b"', '"c"']);
 
-    makeRoom();
+    freeSpace();
     disk.flush({ kind: 'append', records: ['"d"'] }, (error) => answers.push(error));
     finish();
     expect(answers.at(-1)).toBe(null);
@@ -77,7 +77,7 @@ test('a torn tail is removed permanently: records that are appended afterwards a
   }
 });
 
-test('a crash during a replacement leaves either the complete old log or the complete new one, both over many seeds', () => {
+test('a crash during a replacement leaves either the complete old log or the complete new log', () => {
   const survivors = new Set<string>();
   for (let seed = 1; seed <= 50; seed++) {
     const { disk } = diskWith(seed, { kind: 'replace', records: ['"x"', '"y"'] });
@@ -87,12 +87,12 @@ test('a crash during a replacement leaves either the complete old log or the com
   expect([...survivors].toSorted()).toEqual(['"old"', '"x" "y"']);
 });
 
-test('a record may be torn anywhere, and its framing detects it', () => {
+test('a record is framed with its length and checksum', () => {
   expect(frameRecord('"a"')).toMatch(/^3 \w+ "a"\n$/);
 });
 
 /** A disk with its own timeline. */
-function freeDisk(seed = 1): {
+function createDisk(seed = 1): {
   disk: SimulatedDisk;
   timeline: Timeline;
   flush: (write?: DiskWrite) => (Error | null)[];
@@ -109,12 +109,12 @@ function freeDisk(seed = 1): {
 }
 
 test('the longest active delay applies to writes and probes, and its end restores the normal speed', () => {
-  const { disk: simulated, timeline, flush } = freeDisk();
+  const { disk: simulated, timeline, flush } = createDisk();
   const took = (act: () => void): number => {
-    const begun = timeline.now();
+    const start = timeline.now();
     act();
     while (timeline.advance());
-    return (timeline.now() - begun) / 1e6;
+    return (timeline.now() - start) / 1e6;
   };
   const [first, second] = [simulated.slow(milliseconds(50)), simulated.slow(milliseconds(20))];
   expect(took(() => flush())).toBe(50);
@@ -127,12 +127,12 @@ test('the longest active delay applies to writes and probes, and its end restore
 test('failNext fails exactly one write, and a crash then keeps a prefix of it', () => {
   const survivors = new Set<string>();
   for (let seed = 1; seed <= 100; seed++) {
-    const { disk: simulated, flush } = freeDisk(seed);
+    const { disk: simulated, flush } = createDisk(seed);
     const error = new Error('EIO');
-    let struck = 0;
-    simulated.failNext(error, () => struck++);
+    let triggered = 0;
+    simulated.failNext(error, () => triggered++);
     expect(flush()).toEqual([error]);
-    expect(struck).toBe(1);
+    expect(triggered).toBe(1);
     simulated.crash();
     survivors.add(simulated.read().records.join(' '));
     expect(flush()).toEqual([null]);
@@ -140,16 +140,16 @@ test('failNext fails exactly one write, and a crash then keeps a prefix of it', 
   expect([...survivors].toSorted()).toEqual(['', '"a"', '"a" "b"', '"a" "b" "c"']);
 });
 
-test('a fault that is cancelled in time has no effect', () => {
-  const { disk: simulated, flush } = freeDisk();
+test('a fault that is canceled before the next write has no effect', () => {
+  const { disk: simulated, flush } = createDisk();
   simulated.failNext(new Error('EIO'), () => expect.unreachable())();
   simulated.interruptNext(() => expect.unreachable())();
   expect(flush()).toEqual([null]);
 });
 
-test('an interruption comes in the middle of an append, and a crash then always leaves a torn record', () => {
+test('interruptNext fires in the middle of an append, and a crash then always leaves a torn record', () => {
   for (let seed = 1; seed <= 100; seed++) {
-    const { disk: simulated, flush } = freeDisk(seed);
+    const { disk: simulated, flush } = createDisk(seed);
     flush({ kind: 'append', records: ['"old"'] });
     let torn = false;
     simulated.interruptNext(() => {

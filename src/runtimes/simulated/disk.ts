@@ -9,34 +9,41 @@ import type { Cancel, Duration } from '../../core/time.ts';
 import type { DiskWrite, NodeDisk } from '../../protocol/node-runtime.ts';
 import { frameRecord, readRecords } from '../../protocol/record-log.ts';
 
-const fastest = microseconds(100);
-const slowest = microseconds(900);
+const minSyncTime = microseconds(100);
+const maxSyncTime = microseconds(900);
 
-/** `fail`: the next write ends with the error. `interrupt`: `struck` is called in the middle of the next append. */
+/**
+ * A one-shot fault. `fail` makes the next write fail with `error`. `interrupt` calls `onTriggered` in the middle of the
+ * next append.
+ */
 type Trap =
-  | { readonly kind: 'fail'; readonly error: Error; readonly struck: () => void }
-  | { readonly kind: 'interrupt'; readonly struck: () => void };
+  | { readonly kind: 'fail'; readonly error: Error; readonly onTriggered: () => void }
+  | { readonly kind: 'interrupt'; readonly onTriggered: () => void };
 
-/** While a filling exists, every write fails for lack of space. */
-interface Filling {
+/** A disk-full fault. While it is active, every write fails with `error`. */
+interface DiskFull {
   readonly error: Error;
-  readonly struck: () => void;
+  readonly onTriggered: () => void;
 }
 
 export class SimulatedDisk implements NodeDisk {
   readonly #random: Random;
   readonly #after: (delay: Duration, fire: () => void) => void;
-  /** Framed only on demand: checksums take time, and a complete record always passes. */
+  /**
+   * The complete records. They are framed only on demand, because checksums take time and a complete record always
+   * passes.
+   */
   #records: string[] = [];
-  /** What a crash has left of the record after them. */
+  /** The torn record that a crash left after `#records`. */
   #torn = '';
-  #underWay: DiskWrite | null = null;
+  #inProgress: DiskWrite | null = null;
   readonly #delays = new Set<{ readonly sync: Duration }>();
   readonly #traps: Trap[] = [];
-  readonly #fillings = new Set<Filling>();
+  readonly #fullFaults = new Set<DiskFull>();
 
   /**
-   * `after` must only fire in the life in which it was called: a flush that was interrupted by a crash is not answered.
+   * `after` must fire only within the incarnation that called it, so that a flush interrupted by a crash never
+   * completes.
    */
   constructor(random: Random, after: (delay: Duration, fire: () => void) => void) {
     this.#random = random;
@@ -44,19 +51,19 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   flush(write: DiskWrite, done: (error: Error | null) => void): void {
-    const [filling] = this.#fillings;
-    if (filling !== undefined) return this.#refuse(filling, done);
-    this.#underWay = write;
-    const takes = this.#syncTime();
+    const [full] = this.#fullFaults;
+    if (full !== undefined) return this.#refuse(full, done);
+    this.#inProgress = write;
+    const duration = this.#syncTime();
     const trap = this.#trapFor(write);
-    if (trap?.kind === 'interrupt') this.#after(Math.floor(takes / 2) as Duration, () => this.#spring(trap));
-    this.#after(takes, () => {
+    if (trap?.kind === 'interrupt') this.#after(Math.floor(duration / 2) as Duration, () => this.#trigger(trap));
+    this.#after(duration, () => {
       if (trap?.kind === 'fail' && this.#traps.includes(trap)) {
         // The error is fatal to the node. Its crash decides how much of the write is on disk.
         done(trap.error);
-        return this.#spring(trap);
+        return this.#trigger(trap);
       }
-      this.#underWay = null;
+      this.#inProgress = null;
       this.#apply(write);
       done(null);
     });
@@ -67,8 +74,8 @@ export class SimulatedDisk implements NodeDisk {
    * dies first.
    */
   probe(done: (error: Error | null) => void): void {
-    const [filling] = this.#fillings;
-    this.#after(this.#syncTime(), () => done(filling?.error ?? null));
+    const [full] = this.#fullFaults;
+    this.#after(this.#syncTime(), () => done(full?.error ?? null));
   }
 
   /** Makes every sync take at least this long, until it is cancelled. */
@@ -84,35 +91,35 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   /**
-   * Makes every write fail without writing anything, until it is cancelled. `struck` is called after each failed write.
+   * Makes every write fail without writing anything, until canceled. `onTriggered` is called after each failed write.
    */
-  fillUp(error: Error, struck: () => void): Cancel {
-    const filling = { error, struck };
-    this.#fillings.add(filling);
-    return () => void this.#fillings.delete(filling);
+  fillUp(error: Error, onTriggered: () => void): Cancel {
+    const full = { error, onTriggered };
+    this.#fullFaults.add(full);
+    return () => void this.#fullFaults.delete(full);
   }
 
   get isFull(): boolean {
-    return this.#fillings.size > 0;
+    return this.#fullFaults.size > 0;
   }
 
-  /** Makes the next write fail. `struck` is called afterwards. */
-  failNext(error: Error, struck: () => void): Cancel {
-    return this.#set({ kind: 'fail', error, struck });
+  /** Makes the next write fail, then calls `onTriggered`. */
+  failNext(error: Error, onTriggered: () => void): Cancel {
+    return this.#set({ kind: 'fail', error, onTriggered });
   }
 
-  /** Calls `struck` in the middle of the next append, when a crash would tear it. */
-  interruptNext(struck: () => void): Cancel {
-    return this.#set({ kind: 'interrupt', struck });
+  /** Calls `onTriggered` in the middle of the next append, when a crash would tear it. */
+  interruptNext(onTriggered: () => void): Cancel {
+    return this.#set({ kind: 'interrupt', onTriggered });
   }
 
   /**
-   * Crashes now, which decides how much of a flush in progress is on disk. `tearing`: an append always leaves a torn
-   * record.
+   * Simulates a crash, choosing at random how much of the flush in progress reaches the disk. With `tearing`, an append
+   * always leaves a torn record.
    */
   crash(tearing = false): void {
-    const write = this.#underWay;
-    this.#underWay = null;
+    const write = this.#inProgress;
+    this.#inProgress = null;
     if (write === null) return;
     if (write.kind === 'replace') {
       if (this.#random.chance(0.5)) this.#apply(write);
@@ -126,12 +133,12 @@ export class SimulatedDisk implements NodeDisk {
     this.#torn = line.slice(0, tearing ? 1 + this.#random.below(line.length - 1) : this.#random.below(line.length));
   }
 
-  /** The contents of the disk, as a starting node finds them. */
+  /** Returns the contents of the log file. */
   contents(): string {
     return this.#records.map(frameRecord).join('') + this.#torn;
   }
 
-  /** Reads the log like a starting node, and removes a torn tail permanently. `cut`: the number of its bytes. */
+  /** Reads the log as a starting node does, and removes any torn tail. `cut` is the number of bytes removed. */
   read(): { readonly records: readonly string[]; readonly cut: number } {
     if (this.#torn === '') return { records: [...this.#records], cut: 0 };
     const contents = this.contents();
@@ -141,18 +148,21 @@ export class SimulatedDisk implements NodeDisk {
     return { records, cut: Buffer.byteLength(contents.slice(validLength)) };
   }
 
-  /** Writes nothing, not even partially if the node crashes. The error is returned before any sync. */
-  #refuse({ error, struck }: Filling, done: (error: Error) => void): void {
-    this.#after(fastest, () => {
+  /**
+   * Fails a write to a full disk. Nothing is written, even if the node crashes, and the error is returned before any
+   * sync.
+   */
+  #refuse({ error, onTriggered }: DiskFull, done: (error: Error) => void): void {
+    this.#after(minSyncTime, () => {
       done(error);
-      struck();
+      onTriggered();
     });
   }
 
   #syncTime(): Duration {
-    let takes = fastest + this.#random.below(slowest - fastest);
-    for (const { sync } of this.#delays) takes = Math.max(takes, sync);
-    return takes as Duration;
+    let duration = minSyncTime + this.#random.below(maxSyncTime - minSyncTime);
+    for (const { sync } of this.#delays) duration = Math.max(duration, sync);
+    return duration as Duration;
   }
 
   #trapFor(write: DiskWrite): Trap | undefined {
@@ -167,14 +177,14 @@ export class SimulatedDisk implements NodeDisk {
   }
 
   #remove(trap: Trap): void {
-    const place = this.#traps.indexOf(trap);
-    if (place >= 0) this.#traps.splice(place, 1);
+    const index = this.#traps.indexOf(trap);
+    if (index >= 0) this.#traps.splice(index, 1);
   }
 
-  #spring(trap: Trap): void {
+  #trigger(trap: Trap): void {
     if (!this.#traps.includes(trap)) return;
     this.#remove(trap);
-    trap.struck();
+    trap.onTriggered();
   }
 
   #apply(write: DiskWrite): void {

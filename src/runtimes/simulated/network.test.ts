@@ -4,14 +4,14 @@ import { nodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { milliseconds } from '../../core/time.ts';
 import { encodeFrame } from '../../protocol/wire.ts';
-import { type LinkTrouble, noTrouble } from './link-trouble.ts';
-import type { NetworkWeather } from './network.ts';
+import { type LinkFault, noLinkFault } from './link-fault.ts';
+import type { SimulatedProfile } from './network.ts';
 import { SimulatedNetwork } from './network.ts';
 import { Timeline } from './timeline.ts';
 
 const a = nodeId('a');
 const b = nodeId('b');
-const calm: NetworkWeather = {
+const calm: SimulatedProfile = {
   delay: [milliseconds(1), milliseconds(5)],
   slowShare: 0,
   slowest: milliseconds(20),
@@ -21,12 +21,12 @@ const calm: NetworkWeather = {
   oldest: milliseconds(0),
 };
 
-/** Sends `count` frames at once and returns those that arrived, in order, and the time of the last one. */
-function send(weather: Partial<NetworkWeather>, count: number, before?: (network: SimulatedNetwork) => void) {
+/** Sends `count` frames at once. Returns the frames in order of arrival, and the time of the last arrival. */
+function send(profile: Partial<SimulatedProfile>, count: number, before?: (network: SimulatedNetwork) => void) {
   const timeline = new Timeline();
   const arrived: string[] = [];
   const deliver = (_to: NodeId, frame: string): void => void arrived.push(frame);
-  const network = new SimulatedNetwork(timeline, seeded(1), { ...calm, ...weather }, deliver);
+  const network = new SimulatedNetwork(timeline, seeded(1), { ...calm, ...profile }, deliver);
   before?.(network);
   for (let index = 0; index < count; index++) network.send(a, b, `${index}`);
   while (timeline.advance());
@@ -48,7 +48,7 @@ test('loss, duplication and slow frames occur at about their rates', () => {
   expect(send({ slowShare: 0.1 }, 200).last).toBeGreaterThan(milliseconds(6));
 });
 
-test('a cut drops one direction, counts the dropped frames, and lasts until it has been restored as often as it was made', () => {
+test('a cut drops and counts the frames of one direction until every cut of the link is restored', () => {
   const cutTwice = (network: SimulatedNetwork): void => {
     network.cut(a, b);
     network.cut(a, b);
@@ -65,13 +65,13 @@ test('a cut drops one direction, counts the dropped frames, and lasts until it h
   expect(network.isCut(a, b)).toBe(false);
 });
 
-/** Sends 400 frames at once over a link with troubles, and returns the arrival time of each copy in milliseconds. */
-function troubled(...troubles: readonly Partial<LinkTrouble>[]) {
+/** Sends 400 frames at once over a link with faults, and returns the arrival time of each copy in milliseconds. */
+function sendWithFaults(...faults: readonly Partial<LinkFault>[]) {
   const timeline = new Timeline();
   const arrivals: { readonly frame: string; readonly at: number }[] = [];
   const deliver = (_to: NodeId, frame: string): void => void arrivals.push({ frame, at: timeline.now() / 1e6 });
   const network = new SimulatedNetwork(timeline, seeded(1), calm, deliver);
-  const cancels = troubles.map((trouble) => network.trouble(a, b, { ...noTrouble, ...trouble }));
+  const cancels = faults.map((fault) => network.addFault(a, b, { ...noLinkFault, ...fault }));
   const sendAll = (): void => {
     for (let index = 0; index < 400; index++) network.send(a, b, `${index}`);
   };
@@ -83,8 +83,8 @@ function troubled(...troubles: readonly Partial<LinkTrouble>[]) {
   return { network, timeline, arrivals, cancels, sendAll, finish };
 }
 
-test('a delay is added to the normal one, and its jitter to both', () => {
-  const { arrivals } = troubled({ delay: milliseconds(100), jitter: milliseconds(50) });
+test('a fault adds its delay and jitter to the normal delay', () => {
+  const { arrivals } = sendWithFaults({ delay: milliseconds(100), jitter: milliseconds(50) });
   const times = arrivals.map(({ at }) => at);
   expect(arrivals).toHaveLength(400);
   expect(Math.min(...times)).toBeGreaterThanOrEqual(101);
@@ -93,15 +93,18 @@ test('a delay is added to the normal one, and its jitter to both', () => {
 });
 
 test('loss, duplicates and reordering occur at about their rates', () => {
-  expect(troubled({ loss: 0.3 }).arrivals.length / 400).toBeCloseTo(0.7, 1);
-  expect(troubled({ duplication: 0.3 }).arrivals.length / 400).toBeCloseTo(1.3, 1);
-  const { arrivals } = troubled({ reordering: 0.5, within: milliseconds(1000) });
+  expect(sendWithFaults({ loss: 0.3 }).arrivals.length / 400).toBeCloseTo(0.7, 1);
+  expect(sendWithFaults({ duplication: 0.3 }).arrivals.length / 400).toBeCloseTo(1.3, 1);
+  const { arrivals } = sendWithFaults({ reordering: 0.5, within: milliseconds(1000) });
   expect(arrivals.filter(({ at }) => at > 5).length / 400).toBeCloseTo(0.5, 1);
   expect(Math.max(...arrivals.map(({ at }) => at))).toBeGreaterThan(900);
 });
 
-test('troubles of one link add up, and each ends separately', () => {
-  const { arrivals, cancels, sendAll, finish } = troubled({ delay: milliseconds(100) }, { delay: milliseconds(200) });
+test('faults on one link add up, and each ends separately', () => {
+  const { arrivals, cancels, sendAll, finish } = sendWithFaults(
+    { delay: milliseconds(100) },
+    { delay: milliseconds(200) },
+  );
   expect(Math.min(...arrivals.map(({ at }) => at))).toBeGreaterThanOrEqual(301);
   cancels[0]?.();
   cancels[0]?.();
@@ -113,19 +116,19 @@ test('troubles of one link add up, and each ends separately', () => {
 });
 
 test('held frames are released all at once when the last fault that holds them ends', () => {
-  const { arrivals, cancels, network, finish } = troubled({ hold: true }, { hold: true });
+  const { arrivals, cancels, network, finish } = sendWithFaults({ hold: true }, { hold: true });
   cancels[0]?.();
   finish();
   expect(arrivals).toEqual([]);
-  expect(network.isTroubled(a, b)).toBe(true);
+  expect(network.hasFault(a, b)).toBe(true);
   cancels[1]?.();
   finish();
   expect(arrivals).toHaveLength(400);
-  expect(network.isTroubled(a, b)).toBe(false);
+  expect(network.hasFault(a, b)).toBe(false);
 });
 
 test('a cut also drops frames that another fault holds', () => {
-  const { arrivals, cancels, network, sendAll, finish } = troubled({ hold: true });
+  const { arrivals, cancels, network, sendAll, finish } = sendWithFaults({ hold: true });
   network.cut(a, b);
   sendAll();
   cancels[0]?.();
@@ -134,14 +137,14 @@ test('a cut also drops frames that another fault holds', () => {
   expect(network.dropped(a, b)).toBe(800);
 });
 
-test('trouble in one direction affects neither the other one nor the random numbers of normal network behaviour', () => {
-  const arrivals = (trouble: Partial<LinkTrouble> | null): string[] => {
+test('a fault in one direction affects neither the other direction nor its random numbers', () => {
+  const arrivals = (fault: Partial<LinkFault> | null): string[] => {
     const timeline = new Timeline();
     const seen: string[] = [];
     const network = new SimulatedNetwork(timeline, seeded(4), calm, (_to, frame) =>
       seen.push(`${frame} ${timeline.now()}`),
     );
-    if (trouble !== null) network.trouble(a, b, { ...noTrouble, ...trouble });
+    if (fault !== null) network.addFault(a, b, { ...noLinkFault, ...fault });
     for (let index = 0; index < 50; index++) network.send(b, a, `${index}`);
     while (timeline.advance());
     return seen;
@@ -153,7 +156,7 @@ test('a probe travels like a frame and reports each copy that arrives', () => {
   const timeline = new Timeline();
   const network = new SimulatedNetwork(timeline, seeded(1), calm, () => expect.unreachable());
   let arrived = 0;
-  network.trouble(a, b, { ...noTrouble, duplication: 1 });
+  network.addFault(a, b, { ...noLinkFault, duplication: 1 });
   network.probe(a, b, () => arrived++);
   network.cut(b, a);
   network.probe(b, a, () => expect.unreachable());
@@ -161,11 +164,11 @@ test('a probe travels like a frame and reports each copy that arrives', () => {
   expect(arrived).toBe(2);
 });
 
-test('old copies come late, beside frames that are on time, also when the link was cut meanwhile', () => {
+test('late duplicates arrive in addition to the original frames, even after the link is cut', () => {
   const timeline = new Timeline();
   const arrived: { frame: string; at: number }[] = [];
-  const weather = { ...calm, oldShare: 0.5, oldest: milliseconds(900) };
-  const network = new SimulatedNetwork(timeline, seeded(1), weather, (_to, frame) =>
+  const profile = { ...calm, oldShare: 0.5, oldest: milliseconds(900) };
+  const network = new SimulatedNetwork(timeline, seeded(1), profile, (_to, frame) =>
     arrived.push({ frame, at: timeline.now() }),
   );
   for (let index = 0; index < 100; index++) network.send(a, b, `${index}`);
@@ -178,11 +181,11 @@ test('old copies come late, beside frames that are on time, also when the link w
   expect(Math.max(...arrived.map(({ at }) => at))).toBeGreaterThan(milliseconds(700));
 });
 
-test('a trouble may concern some kinds of messages only', () => {
+test('a fault can be limited to some message types', () => {
   const timeline = new Timeline();
   const arrived: string[] = [];
   const network = new SimulatedNetwork(timeline, seeded(1), calm, (_to, frame) => arrived.push(frame));
-  const release = network.trouble(a, b, { ...noTrouble, hold: true, concerns: (kind) => kind === 'vote' });
+  const release = network.addFault(a, b, { ...noLinkFault, hold: true, concerns: (kind) => kind === 'vote' });
   const [vote, append] = ['vote', 'append'].map((type) => encodeFrame(a, b, { type })) as [string, string];
   network.send(a, b, vote);
   network.send(a, b, append);
@@ -193,7 +196,7 @@ test('a trouble may concern some kinds of messages only', () => {
   expect(arrived).toEqual([append, vote]);
 });
 
-test('a severed link loses the frames that are on their way, but no later ones and none of the other direction', () => {
+test('severing a link drops only the frames in flight in that direction', () => {
   const { arrived } = send({}, 1, (network) => {
     network.send(a, b, 'early');
     network.send(b, a, 'back');

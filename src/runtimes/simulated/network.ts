@@ -1,30 +1,30 @@
 /**
  * The simulated network between nodes. Every ordered pair of nodes has a link that carries datagrams. Each frame has
- * its own random delay, so frames may overtake each other; a few are lost or duplicated. A cut drops all frames of one
- * direction that are sent from then on. A trouble additionally delays, loses, duplicates or holds frames. On a link with
- * both, the cut wins.
+ * its own random delay, so frames may overtake each other, and a few are lost or duplicated. A cut drops all frames
+ * sent in one direction from then on. A link fault delays, drops, duplicates or holds frames. If a link has both, the
+ * cut wins.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Random } from '../../core/random.ts';
 import { microseconds, milliseconds } from '../../core/time.ts';
 import type { Cancel, Duration } from '../../core/time.ts';
-import { copyDelays, type LinkTrouble } from './link-trouble.ts';
+import { copyDelays, type LinkFault } from './link-fault.ts';
 import type { Timeline } from './timeline.ts';
 
-export interface NetworkWeather {
+export interface SimulatedProfile {
   /** The normal delay of a frame, uniformly distributed in this range. */
-  readonly delay: readonly [least: Duration, most: Duration];
-  /** The share of frames that take up to `slowest` instead. */
+  readonly delay: readonly [min: Duration, max: Duration];
+  /** The fraction of frames that take up to `slowest` instead. */
   readonly slowShare: number;
   readonly slowest: Duration;
   readonly loss: number;
   readonly duplication: number;
-  /** The share of frames of which another copy arrives up to `oldest` later. */
+  /** The fraction of frames that get a late duplicate, which arrives up to `oldest` later. */
   readonly oldShare: number;
   readonly oldest: Duration;
 }
 
-export const ordinaryWeather: NetworkWeather = {
+export const defaultProfile: SimulatedProfile = {
   delay: [microseconds(100), milliseconds(2)],
   slowShare: 0.005,
   slowest: milliseconds(40),
@@ -36,41 +36,41 @@ export const ordinaryWeather: NetworkWeather = {
 
 type Deliver = (to: NodeId, frame: string) => void;
 
-interface TroubledLink {
-  readonly troubles: Set<LinkTrouble>;
-  /** Frames that wait until no trouble holds them. */
+interface FaultyLink {
+  readonly faults: Set<LinkFault>;
+  /** Delivery callbacks of the frames that a fault is holding back. */
   held: (() => void)[];
 }
 
-/** Number of frames that a link may hold, like the queue of a real peer. Beyond it, the oldest ones are dropped. */
-const heldLimit = 10_000;
+/** Maximum number of frames that a link holds back, like the queue of a real peer. The oldest are dropped first. */
+const maxHeldFrames = 10_000;
 
 export class SimulatedNetwork {
-  readonly weather: NetworkWeather;
+  readonly profile: SimulatedProfile;
   readonly #timeline: Timeline;
   readonly #random: Random;
-  /** A separate stream for troubles, so that they do not affect the random numbers of the normal network behaviour. */
-  readonly #troubled: Random;
-  /** The same for old copies. */
-  readonly #old: Random;
+  /** A separate stream for link faults, so that they do not change the random numbers of normal network behavior. */
+  readonly #faultRandom: Random;
+  /** A separate stream for late duplicates, for the same reason. */
+  readonly #lateDuplicateRandom: Random;
   readonly #deliver: Deliver;
-  /** By link: the number of active faults that cut it. */
+  /** The number of active faults that cut each link. */
   readonly #cuts = new Map<string, number>();
   readonly #dropped = new Map<string, number>();
-  /** By link: the frames up to this number are lost. */
+  /** For each link, the number of the last frame that `sever` dropped. */
   readonly #severed = new Map<string, number>();
   /** Frames are numbered in the order in which they are sent. */
   #sent = 0;
-  /** The highest number in `#severed`, which spares later frames the look-up. */
+  /** The highest number in `#severed`. Later frames skip the lookup. */
   #lastSevered = 0;
-  readonly #troubles = new Map<string, TroubledLink>();
+  readonly #faultyLinks = new Map<string, FaultyLink>();
 
-  constructor(timeline: Timeline, random: Random, weather: NetworkWeather, deliver: Deliver) {
+  constructor(timeline: Timeline, random: Random, profile: SimulatedProfile, deliver: Deliver) {
     this.#timeline = timeline;
     this.#random = random;
-    this.#troubled = random.fork('trouble');
-    this.#old = random.fork('old');
-    this.weather = weather;
+    this.#faultRandom = random.fork('trouble');
+    this.#lateDuplicateRandom = random.fork('old');
+    this.profile = profile;
     this.#deliver = deliver;
   }
 
@@ -82,13 +82,16 @@ export class SimulatedNetwork {
     this.#transmit(from, to, arrive, frame);
   }
 
-  /** Loses the frames that are on their way over the link. */
+  /** Drops the frames that are in flight on the link. */
   sever(from: NodeId, to: NodeId): void {
     this.#lastSevered = this.#sent;
     this.#severed.set(linkName(from, to), this.#sent);
   }
 
-  /** Sends a probe like any frame; every trouble concerns it. `arrived` is called for each copy that arrives. */
+  /**
+   * Sends a probe like a frame, except that every link fault affects it. `arrived` is called for each copy that
+   * arrives.
+   */
   probe(from: NodeId, to: NodeId, arrived: () => void): void {
     this.#transmit(from, to, arrived);
   }
@@ -114,37 +117,37 @@ export class SimulatedNetwork {
     return this.#dropped.get(linkName(from, to)) ?? 0;
   }
 
-  /** Adds a trouble to a link until it is cancelled. Held frames are then released all at once. */
-  trouble(from: NodeId, to: NodeId, trouble: LinkTrouble): Cancel {
+  /** Adds a fault to a link until it is canceled. Frames that it held back are then released all at once. */
+  addFault(from: NodeId, to: NodeId, fault: LinkFault): Cancel {
     const name = linkName(from, to);
-    const link = this.#troubles.get(name) ?? { troubles: new Set(), held: [] };
-    this.#troubles.set(name, link);
-    // Two faults may pass the same object, but each needs its own entry in the set.
-    const own = { ...trouble };
-    link.troubles.add(own);
+    const link = this.#faultyLinks.get(name) ?? { faults: new Set(), held: [] };
+    this.#faultyLinks.set(name, link);
+    // Callers may pass the same object twice, but each needs its own entry in the set.
+    const own = { ...fault };
+    link.faults.add(own);
     return () => {
-      if (!link.troubles.delete(own)) return;
-      if (link.troubles.size === 0) this.#troubles.delete(name);
-      if (isHeld(link.troubles)) return;
+      if (!link.faults.delete(own)) return;
+      if (link.faults.size === 0) this.#faultyLinks.delete(name);
+      if (isHeld(link.faults)) return;
       const { held } = link;
       link.held = [];
       for (const arrive of held) this.#transmit(from, to, arrive);
     };
   }
 
-  isTroubled(from: NodeId, to: NodeId): boolean {
-    return this.#troubles.size > 0 && this.#troubles.has(linkName(from, to));
+  hasFault(from: NodeId, to: NodeId): boolean {
+    return this.#faultyLinks.size > 0 && this.#faultyLinks.has(linkName(from, to));
   }
 
-  /** The maximum delay of a frame that is not held, with the current troubles. */
+  /** The maximum delay of a frame that is not held back, given the current link faults. */
   get longestDelay(): Duration {
-    let most = 0;
-    for (const { troubles } of this.#troubles.values()) {
-      let later = 0;
-      for (const { delay, jitter, within } of troubles) later += delay + jitter + within;
-      most = Math.max(most, later);
+    let max = 0;
+    for (const { faults } of this.#faultyLinks.values()) {
+      let extraDelay = 0;
+      for (const { delay, jitter, within } of faults) extraDelay += delay + jitter + within;
+      max = Math.max(max, extraDelay);
     }
-    return (this.weather.slowest + most) as Duration;
+    return (this.profile.slowest + max) as Duration;
   }
 
   #transmit(from: NodeId, to: NodeId, arrive: () => void, frame?: string): void {
@@ -153,44 +156,44 @@ export class SimulatedNetwork {
       this.#dropped.set(link, (this.#dropped.get(link) ?? 0) + 1);
       return;
     }
-    const troubled = this.#troubles.size === 0 ? undefined : this.#troubles.get(linkName(from, to));
-    if (troubled === undefined) return this.#carry(arrive, 0);
-    const troubles = frame === undefined ? troubled.troubles : concerning(troubled.troubles, frame);
-    if (isHeld(troubles)) {
-      troubled.held.push(arrive);
-      if (troubled.held.length > heldLimit) troubled.held.shift();
+    const faultyLink = this.#faultyLinks.size === 0 ? undefined : this.#faultyLinks.get(linkName(from, to));
+    if (faultyLink === undefined) return this.#carry(arrive, 0);
+    const faults = frame === undefined ? faultyLink.faults : selectFaults(faultyLink.faults, frame);
+    if (isHeld(faults)) {
+      faultyLink.held.push(arrive);
+      if (faultyLink.held.length > maxHeldFrames) faultyLink.held.shift();
       return;
     }
-    for (const later of copyDelays(troubles, this.#troubled)) this.#carry(arrive, later);
+    for (const extraDelay of copyDelays(faults, this.#faultRandom)) this.#carry(arrive, extraDelay);
   }
 
-  #carry(arrive: () => void, later: number): void {
-    const { loss, duplication, oldShare, oldest } = this.weather;
-    if (oldShare > 0 && this.#old.chance(oldShare))
-      this.#timeline.after((later + Math.floor(this.#old.unit() * oldest)) as Duration, arrive);
+  #carry(arrive: () => void, extraDelay: number): void {
+    const { loss, duplication, oldShare, oldest } = this.profile;
+    if (oldShare > 0 && this.#lateDuplicateRandom.chance(oldShare))
+      this.#timeline.after((extraDelay + Math.floor(this.#lateDuplicateRandom.unit() * oldest)) as Duration, arrive);
     if (this.#random.chance(loss)) return;
-    this.#timeline.after(this.#takes(later), arrive);
-    if (this.#random.chance(duplication)) this.#timeline.after(this.#takes(later), arrive);
+    this.#timeline.after(this.#drawDelay(extraDelay), arrive);
+    if (this.#random.chance(duplication)) this.#timeline.after(this.#drawDelay(extraDelay), arrive);
   }
 
-  #takes(later: number): Duration {
-    const { delay, slowShare, slowest } = this.weather;
-    const most = this.#random.chance(slowShare) ? slowest : delay[1];
-    return (later + delay[0] + Math.floor(this.#random.unit() * (most - delay[0]))) as Duration;
+  #drawDelay(extraDelay: number): Duration {
+    const { delay, slowShare, slowest } = this.profile;
+    const max = this.#random.chance(slowShare) ? slowest : delay[1];
+    return (extraDelay + delay[0] + Math.floor(this.#random.unit() * (max - delay[0]))) as Duration;
   }
 }
 
-const isHeld = (troubles: Iterable<LinkTrouble>): boolean => {
-  for (const { hold } of troubles) if (hold) return true;
+const isHeld = (faults: Iterable<LinkFault>): boolean => {
+  for (const { hold } of faults) if (hold) return true;
   return false;
 };
 
-const kindMark = '"type":"';
+const typePrefix = '"type":"';
 
-function concerning(troubles: Iterable<LinkTrouble>, frame: string): readonly LinkTrouble[] {
-  const from = frame.indexOf(kindMark) + kindMark.length;
+function selectFaults(faults: Iterable<LinkFault>, frame: string): readonly LinkFault[] {
+  const from = frame.indexOf(typePrefix) + typePrefix.length;
   const kind = frame.slice(from, frame.indexOf('"', from));
-  return [...troubles].filter(({ concerns }) => concerns?.(kind) ?? true);
+  return [...faults].filter(({ concerns }) => concerns?.(kind) ?? true);
 }
 
 const linkName = (from: NodeId, to: NodeId): string => `${from}>${to}`;

@@ -2,16 +2,16 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../core/ids.ts';
 import { seeded } from '../../core/random.ts';
 import { milliseconds } from '../../core/time.ts';
-import type { Dialect, Protocol } from '../../protocol/protocol.ts';
+import type { ProtocolTypes, Protocol } from '../../protocol/protocol.ts';
 import { SimulatedNode } from './node.ts';
 import { Timeline } from './timeline.ts';
 
 const self = nodeId('n1');
 
-/** Counts its inputs and ticks every 10 ms. Each life puts its number in front. */
+/** Creates a node that ticks every 10 ms and records each input, prefixed with its incarnation number. */
 function ticking(): { readonly node: SimulatedNode; readonly timeline: Timeline; readonly seen: string[] } {
   const seen: string[] = [];
-  const protocol: Protocol<Dialect> = {
+  const protocol: Protocol<ProtocolTypes> = {
     name: 'ticking',
     start(_now, { life }, _records, effects) {
       effects.setTimer('tick', milliseconds(10));
@@ -48,7 +48,7 @@ function pass(timeline: Timeline, ms: number): void {
 
 const frame = '{"src":"n2","dest":"n1","body":{"type":"note"}}';
 
-test('a paused node keeps its timers, however many frames wait for it, and loses frames beyond a limit', () => {
+test('a paused node drops frames beyond a limit, but never timers', () => {
   const { node, timeline, seen } = ticking();
   node.start();
   node.pause();
@@ -61,7 +61,7 @@ test('a paused node keeps its timers, however many frames wait for it, and loses
   expect(seen.filter((kind) => kind === '1 timer')).toHaveLength(3);
 });
 
-test('nothing of an earlier life reaches a later one', () => {
+test('timers of an earlier incarnation do not fire in a later one', () => {
   const { node, timeline, seen } = ticking();
   node.start();
   pass(timeline, 5);
@@ -74,14 +74,17 @@ test('nothing of an earlier life reaches a later one', () => {
 test.each([
   [false, 0],
   [true, 1],
-])('shuffles: %s; a timer that was due before 100 frames came is then taken first, or among them', (shuffles, sign) => {
-  const { node, timeline, seen } = ticking();
-  node.start();
-  node.pause();
-  pass(timeline, 25);
-  for (let count = 0; count < 100; count++) node.receivePeer(frame);
-  node.resume(shuffles);
-  pass(timeline, 1);
-  expect(seen).toHaveLength(101);
-  expect(Math.sign(seen.indexOf('1 timer'))).toBe(sign);
-});
+])(
+  'a timer that expired during a pause runs before later frames unless the backlog is shuffled (shuffles: %s)',
+  (shuffles, sign) => {
+    const { node, timeline, seen } = ticking();
+    node.start();
+    node.pause();
+    pass(timeline, 25);
+    for (let count = 0; count < 100; count++) node.receivePeer(frame);
+    node.resume(shuffles);
+    pass(timeline, 1);
+    expect(seen).toHaveLength(101);
+    expect(Math.sign(seen.indexOf('1 timer'))).toBe(sign);
+  },
+);

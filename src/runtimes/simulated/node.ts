@@ -1,6 +1,6 @@
 /**
- * One simulated node. Its disk and its clocks survive crashes; each life has a new host. A paused node takes no input:
- * what arrives is queued, up to a limit, and delivered all at once when the node resumes, as after SIGSTOP.
+ * A simulated node. Its disk and clocks survive crashes, and each incarnation gets a new host. A paused node handles no
+ * input: inputs are queued, up to a limit, and delivered all at once when it resumes, as after SIGSTOP.
  */
 import type { NodeId } from '../../core/ids.ts';
 import type { Inspection } from '../../core/inspection.ts';
@@ -12,8 +12,8 @@ import { instant, milliseconds } from '../../core/time.ts';
 import type { Crash } from '../../protocol/host.ts';
 import { Host } from '../../protocol/host.ts';
 import type { NodeNetwork, NodeRuntime } from '../../protocol/node-runtime.ts';
-import type { Dialect, Protocol, SystemOptions } from '../../protocol/protocol.ts';
-import { crashText } from '../crash-text.ts';
+import type { ProtocolTypes, Protocol, SystemOptions } from '../../protocol/protocol.ts';
+import { formatCrash } from '../crash-format.ts';
 import { SimulatedClocks } from './clocks.ts';
 import { SimulatedDisk } from './disk.ts';
 import type { Timeline } from './timeline.ts';
@@ -21,32 +21,32 @@ import type { Timeline } from './timeline.ts';
 export interface SimulatedNodeOptions {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
-  readonly protocol: Protocol<Dialect>;
+  readonly protocol: Protocol<ProtocolTypes>;
   readonly options: SystemOptions;
   readonly sync: 'always' | 'every-second';
   readonly timeline: Timeline;
   readonly random: Random;
   readonly network: NodeNetwork;
-  /** Takes the lines of the node's log. Default: nobody reads them. */
+  /** Receives the node's log lines. Default: no logging. */
   readonly log?: ((text: string) => void) | undefined;
   onCrash(self: NodeId, crash: Crash): void;
 }
 
-/** Number of frames that may wait for a paused node, as in the buffers of its sockets. More are lost. */
-const frameLimit = 1_000;
+/** Maximum number of frames queued for a paused node, like the buffers of its sockets. Further frames are dropped. */
+const maxQueuedFrames = 1_000;
 
 export class SimulatedNode {
   readonly disk: SimulatedDisk;
   readonly clocks: SimulatedClocks;
   readonly #options: SimulatedNodeOptions;
-  #host: Host<Dialect> | null = null;
+  #host: Host<ProtocolTypes> | null = null;
   readonly #order: Random;
-  #life = 0;
+  #incarnation = 0;
   #paused = false;
   #backlog: (() => void)[] = [];
   /** Number of frames that arrived since the node was paused. */
   #frames = 0;
-  /** Number of records that the last life has written, durably or not. */
+  /** The number of records that the previous incarnation wrote, whether durable or not. */
   #written = 0;
 
   constructor(options: SimulatedNodeOptions) {
@@ -56,14 +56,14 @@ export class SimulatedNode {
     const wallOffset = options.random.fork('wall').below(milliseconds(100)) - milliseconds(50);
     this.clocks = new SimulatedClocks(options.timeline, wallOffset);
     this.disk = new SimulatedDisk(options.random.fork('disk'), (delay, fire) => {
-      const life = this.#life;
-      options.timeline.after(delay, () => this.#take(life, fire));
+      const incarnation = this.#incarnation;
+      options.timeline.after(delay, () => this.#deliver(incarnation, fire));
     });
   }
 
-  /** The number of starts. */
-  get life(): number {
-    return this.#life;
+  /** The incarnation number: how many times the node has started. */
+  get incarnation(): number {
+    return this.#incarnation;
   }
 
   get running(): boolean {
@@ -74,19 +74,19 @@ export class SimulatedNode {
     return this.#paused;
   }
 
-  /** Begins the next life with the records on disk. */
+  /** Starts the next incarnation from the records on disk. */
   start(): void {
     if (this.#host !== null) return;
     const { self, nodes, protocol, options, sync, random, timeline, log } = this.#options;
-    this.#life++;
-    const fresh = random.fork(`life ${this.#life}`);
-    this.clocks.restart(instant(random.fork(`monotonic ${this.#life}`).below(milliseconds(1000))));
-    log?.(formatStart(this.#life, protocol.name, options.bug));
+    this.#incarnation++;
+    const fresh = random.fork(`life ${this.#incarnation}`);
+    this.clocks.restart(instant(random.fork(`monotonic ${this.#incarnation}`).below(milliseconds(1000))));
+    log?.(formatStart(this.#incarnation, protocol.name, options.bug));
     const { records, cut } = this.disk.read();
     log?.(formatRecovery(records.length, cut, this.#written));
     this.#written = records.length;
-    timeline.trace(self, 'start', `${this.#life}`);
-    const context = { self, nodes, members: nodes, life: this.#life, random: fresh, options };
+    timeline.trace(self, 'start', `${this.#incarnation}`);
+    const context = { self, nodes, members: nodes, life: this.#incarnation, random: fresh, options };
     const runtime = this.#runtime();
     const onCrash = (crash: Crash): void => this.#crashed(crash);
     this.#host = new Host({ protocol, context, runtime, records, sync, log, onCrash });
@@ -94,12 +94,14 @@ export class SimulatedNode {
     else this.#host = null;
   }
 
-  /** `tearing`: a write in progress always leaves a torn record on disk. Otherwise this is random. */
+  /**
+   * Kills the node. With `tearing`, a write in progress always leaves a torn record; otherwise it does so at random.
+   */
   kill(tearing = false): void {
     this.#end('was killed', tearing);
   }
 
-  /** Kills the node for good. */
+  /** Kills the node because the cluster is shutting down. */
   close(): void {
     this.#end('was killed with its cluster', false);
   }
@@ -110,24 +112,28 @@ export class SimulatedNode {
     this.#paused = true;
   }
 
-  /** `shuffles`: takes what has waited in any order, as an event loop does that polls its timers and several sockets. */
+  /**
+   * Resumes the node. With `shuffles`, queued inputs are delivered in random order, as by an event loop that polls
+   * timers and several sockets.
+   */
   resume(shuffles = false): void {
-    if (this.#paused && this.running) this.#options.log?.('runs again');
+    if (this.#paused && this.running) this.#options.log?.('was resumed');
     this.#paused = false;
     const backlog = shuffles ? this.#order.shuffle(this.#backlog) : this.#backlog;
     this.#backlog = [];
-    for (const fire of backlog) this.#options.timeline.after(0 as Duration, () => this.#take(this.#life, fire));
+    for (const fire of backlog)
+      this.#options.timeline.after(0 as Duration, () => this.#deliver(this.#incarnation, fire));
   }
 
   receivePeer(frame: string): void {
-    this.#takeFrame(() => this.#traced('peer', frame, () => this.#host?.receivePeer(frame)));
+    this.#deliverFrame(() => this.#traced('peer', frame, () => this.#host?.receivePeer(frame)));
   }
 
   receiveClient(frame: string): void {
-    this.#takeFrame(() => this.#traced('client', frame, () => this.#host?.receiveClient(frame)));
+    this.#deliverFrame(() => this.#traced('client', frame, () => this.#host?.receiveClient(frame)));
   }
 
-  /** Null while the node is down. */
+  /** Returns null while the node is down. */
   inspect(): Inspection | null {
     return this.#host?.inspect() ?? null;
   }
@@ -136,9 +142,9 @@ export class SimulatedNode {
     return this.#host?.peek(key) ?? null;
   }
 
-  /** Runs now, or when the node resumes. Never runs if the node dies first. */
+  /** Calls `fire` now, or when the node resumes. Never calls it if the node dies first. */
   whenRunning(fire: () => void): void {
-    this.#take(this.#life, fire);
+    this.#deliver(this.#incarnation, fire);
   }
 
   sawProbe(nonce: number): boolean {
@@ -150,47 +156,48 @@ export class SimulatedNode {
     fire();
   }
 
-  /** A runtime whose timers fire only in the current life. */
+  /** Creates a runtime whose timers fire only in the current incarnation. */
   #runtime(): NodeRuntime {
-    const life = this.#life;
+    const incarnation = this.#incarnation;
     return {
       now: () => this.clocks.now(),
-      after: (delay, fire) => this.clocks.after(delay, () => this.#take(life, () => this.#traced('timer', '', fire))),
+      after: (delay, fire) =>
+        this.clocks.after(delay, () => this.#deliver(incarnation, () => this.#traced('timer', '', fire))),
       network: this.#options.network,
       disk: this.disk,
     };
   }
 
-  #take(life: number, fire: () => void): void {
-    if (this.#host === null || life !== this.#life) return;
+  #deliver(incarnation: number, fire: () => void): void {
+    if (this.#host === null || incarnation !== this.#incarnation) return;
     if (this.#paused) this.#backlog.push(fire);
     else fire();
   }
 
-  /** The limit applies to frames only. Timers and results of the disk are always kept for a paused node. */
-  #takeFrame(fire: () => void): void {
-    if (this.#paused && ++this.#frames > frameLimit) return;
-    this.#take(this.#life, fire);
+  /** Delivers a frame. Only frames count toward the queue limit; timers and disk completions are never dropped. */
+  #deliverFrame(fire: () => void): void {
+    if (this.#paused && ++this.#frames > maxQueuedFrames) return;
+    this.#deliver(this.#incarnation, fire);
   }
 
-  #end(how: string, tearing: boolean): void {
+  #end(reason: string, tearing: boolean): void {
     const host = this.#host;
     host?.stop();
-    if (host !== null) this.#gone(() => how);
+    if (host !== null) this.#markDown(() => reason);
     this.disk.crash(tearing);
   }
 
   #crashed(crash: Crash): void {
-    this.#gone(() => crashText(crash));
+    this.#markDown(() => formatCrash(crash));
     this.disk.crash();
     this.#options.onCrash(this.#options.self, crash);
   }
 
-  #gone(how: () => string): void {
+  #markDown(reason: () => string): void {
     const { log } = this.#options;
-    log?.(how());
+    log?.(reason());
     log?.(downRoleText);
-    // Without a host, it has crashed at its start and written nothing.
+    // If there is no host, the node crashed during startup and wrote nothing.
     this.#written = this.#host?.records ?? this.#written;
     this.#host = null;
     this.#backlog = [];

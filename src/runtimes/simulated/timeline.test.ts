@@ -14,7 +14,7 @@ function play(names: readonly string[]): { readonly order: string[]; readonly ha
   return { order, hash: timeline.hash() };
 }
 
-test('events run by time, and those with the same time in the order in which they were scheduled', () => {
+test('events run in time order, and ties in the order in which they were scheduled', () => {
   expect(play(['a', 'b', 'c', 'd', 'e', 'f']).order).toEqual(['0 a', '0 d', '1 b', '1 e', '2 c', '2 f']);
 });
 
@@ -40,7 +40,7 @@ test('the hash covers the time, the machine, the kind and the input of a step', 
   expect(new Set(hashes).size).toBe(hashes.length);
 });
 
-test('a cancelled event does not run and takes no time', () => {
+test('a canceled event does not run or advance time', () => {
   const timeline = new Timeline();
   const cancel = timeline.after(milliseconds(9), () => expect.unreachable());
   timeline.after(milliseconds(1), () => {});

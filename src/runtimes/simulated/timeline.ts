@@ -11,7 +11,7 @@ interface Entry {
   fire: (() => void) | null;
 }
 
-/** The hash is updated in pieces of this many characters, which is cheaper than one call per event. */
+/** The hash is updated in chunks of this many characters, which is cheaper than one call per event. */
 const pieceLength = 1 << 16;
 
 /** Called before each step. */
@@ -33,7 +33,7 @@ export class Timeline {
     return this.#now as Instant;
   }
 
-  /** Steps of machines so far. */
+  /** The number of steps taken so far. */
   get events(): number {
     return this.#events;
   }
@@ -46,7 +46,7 @@ export class Timeline {
     };
   }
 
-  /** Records a step that is about to be taken: by which machine, of what kind, with what input. */
+  /** Records a step before it is taken: the machine that takes it, the kind of input, and the input. */
   trace(who: string, kind: string, input: string): void {
     this.#events++;
     this.#observe?.(this.#now as Instant, who, kind, input);

@@ -10,7 +10,7 @@ import {
   impossibleOperations,
   keyedOperations,
 } from 'knossos-ts';
-import type { Violation } from '../../../protocol/violation.ts';
+import type { Violation } from '../../../protocol/system.ts';
 import type { Incident, RoleChange, Interval, Deposed } from '../../../report/incident.ts';
 import type { FindingReport, ModelReport } from '../../../report/run-report.ts';
 import type { MarkEvent } from '../../results/marks.ts';

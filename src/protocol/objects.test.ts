@@ -1,22 +1,22 @@
 import { expect, test } from 'vitest';
-import { nodeId, processId } from '../../core/ids.ts';
-import { type Json, sameJson } from '../../core/json.ts';
-import { seeded } from '../../core/random.ts';
-import { instant, seconds } from '../../core/time.ts';
-import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from '../client.ts';
-import type { Outcome } from '../outcomes.ts';
-import { ObjectClient } from './object-client.ts';
+import { nodeId, processId } from '../core/ids.ts';
+import { type Json, sameJson } from '../core/json.ts';
+import { seeded } from '../core/random.ts';
+import { instant, seconds } from '../core/time.ts';
+import type { Call, ClientContext, ClientEffects, ClientInput, ClientMachine } from './client.ts';
+import type { Outcome } from './outcomes.ts';
+import { ObjectClient } from './objects.ts';
 
 const n1 = nodeId('n1');
 const failed: Outcome = { type: 'fail', error: { code: 11, text: 'no leader' } };
 const unknown: Outcome = { type: 'info', error: { code: 0, text: 'no answer' } };
 
-/** A client of one register that answers at once, unless `outcomes` has something else for the function. */
+/** A single-register client that completes immediately. `outcomes` overrides the outcome per function. */
 class Register implements ClientMachine {
   value: Json = null;
   readonly calls: string[] = [];
   readonly outcomes: { [f: string]: Outcome } = {};
-  /** What others do before each cas. */
+  /** Runs before each cas to simulate concurrent clients. */
   interfere = (): void => {};
 
   step(_now: unknown, input: ClientInput, effects: ClientEffects): void {
@@ -36,7 +36,7 @@ class Register implements ClientMachine {
   }
 }
 
-function given(): { readonly register: Register; readonly call: (f: string, value?: Json) => Outcome[] } {
+function setUp(): { readonly register: Register; readonly call: (f: string, value?: Json) => Outcome[] } {
   const register = new Register();
   const context: ClientContext = {
     process: processId(0),
@@ -63,18 +63,18 @@ function given(): { readonly register: Register; readonly call: (f: string, valu
   return { register, call };
 }
 
-test('an add reads the set and swaps a larger one in', () => {
-  const { register, call } = given();
+test('an add reads the set and swaps in the larger set', () => {
+  const { register, call } = setUp();
 
   expect(call('elements')).toEqual([{ type: 'ok', value: [] }]);
   expect(call('add', 1)).toEqual([{ type: 'ok', value: 1 }]);
   expect(call('add', 2)).toEqual([{ type: 'ok', value: 2 }]);
   expect(call('elements')).toEqual([{ type: 'ok', value: [1, 2] }]);
-  expect(register.calls.filter((one) => one.startsWith('cas'))).toEqual(['cas [null,[1]]', 'cas [[1],[1,2]]']);
+  expect(register.calls.filter((text) => text.startsWith('cas'))).toEqual(['cas [null,[1]]', 'cas [[1],[1,2]]']);
 });
 
-test('an add that another client overtakes starts over from what that one left', () => {
-  const { register, call } = given();
+test('an add that loses a race retries from the current value', () => {
+  const { register, call } = setUp();
   register.interfere = () => {
     register.value = [9];
     register.interfere = () => {};
@@ -84,23 +84,23 @@ test('an add that another client overtakes starts over from what that one left',
   expect(register.value).toEqual([9, 1]);
 });
 
-test('the outcome of a cas is that of the operation, and a failed read changes nothing', () => {
-  const { register, call } = given();
+test('the operation has the outcome of an indeterminate cas or a failed read', () => {
+  const { register, call } = setUp();
   register.outcomes['cas'] = unknown;
   expect(call('add', 1)).toEqual([unknown]);
   register.outcomes['read'] = failed;
   expect(call('add', 1)).toEqual([failed]);
 });
 
-test('other calls go to the client of the system as they are', () => {
-  const { register, call } = given();
+test("other calls are passed to the system's client unchanged", () => {
+  const { register, call } = setUp();
   register.outcomes['write'] = failed;
   expect(call('write', 5)).toEqual([failed]);
   expect(register.calls).toEqual(['write 5']);
 });
 
-test('a plain call after one of an object is completed', () => {
-  const { call } = given();
+test('a plain call completes after an object call', () => {
+  const { call } = setUp();
   expect(call('add', 1)).toEqual([{ type: 'ok', value: 1 }]);
   expect(call('read')).toEqual([{ type: 'ok', value: [1] }]);
 });
