@@ -174,6 +174,6 @@ test('a faulty likelyCause is reported and does not throw', () => {
     }),
   ).toMatchInlineSnapshot(`"Unknown: likelyCause of the store mykv failed: oops"`);
   expect(cause(() => Promise.reject(new Error('oops')))).toMatchInlineSnapshot(
-    `"Unknown: likelyCause of the store mykv must return a text or nothing, and must not be async."`,
+    `"Unknown: likelyCause of the store mykv must return a string or undefined, and must not be async."`,
   );
 });

@@ -99,7 +99,7 @@ describe('the error explains what to do about a program that', () => {
   it('exits early, quoting its last line of stderr, which is also logged', async () => {
     const client = await clientOf('() => { console.error("oh no"); process.exit(3); }');
     expect(await failure(client.read?.('k'))).toMatchInlineSnapshot(
-      `"UsageError: The client program node client.mjs ended with exit code 3 ("oh no") before it answered a read. It must catch errors, and run until its input ends."`,
+      `"UsageError: The client program node client.mjs exited with code 3 ("oh no") before it responded to read. It must catch errors and run until its input ends."`,
     );
     expect(readFileSync(join(folder, 'client.log'), 'utf8')).toBe('oh no\n');
   });

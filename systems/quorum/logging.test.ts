@@ -10,17 +10,17 @@ describe('the node log shows', () => {
     cluster.read('n2');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 gives a write of a the stamp 1 n1.1.2",
+        "n1 issues stamp 1 n1.1.2 for a write of a",
         "n1 stores a = 1, stamp 1 n1.1.2",
         "n2 stores a = 1, stamp 1 n1.1.2",
         "n3 stores a = 1, stamp 1 n1.1.2",
-        "n1 answers: a = 1, stamp 1 n1.1.2 is on n1 n2",
-        "n1 gives a write of a the stamp 2 n1.1.5",
-        "n1 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
-        "n2 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
-        "n3 stores a = 2, stamp 2 n1.1.5, instead of 1, stamp 1 n1.1.2",
-        "n1 answers: a = 2, stamp 2 n1.1.5 is on n1 n2",
-        "n2 answers a read of a with 2, stamp 2 n1.1.5, the newest of n2 n1",
+        "n1 replies: a = 1, stamp 1 n1.1.2 is stored on n1 n2",
+        "n1 issues stamp 2 n1.1.5 for a write of a",
+        "n1 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n2 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n3 stores a = 2, stamp 2 n1.1.5, replacing 1, stamp 1 n1.1.2",
+        "n1 replies: a = 2, stamp 2 n1.1.5 is stored on n1 n2",
+        "n2 answers a read of a with 2, stamp 2 n1.1.5, the newest on n2 n1",
       ]
     `);
   });
@@ -35,12 +35,12 @@ describe('the node log shows', () => {
     cluster.read('n1');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 reads a = 2, stamp 2 A, which is on n1 only, and stores it on others first",
+        "n1 writes back a = 2, stamp 2 A, found only on n1",
         "n2 stores a = 2, stamp 2 A",
         "n3 stores a = 2, stamp 2 A",
         "n4 stores a = 2, stamp 2 A",
         "n5 stores a = 2, stamp 2 A",
-        "n1 answers: a = 2, stamp 2 A is on n1 n2 n3",
+        "n1 replies: a = 2, stamp 2 A is stored on n1 n2 n3",
       ]
     `);
   });
@@ -56,10 +56,10 @@ describe('the node log shows', () => {
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
         "n1 stores a = 1, stamp 1 A",
-        "n1 gives up: a = 1, stamp 1 A is on n1 only",
-        "n1 keeps a hint that n2 may lack a, stamp 1 A",
-        "n1 keeps a hint that n3 may lack a, stamp 1 A",
-        "n1 gives up: only n1 answered about a",
+        "n1 times out: a = 1, stamp 1 A is stored only on n1",
+        "n1 records a hint that n2 may lack a, stamp 1 A",
+        "n1 records a hint that n3 may lack a, stamp 1 A",
+        "n1 times out: only n1 replied to a query for a",
         "n3 stores a = 1, stamp 1 A",
         "n2 stores a = 1, stamp 1 A",
         "n1 drops the hint that n2 may lack a, stamp 1 A",
@@ -76,7 +76,7 @@ describe('the node log shows', () => {
     cluster.start('n1');
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n1 goes on with a version of 1 key and 0 hints for others",
+        "n1 recovers 1 key and 0 hints",
       ]
     `);
   });

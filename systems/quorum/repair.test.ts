@@ -139,12 +139,12 @@ test('the reply to a digest covers only its range, and each range goes to every 
   expect([digests(), digests(), digests(), digests()]).toMatchInlineSnapshot(`
     [
       [
-        "n1 > n2: digest after the beginning until a: a(1 A)",
+        "n1 > n2: digest after the start until a: a(1 A)",
         "n2 > n1: push of nothing, wants a",
         "n1 > n2: push of a=1(1 A)",
       ],
       [
-        "n1 > n3: digest after the beginning until a: a(1 A)",
+        "n1 > n3: digest after the start until a: a(1 A)",
         "n3 > n1: push of nothing, wants a",
         "n1 > n3: push of a=1(1 A)",
       ],
@@ -169,7 +169,7 @@ test('a digest gets no reply if the replicas are identical', () => {
   cluster.settle();
   expect(cluster.takeTrace()).toMatchInlineSnapshot(`
     [
-      "n1 > n2: digest after the beginning until the end: a(1 n1.1.2)",
+      "n1 > n2: digest after the start until the end: a(1 n1.1.2)",
     ]
   `);
 });

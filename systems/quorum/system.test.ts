@@ -75,18 +75,18 @@ test('the report states whether R > N - W holds for the run', () => {
 
   expect(remarks({}, 3)).toMatchInlineSnapshot(`
     [
-      "R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the latest write.",
+      "R = 2 > N - W = 3 - 2: every read quorum includes a replica that has the latest write.",
     ]
   `);
   expect(remarks({ read: 1, write: 1 }, 5)).toMatchInlineSnapshot(`
     [
-      "R = 1 is not above N - W = 5 - 1: a read can miss all the replicas that hold the latest write.",
+      "R = 1 <= N - W = 5 - 1: a read quorum can miss every replica that has the latest write.",
     ]
   `);
   // With a slow clock, the latest acknowledged write can have an old stamp, so no replica has to keep it.
   expect(remarks({ versions: 'wall-clock' }, 3)).toMatchInlineSnapshot(`
     [
-      "R = 2 > N - W = 3 - 2: of any R replicas that a read asks, one holds the write with the latest stamp, by some clock.",
+      "R = 2 > N - W = 3 - 2: every read quorum includes a replica that has the write with the highest wall-clock timestamp.",
     ]
   `);
 });

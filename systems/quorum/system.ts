@@ -70,8 +70,8 @@ export const quorum: ProtocolSystem<QuorumDialect> & { readonly bugs: typeof bug
     const latest = versions === 'stamp' ? 'the latest write' : 'the write with the highest wall-clock timestamp';
     return [
       quorumsOverlap(settings)
-        ? `R = ${r} > N - W = ${n} - ${w}: every read quorum includes a replica with ${latest}.`
-        : `R = ${r} <= N - W = ${n} - ${w}: a read quorum can miss every replica with ${latest}.`,
+        ? `R = ${r} > N - W = ${n} - ${w}: every read quorum includes a replica that has ${latest}.`
+        : `R = ${r} <= N - W = ${n} - ${w}: a read quorum can miss every replica that has ${latest}.`,
     ];
   },
   options,

@@ -153,7 +153,7 @@ test('a transaction aborts if any of its keys is locked, including keys that are
   expect(cluster.ask('n2', txn(['c', 'b', 0], ['w', 'a', 1]))).toMatchInlineSnapshot(`
     {
       "code": 30,
-      "text": "Another transaction has a lock that this one needs",
+      "text": "Another transaction holds a conflicting lock",
       "type": "error",
     }
   `);

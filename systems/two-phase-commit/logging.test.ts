@@ -12,10 +12,10 @@ describe('the node log shows', () => {
         "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
         "n3 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n1 commits n1.1.1: n1 n2 n3 voted for it",
+        "n1 commits n1.1.1: n1 n2 n3 voted commit",
         "n1 answers n1.1.1 with write_ok",
-        "n2 commits n1.1.1 (a = 1), as n1 has decided",
-        "n3 commits n1.1.1 (a = 1), as n1 has decided",
+        "n2 commits n1.1.1 (a = 1), as decided by n1",
+        "n3 commits n1.1.1 (a = 1), as decided by n1",
         "n2 answers a read of a with 1, version 1",
       ]
     `);
@@ -33,17 +33,17 @@ describe('the node log shows', () => {
       [
         "n1 prepares n1.1.1 (a = 1); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 1); a is locked by n1.1.1",
-        "n2 lets a read of a wait: a is locked by n1.1.1",
-        "n2 refuses a write: a is locked by n1.1.1",
+        "n2 blocks a read of a: a is locked by n1.1.1",
+        "n2 rejects write: a is locked by n1.1.1",
         "n3 prepares n3.1.1 (a = 3); a is locked by n3.1.1",
-        "n3 votes to abort n1.1.1 (a = 1), since a is locked by n3.1.1",
-        "n1 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1",
-        "n2 votes to abort n3.1.1 (a = 3), since a is locked by n1.1.1",
-        "n1 aborts n1.1.1: n3 votes against it",
+        "n3 votes to abort n1.1.1 (a = 1), because a is locked by n3.1.1",
+        "n1 votes to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
+        "n2 votes to abort n3.1.1 (a = 3), because a is locked by n1.1.1",
+        "n1 aborts n1.1.1: n3 voted abort",
         "n1 answers n1.1.1 with code 30",
-        "n3 aborts n3.1.1: n1 votes against it",
+        "n3 aborts n3.1.1: n1 voted abort",
         "n3 answers n3.1.1 with code 30",
-        "n2 aborts n1.1.1 (a = 1), as n1 has decided",
+        "n2 aborts n1.1.1 (a = 1), as decided by n1",
         "n2 answers a read of a with nothing",
       ]
     `);
@@ -60,11 +60,11 @@ describe('the node log shows', () => {
       [
         "n1 prepares n1.1.1 (a = 5); a is locked by n1.1.1",
         "n2 votes to commit n1.1.1 (a = 5); a is locked by n1.1.1",
-        "n2 asks n1 what was decided about n1.1.1",
+        "n2 asks n1 for the decision on n1.1.1",
         "n1 aborts n1.1.1: only n1 n2 voted in time",
         "n1 answers n1.1.1 with code 11",
-        "n2 aborts n1.1.1 (a = 5), as n1 has decided",
-        "n3 aborts n1.1.1, which it has not prepared, as n1 has decided",
+        "n2 aborts n1.1.1 (a = 5), as decided by n1",
+        "n3 aborts n1.1.1 (never prepared here), as decided by n1",
       ]
     `);
   });
@@ -80,12 +80,12 @@ describe('the node log shows', () => {
     cluster.settle();
     expect(cluster.takeEvents()).toMatchInlineSnapshot(`
       [
-        "n3 asks n1 what was decided about n1.1.1",
-        "n2 asks n1 what was decided about n1.1.1",
-        "n1 goes on with 0 keys, and n1.1.1 to be decided",
-        "n1 aborts n1.1.1: it was not decided when the node went down",
-        "n2 aborts n1.1.1 (a = 5), as n1 has decided",
-        "n3 aborts n1.1.1 (a = 5), as n1 has decided",
+        "n3 asks n1 for the decision on n1.1.1",
+        "n2 asks n1 for the decision on n1.1.1",
+        "n1 recovers 0 keys; undecided transactions: n1.1.1",
+        "n1 aborts n1.1.1: it was undecided when the node crashed",
+        "n2 aborts n1.1.1 (a = 5), as decided by n1",
+        "n3 aborts n1.1.1 (a = 5), as decided by n1",
       ]
     `);
   });

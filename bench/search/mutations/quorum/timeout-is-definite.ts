@@ -8,8 +8,8 @@ export const mutation: Mutation<TestCluster> = {
   edits: [
     {
       file: 'systems/quorum/protocol.ts',
-      from: 'errorBody(codes.timeout,',
-      to: 'errorBody(codes.temporarilyUnavailable,',
+      from: 'codes.timeout,',
+      to: 'codes.temporarilyUnavailable,',
     },
   ],
   script(cluster) {
