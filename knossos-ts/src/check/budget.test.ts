@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { searchFor } from '../engines/search.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { pairOperations } from '../history/pair-operations.ts';
-import { casRegister } from '../data-types/cas-register.ts';
+import { casRegister } from '../data-types/register.ts';
 import { allPairs } from '../testing/all-pairs.ts';
 import { Script } from '../testing/script.ts';
 import type { Verdict } from '../verdict.ts';

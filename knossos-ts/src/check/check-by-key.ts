@@ -1,8 +1,7 @@
 /** Checks a long history in batches of keys, so that only one batch at a time is materialized. */
-import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { dataTypeNamed } from '../data-types/catalogue.ts';
-import type { GroupedOperations } from '../intake/grouped-operations.ts';
-import { longHistoryOf, type LongHistory } from '../intake/long-history.ts';
+import type { HistoryEvent, Operation } from '../history/operation.ts';
+import { type GroupedOperations, longHistoryOf, type LongHistory } from '../intake/long-history.ts';
 import type { Analysis, KeyVerdict, Verdict } from '../verdict.ts';
 import { check } from './check.ts';
 import { defaultBudget, type CheckOptions } from './options.ts';

@@ -8,7 +8,7 @@ import { availableParallelism } from 'node:os';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { withRecordingHint } from '../explain/recording-mistakes.ts';
 import { count } from '../text/format.ts';
-import { needsRealTime } from '../history/no-real-time.ts';
+import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import type { DataType } from '../data-types/data-type.ts';

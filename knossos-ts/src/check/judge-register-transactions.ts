@@ -3,7 +3,7 @@
  * would take too long for them.
  */
 import type { DataType } from '../data-types/data-type.ts';
-import { isPlainWrite } from '../data-types/register-step.ts';
+import { isPlainWrite } from '../data-types/register.ts';
 import type { Part } from '../data-types/parts.ts';
 import type { Judgement } from '../engines/judgement.ts';
 import type { Operation, Value } from '../history/operation.ts';

@@ -2,16 +2,15 @@
  * Checks one key in time slices: first the search, and then, if no legal order exists, the explanation, which names the
  * first offending operation. The caller decides how long each slice runs and may give up between slices.
  */
-import { TooLarge, type DataType } from '../data-types/data-type.ts';
-import { inSteps, type Steps } from '../data-types/in-steps.ts';
+import { TooLarge, type DataType, inSteps, type Steps } from '../data-types/data-type.ts';
 import type { Search } from '../engines/resumable-search.ts';
 import { searchFor } from '../engines/search.ts';
-import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
-import type { Bounds } from '../explain/first-impossible.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';
 import type { DirectViolation } from '../explain/direct/violation.ts';
-import { count, counted, duration } from '../text/format.ts';
+import { explainViolation, bareCounterexample, explainDirectViolation } from '../explain/explain.ts';
+import type { Bounds } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
+import { count, counted, duration } from '../text/format.ts';
 import type { Counterexample, UnknownReason, Verdict } from '../verdict.ts';
 import { before, interpretOperations, type Doubt } from './interpret-operations.ts';
 

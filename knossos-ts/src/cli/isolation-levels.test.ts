@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { formatJsonLine } from '../formats/json-lines.ts';
-import { needsRealTime } from '../history/no-real-time.ts';
+import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { Script } from '../testing/script.ts';
 import { run } from './testing/run-command.ts';

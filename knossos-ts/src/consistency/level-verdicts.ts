@@ -2,7 +2,7 @@
  * Verdicts of isolation levels, from everything that a check of models has decided. Linearizability is strict
  * serializability and sequential consistency is strong session serializability, so each also decides levels.
  */
-import { needsRealTime } from '../history/no-real-time.ts';
+import { needsRealTime } from '../history/markers.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import { withLevels } from '../transactions/isolation/isolation-analysis.ts';
 import {

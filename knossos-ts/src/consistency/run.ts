@@ -7,7 +7,7 @@
 import { defaultBudget, type Budget, type SyncCheckOptions } from '../check/options.ts';
 import { unlessTimeUp, watchOf } from '../check/watch.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
-import { hasOverlappingCalls } from '../history/overlapping-calls.ts';
+import { hasOverlappingCalls } from '../history/markers.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
 import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';

@@ -5,7 +5,7 @@
 import { defaultBudget } from '../check/options.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { marksOverlap } from '../history/overlapping-calls.ts';
+import { marksOverlap } from '../history/markers.ts';
 import { EventColumns } from '../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
 import { checkListColumns } from '../transactions/isolation/check-list-transactions.ts';

@@ -3,7 +3,7 @@
  * sequential consistency keeps the order of each process. The weaker models are defined for single operations.
  */
 import { HistoryError } from '../history/history-error.ts';
-import { needsRealTime } from '../history/no-real-time.ts';
+import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
 import { checkTransactions } from '../transactions/check-transactions.ts';

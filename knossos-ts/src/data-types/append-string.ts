@@ -2,12 +2,11 @@
  * A growing string with `get`, `put` (replaces it) and `append`: the key-value store of Porcupine's tests. A missing
  * key holds the empty string.
  */
-import { reportsNotFound, reportsNoEffect } from '../history/answers.ts';
+import { reportsNotFound, reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
+import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';
-import { Rejection, type DataType, type Words } from './data-type.ts';
-import { textLookahead, withoutUnseenTexts } from './text-outlook.ts';
 
 export const appendString = (initial: Value): DataType<string> => ({
   name: 'append-string',
@@ -31,7 +30,7 @@ function parseInitial(initial: Value): string {
 }
 
 /** Returns the value as a string. Null ("not found") is the empty string. */
-function text(operation: Operation, value: Value, what: string): string {
+function asString(operation: Operation, value: Value, what: string): string {
   if (value === null) return '';
   if (typeof value === 'string') return value;
   throw malformed(operation, what, 'a string', value);
@@ -40,9 +39,9 @@ function text(operation: Operation, value: Value, what: string): string {
 function read(operation: Operation): Operation {
   const { f, type, input, output } = operation;
   if (f === 'get' && reportsNotFound(output)) return { ...operation, output: null };
-  if (f === 'get') text(operation, type === 'ok' ? output : null, 'the result of a get');
+  if (f === 'get') asString(operation, type === 'ok' ? output : null, 'the result of a get');
   else if (f !== 'put' && f !== 'append') throw unknownFunction(operation, 'An append-string', functions);
-  else text(operation, input, `the input of ${f === 'put' ? 'a put' : 'an append'}`);
+  else asString(operation, input, `the input of ${f === 'put' ? 'a put' : 'an append'}`);
   return f !== 'get' && type === 'ok' && reportsNoEffect(output) ? failed(operation) : operation;
 }
 
@@ -50,10 +49,10 @@ const functions = 'get, put and append';
 
 function step(state: string, operation: Operation): string | Rejection {
   const { f, type, input, output } = operation;
-  if (f === 'put') return text(operation, input, 'the input of a put');
-  if (f === 'append') return state + text(operation, input, 'the input of an append');
+  if (f === 'put') return asString(operation, input, 'the input of a put');
+  if (f === 'append') return state + asString(operation, input, 'the input of an append');
   if (f !== 'get') throw unknownFunction(operation, 'An append-string', functions);
-  if (type !== 'ok' || text(operation, output, 'the result of a get') === state) return state;
+  if (type !== 'ok' || asString(operation, output, 'the result of a get') === state) return state;
   return new Rejection(() => `the text is ${shorten(state)} here, and the get saw ${shorten(output)}`);
 }
 
@@ -74,3 +73,67 @@ function shorten(value: Value): string {
 }
 
 const maxShownLength = 60;
+
+/**
+ * Drops indeterminate appends and puts whose text occurs in no get. They need not have happened: in a legal order no
+ * get comes between such an operation and the next put, which removes the text.
+ */
+function withoutUnseenTexts(operations: readonly Operation[]): readonly Operation[] {
+  if (!operations.some(({ type }) => type === 'info')) return operations;
+  const seen = textsSeen(operations);
+  return operations.filter(({ f, type, input }) => {
+    const isIndeterminate = type === 'info' && (f === 'append' || f === 'put');
+    return !isIndeterminate || typeof input !== 'string' || appearsIn(seen, input);
+  });
+}
+
+/**
+ * Lookahead pruning for a growing string. Without it, a search tries every order of concurrent appends and learns only
+ * at the next get which was possible.
+ *
+ * A string that is not a prefix of any get's result stays that way until the next put, regardless of later appends, so
+ * all such strings collapse into one state. Without puts, every state must also be a prefix or an extension of the
+ * longest result.
+ */
+function textLookahead(operations: readonly Operation[]): Lookahead<string> {
+  const seen = textsSeen(operations);
+  const longest = seen.reduce((one, other) => (other.length > one.length ? other : one), '');
+  const unseen = `${longest}…`;
+  const lookahead: Lookahead<string> = {
+    alike: ({ f, input }) =>
+      f === 'append' && typeof input === 'string' && !appearsIn(seen, input) ? 'unobserved append' : undefined,
+    simplest: (text) => (firstFrom(seen, text)?.startsWith(text) === true ? text : unseen),
+    isUnread: (text) => text === unseen,
+  };
+  if (operations.some(({ f }) => f === 'put')) return lookahead;
+  const isViable = (text: string): boolean =>
+    text.length <= longest.length ? longest.startsWith(text) : text.startsWith(longest);
+  return { ...lookahead, isViable };
+}
+
+const appearsIn = (seen: readonly string[], text: string): boolean => seen.some((one) => one.includes(text));
+
+/**
+ * Returns the results of all gets, sorted and without prefixes of other results. That leaves about one string per put.
+ */
+function textsSeen(operations: readonly Operation[]): readonly string[] {
+  const texts = new Set<string>();
+  for (const { f, type, output } of operations) {
+    if (f === 'get' && type === 'ok') texts.add(typeof output === 'string' ? output : '');
+  }
+  const sorted = [...texts].toSorted(byCodeUnits);
+  return sorted.filter((text, index) => sorted[index + 1]?.startsWith(text) !== true);
+}
+
+const byCodeUnits = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
+
+/** The first string in sorted order that is not less than `text`. If any of them starts with `text`, this one does. */
+function firstFrom(sorted: readonly string[], text: string): string | undefined {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as string) < text) low = middle + 1;
+    else high = middle;
+  }
+  return sorted[low];
+}

@@ -1,32 +1,19 @@
 /** All data types by name. */
 import type { Value } from '../history/operation.ts';
 import { appendString } from './append-string.ts';
-import { casRegister } from './cas-register.ts';
 import { counter } from './counter.ts';
+import type { DataType } from './data-type.ts';
 import { fifoQueue } from './fifo-queue.ts';
+import type { DataTypeName } from './function-names.ts';
 import { keyValue } from './key-value.ts';
 import { listAppend } from './list-append.ts';
-import type { DataType } from './data-type.ts';
 import { mutex } from './mutex.ts';
 import { ownedLock } from './owned-lock.ts';
-import { putIfAbsent } from './put-if-absent.ts';
-import { register } from './register.ts';
+import { casRegister, putIfAbsent, register } from './register.ts';
 import { set } from './set.ts';
 import { unorderedQueue } from './unordered-queue.ts';
 
-export type DataTypeName =
-  | 'register'
-  | 'cas-register'
-  | 'put-if-absent'
-  | 'key-value'
-  | 'set'
-  | 'fifo-queue'
-  | 'unordered-queue'
-  | 'counter'
-  | 'mutex'
-  | 'owned-lock'
-  | 'append-string'
-  | 'list-append';
+export type { DataTypeName };
 
 /**
  * The constructor of each data type. Each takes the initial value in the form that its file documents; null always

@@ -4,7 +4,7 @@
  * `["append", key, value]`, as Elle and Knossos write them (`read` and `write` are also accepted). A transaction is
  * atomic, and its later micro-operations see the effects of earlier ones.
  */
-import { partsIn, tookEffect } from '../history/answers.ts';
+import { partsIn, tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { failed, malformed } from './malformed.ts';

@@ -2,12 +2,12 @@
  * A number that operations add to. An `add` may return the new number, as atomic counters do; one that returns nothing
  * is legal in every state. Amounts are integers of either sign, as numbers or bigints.
  */
-import { tookEffect } from '../history/answers.ts';
+import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey } from '../history/value.ts';
 import { malformed, unknownFunction } from './malformed.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
-import { renamer, vocabularies } from './usual-name.ts';
+import { renamer, vocabularies } from './function-names.ts';
 
 export type Count = number | bigint;
 

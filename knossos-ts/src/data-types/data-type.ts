@@ -137,3 +137,14 @@ export class Rejection {
     return this.#why();
   }
 }
+
+/** Operations in the form that engines judge: each is a single step, for the simplest data type that fits. */
+export interface Steps {
+  readonly dataType: DataType<unknown>;
+  readonly operations: readonly Operation[];
+}
+
+export function inSteps(dataType: DataType<unknown>, history: readonly Operation[]): Steps {
+  const operations = dataType.unfolded?.(history) ?? history;
+  return { operations, dataType: dataType.narrowed?.(operations) ?? dataType };
+}

@@ -4,10 +4,9 @@
  * queue empty. These run sequentially within the duration of the drain.
  */
 import type { Operation, Value } from '../history/operation.ts';
-import { isList } from '../history/value.ts';
-import { drainOrder } from './drain-order.ts';
-import { malformed } from './malformed.ts';
+import { isList, valueKey, type ValueKey } from '../history/value.ts';
 import { Rejection, type DataType } from './data-type.ts';
+import { malformed } from './malformed.ts';
 
 /** Returns the values that a drain took, or undefined for other functions. Throws if the result is malformed. */
 export function drained({ type, output, ...rest }: Operation): readonly Value[] | undefined {
@@ -118,4 +117,54 @@ export function withDrainOrder<S>(
     guess: (some) => drainOrder(some, drainsIn(some), (moved) => queue.guess?.(moved)),
     ...(words === undefined ? {} : { words }),
   };
+}
+
+type Guess = (operations: readonly Operation[]) => readonly Operation[] | undefined;
+
+/**
+ * Guesses an order for concurrent drains. In a FIFO queue, the next step belongs to the drain whose next value was
+ * enqueued first. This respects both the queue's order and each drain's order whenever that is possible. The other
+ * operations are ordered by the queue's own guess.
+ *
+ * `drains` holds the dequeues of each drain, in order. `guess` orders queue operations without regard to drains.
+ */
+function drainOrder(
+  operations: readonly Operation[],
+  drains: readonly (readonly Operation[])[],
+  guess: Guess,
+): readonly Operation[] | undefined {
+  const all = drains.flat();
+  const start = Math.max(...drains.map(([first]) => first?.called ?? -Infinity));
+  const end = Math.min(...drains.map(([first]) => first?.returned ?? Infinity));
+  if (start >= end) return undefined;
+  const turn = (end - start) / all.length;
+  const originals = new Map<Operation, Operation>();
+  const scheduled = new Map<Operation, Operation>();
+  for (const [index, operation] of inSequence(operations, drains).entries()) {
+    const called = start + index * turn;
+    const moved = { ...operation, called, returned: called + turn / 2 };
+    originals.set(moved, operation);
+    scheduled.set(operation, moved);
+  }
+  const order = guess(operations.map((operation) => scheduled.get(operation) ?? operation));
+  return order?.map((operation) => originals.get(operation) ?? operation);
+}
+
+function inSequence(operations: readonly Operation[], drains: readonly (readonly Operation[])[]): readonly Operation[] {
+  const enqueued = new Map<ValueKey, number>();
+  for (const { f, input, called } of operations) if (f === 'enqueue') enqueued.set(valueKey(input), called);
+  // A dequeue that finds the queue empty comes after those that take the remaining values.
+  const rankOf = (one: Operation | undefined): number =>
+    one === undefined || one.output === null ? Infinity : (enqueued.get(valueKey(one.output)) ?? -Infinity);
+  const left = drains.map((drain) => drain.toReversed());
+  const ranks = drains.map(([first]) => rankOf(first));
+  const sequence: Operation[] = [];
+  for (;;) {
+    const first = ranks.indexOf(Math.min(...ranks));
+    if (ranks[first] === Infinity) break;
+    const drain = left[first] ?? [];
+    sequence.push(...drain.splice(-1));
+    ranks[first] = rankOf(drain.at(-1));
+  }
+  return [...sequence, ...left.flatMap((drain) => drain.toReversed())];
 }

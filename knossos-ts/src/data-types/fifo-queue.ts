@@ -2,14 +2,13 @@
  * A first-in-first-out queue with `enqueue` and `dequeue`. A dequeue that returns null found the queue empty, which is
  * an observation; null cannot be enqueued. A dequeue with an unknown outcome takes the first value.
  */
-import { reportsNoEffect } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
+import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
 import { drained, withDrainOrder, withoutDrains } from './drains.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';
-import { Rejection, type DataType, type Words } from './data-type.ts';
 import { queueOrder } from './queue-order.ts';
-import { queueLookahead } from './queue-outlook.ts';
 
 export type Contents = readonly Value[];
 
@@ -150,3 +149,52 @@ export const queueWords: Words = {
     return foundEmpty(operation) ? `found the queue empty${on}` : `dequeued ${showValue(operation.output)}${on}`;
   },
 };
+
+/**
+ * Lookahead pruning for FIFO queues. Without it, a search tries all orders of concurrent enqueues, and notices an
+ * impossible order only when the values are dequeued, if ever.
+ *
+ * Values that no dequeue returned are interchangeable: only an indeterminate dequeue can take them, and its result is
+ * never observed. Each such dequeue removes at most one of these values. The next one stays in the queue forever, and
+ * so does everything behind it, so those values are never observed either.
+ *
+ * If each value is enqueued once, a value cannot have been dequeued strictly before a value ahead of it in the queue.
+ * Only the newest value needs checking, because the others were checked when they were added.
+ */
+function queueLookahead(operations: readonly Operation[], initial: Contents): Lookahead<Contents> {
+  const dequeues = new Map<ValueKey, Operation>();
+  const takers: Operation[] = [];
+  for (const operation of operations) {
+    if (operation.f !== 'dequeue') continue;
+    if (operation.type === 'ok') dequeues.set(valueKey(operation.output), operation);
+    else takers.push(operation);
+  }
+  const isTaken = (value: Value): boolean => dequeues.has(valueKey(value));
+  const lookahead: Lookahead<Contents> = {
+    alike: ({ f, input }) => (f === 'enqueue' && !isTaken(input) ? 'unobserved enqueue' : undefined),
+    simplest: (contents) => {
+      let untaken = 0;
+      const end = contents.findIndex((value) => !isTaken(value) && ++untaken > takers.length);
+      return end === -1 ? contents : contents.slice(0, end + 1);
+    },
+  };
+  if (!isUnique(operations, initial)) return lookahead;
+  const isViable = (contents: Contents): boolean => {
+    const out = dequeues.get(valueKey(contents.at(-1) ?? null));
+    if (contents.length === 0 || out === undefined) return true;
+    let untaken = 0;
+    for (const value of contents) {
+      const other = dequeues.get(valueKey(value));
+      if (other === undefined) untaken++;
+      else if (other.called > out.returned) return false;
+    }
+    return untaken === 0 || takers.filter(({ called }) => called <= out.returned).length >= untaken;
+  };
+  return { ...lookahead, isViable };
+}
+
+function isUnique(operations: readonly Operation[], initial: Contents): boolean {
+  const inputs = operations.filter(({ f }) => f === 'enqueue').map(({ input }) => input);
+  const all = [...initial, ...inputs];
+  return new Set(all.map(valueKey)).size === all.length;
+}

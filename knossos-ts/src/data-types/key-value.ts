@@ -16,7 +16,7 @@ import {
   type Cells,
 } from './cells.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';
-import { isPlainWrite, isReadOnly, registerDataType } from './register-step.ts';
+import { isPlainWrite, isReadOnly, registerDataType } from './register.ts';
 
 /**
  * `initial` is the initial value of every key. If it is an object, it gives the value per key, and other keys start as

@@ -4,7 +4,7 @@
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
-import { renameHint } from './usual-name.ts';
+import { renameHint } from './function-names.ts';
 
 /** Returns an error such as `Operation 17: expected the result of a read to be a list, found 5`. */
 export const malformed = ({ id }: Operation, what: string, expected: string, found: Value): Error =>

@@ -2,7 +2,7 @@
  * A lock without owners, as in Knossos: `acquire` is legal while it is free, and `release` while it is held, by any
  * process. An acquire that returned false was refused because the lock was held, which is an observation.
  */
-import { tookEffect } from '../history/answers.ts';
+import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue } from '../history/value.ts';
 import { failed, malformed, unknownFunction } from './malformed.ts';

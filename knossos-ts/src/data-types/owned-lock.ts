@@ -4,7 +4,7 @@
  * acquire that returned false did not get the lock. That is legal even while the lock is free, since a store may give
  * up for other reasons.
  */
-import { tookEffect } from '../history/answers.ts';
+import { tookEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { sameValue, showValue, valueKey } from '../history/value.ts';
 import { Rejection, type DataType, type Words } from './data-type.ts';

@@ -13,7 +13,7 @@ import { seeded } from '../testing/seeded.ts';
 import { dataTypes } from './catalogue.ts';
 import { contentsOf, foundEmpty } from './fifo-queue.ts';
 import type { DataType } from './data-type.ts';
-import { unorderedLookahead } from './unordered-outlook.ts';
+import { unorderedLookahead } from './unordered-queue.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 
 const runs = sampleSize(500, 3_000, 10_000);

@@ -2,7 +2,7 @@
  * The values that register operations write and require. An insert is a cas from null, which means absent, and a delete
  * is a write of null.
  */
-import type { InsertResult } from '../history/answers.ts';
+import type { InsertResult } from '../history/results.ts';
 import type { CasResult, Operation, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
 import { malformed } from './malformed.ts';

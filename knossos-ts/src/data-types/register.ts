@@ -1,9 +1,225 @@
 /**
+ * Registers. A cas that did not swap is an observation: of the current value if the store returned it, and otherwise of
+ * the fact that the value was not the expected one. An insert is a cas from null, which means absent.
+ */
+import { parseCasResult, parseInsertResult, reportsNotFound, reportsNoEffect } from '../history/results.ts';
+import type { Value, Operation } from '../history/operation.ts';
+import { sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
+import { type DataType, Rejection } from './data-type.ts';
+import { malformed, unknownFunction, failed } from './malformed.ts';
+import {
+  casInput,
+  casResult,
+  expectedValue,
+  insertResult,
+  leftValue,
+  observedValue,
+  producedValue,
+  refusal,
+  attemptedValue,
+  seesAbsence,
+} from './register-values.ts';
+
+/**
  * A single value that is read and written as a whole. "Not found" is a read of null, and a delete is a write of null.
  */
-import type { Value } from '../history/operation.ts';
-import type { DataType } from './data-type.ts';
-import { registerDataType } from './register-step.ts';
-
 export const register = (initial: Value): DataType<Value> =>
   registerDataType('register', initial, ['read', 'write', 'delete']);
+
+/** A register with compare-and-set. */
+export const casRegister = (initial: Value): DataType<Value> =>
+  registerDataType('cas-register', initial, ['read', 'write', 'delete', 'cas']);
+
+/** A register whose insert succeeds only if it is empty, as in a lock service or a registry of unique names. */
+export const putIfAbsent = (initial: Value): DataType<Value> =>
+  registerDataType('put-if-absent', initial, ['read', 'insert', 'write', 'delete']);
+
+export type RegisterFunction = 'read' | 'write' | 'delete' | 'cas' | 'insert';
+
+/** Creates a register that supports the given functions. */
+export function registerDataType(
+  name: string,
+  initial: Value,
+  functions: readonly RegisterFunction[],
+): DataType<Value> {
+  const has: ReadonlySet<string> = new Set(functions);
+  const known = `${functions.slice(0, -1).join(', ')} and ${functions.at(-1)}`;
+  return {
+    name,
+    init: initial,
+    step: (state, operation) => {
+      if (!has.has(operation.f)) throw unknownFunction(operation, `A ${name}`, known);
+      return stepRegister(state, operation);
+    },
+    key: valueKey,
+    reader: (history) => {
+      const read = registerReader(history);
+      return (operation) => {
+        if (!has.has(operation.f)) throw unknownFunction(operation, `A ${name}`, known);
+        return read(operation);
+      };
+    },
+    readOnly: isReadOnly,
+    overwrites: true,
+    isRegister: true,
+    leaves: leftValue,
+    effect,
+    total: isPlainWrite,
+    blind: isPlainWrite,
+    relevant: withoutUnobserved,
+    describe: showValue,
+  };
+}
+
+/**
+ * Returns the effect key. A write and a cas to the same value differ in their preconditions, but an ok and an
+ * indeterminate operation with the same input are equivalent.
+ */
+function effect(operation: Operation): ValueKey {
+  const [seen, left] = [observedValue(operation), producedValue(operation)];
+  const refused = refusal(operation) === undefined ? undefined : expectedValue(operation);
+  return `${part(seen)} ${part(left)} ${part(refused)}`;
+}
+
+/** Strings are quoted, because otherwise different effects could have the same key. */
+const part = (value: Value | undefined): string => (value === undefined ? '' : String(valueKey([value])));
+
+export const isPlainWrite = (operation: Operation): boolean =>
+  (operation.f === 'write' || operation.f === 'delete') && refusal(operation) === undefined;
+
+export function isReadOnly(operation: Operation): boolean {
+  if (operation.f === 'insert') return insertResult(operation)?.inserted === false;
+  if (operation.f !== 'cas') return operation.f === 'read' || refusal(operation) !== undefined;
+  if (casResult(operation)?.swapped === false) return true;
+  const [from, to] = casInput(operation);
+  return sameValue(from, to);
+}
+
+function stepRegister(state: Value, operation: Operation): Value | Rejection {
+  const { f, input, output, type } = operation;
+  if (f === 'write' || f === 'delete') {
+    const refused = refusal(operation);
+    if (refused?.current !== undefined) return expectState(state, refused.current, `refused ${f}`);
+    if (refused !== undefined) return state;
+    return f === 'write' ? input : null;
+  }
+  // A read that is not ok observed nothing.
+  if (f === 'read') return type === 'ok' ? expectState(state, output, 'read') : state;
+  return f === 'insert' ? stepInsert(state, operation) : stepCas(state, operation);
+}
+
+function stepCas(state: Value, operation: Operation): Value | Rejection {
+  const [from, to] = casInput(operation);
+  const result = casResult(operation);
+  if (result?.swapped !== false) {
+    if (sameValue(state, from)) return to;
+    return new Rejection(() => `the value is ${showValue(state)} here, and the cas expected ${showValue(from)}`);
+  }
+  if (sameValue(state, from)) {
+    return new Rejection(() => `the value is ${showValue(state)} here, and the cas from that value was refused`);
+  }
+  return result.current === undefined ? state : expectState(state, result.current, 'refused cas');
+}
+
+function stepInsert(state: Value, operation: Operation): Value | Rejection {
+  const { input } = operation;
+  if (input === null) throw malformed(operation, 'the input of an insert', 'a value other than null', input);
+  const result = insertResult(operation);
+  if (result?.inserted !== false) {
+    if (state === null) return input;
+    return new Rejection(() => `the value is ${showValue(state)} here, and the insert requires that there is none`);
+  }
+  if (state === null) return new Rejection(() => 'there is no value here, and the insert was refused');
+  return result.current === undefined ? state : expectState(state, result.current, 'refused insert');
+}
+
+/** The state if it equals the observed value, otherwise a rejection. */
+const expectState = (state: Value, seen: Value, what: string): Value | Rejection =>
+  sameValue(state, seen)
+    ? state
+    : new Rejection(() => `the value is ${showValue(state)} here, and the ${what} saw ${showValue(seen)}`);
+
+/**
+ * Returns a function that normalizes results, and throws if it does not recognize one. `history` holds all operations
+ * on the register.
+ */
+function registerReader(history: readonly Operation[]): (operation: Operation) => Operation {
+  /** A result such as "not found" or "not done" is ambiguous if it may have been written as a value. */
+  const assertNeverWritten = (operation: Operation): void => {
+    const { f, output } = operation;
+    if (!history.some((other) => sameValue(attemptedValue(other) ?? null, output))) return;
+    throw malformed(operation, `the result of a ${f}`, 'different from every written value', output);
+  };
+  return (operation) => {
+    const { f, type, input, output } = operation;
+    if (f === 'cas') casInput(operation);
+    if (f === 'insert' && input === null)
+      throw malformed(operation, 'the input of an insert', 'a value other than null', input);
+    if (type !== 'ok') return operation;
+    if (f === 'cas') return withResult(operation, parseCasResult(output, input), '{"swapped": ...}');
+    if (f === 'insert') return withResult(operation, parseInsertResult(output, input), '{"inserted": ...}');
+    if (f === 'read') {
+      if (!reportsNotFound(output)) return operation;
+      assertNeverWritten(operation);
+      return { ...operation, output: null };
+    }
+    if (refusal(operation) !== undefined || !reportsNoEffect(output)) return withoutEffect(operation);
+    assertNeverWritten(operation);
+    return failed(operation);
+  };
+}
+
+/** Turns a refused write or delete into a `fail`, unless it reports the current value. */
+function withoutEffect(operation: Operation): Operation {
+  const refused = refusal(operation);
+  return refused === undefined || refused.current !== undefined ? operation : failed(operation);
+}
+
+function withResult(operation: Operation, result: object | undefined, expected: string): Operation {
+  if (result === operation.output) return operation;
+  if (result === undefined)
+    throw malformed(operation, `the result of ${article(operation.f)}`, expected, operation.output);
+  return { ...operation, output: result as Value };
+}
+
+const article = (f: string): string => (f === 'insert' ? 'an insert' : `a ${f}`);
+
+/**
+ * Drops indeterminate writes whose value was never observed. In any legal order such a write is overwritten before the
+ * next read, so the order stays legal without it. These writes cause exponential blowup in other checkers.
+ *
+ * This is sound only if no operation observes an absence. For example, if the initial value is 0 and an `info` write of
+ * 1 is followed by a refused cas from 0 that does not return the current value, the write must have happened.
+ *
+ * `operations` must be register operations, without any `fail`.
+ */
+function withoutUnobserved(operations: readonly Operation[]): readonly Operation[] {
+  if (!operations.some((operation) => operation.type === 'info') || operations.some(seesAbsence)) return operations;
+  const observers = new Map<ValueKey, number>();
+  const indeterminate = new Map<ValueKey, Operation[]>();
+  for (const operation of operations) {
+    const observed = keyOf(observedValue(operation));
+    if (observed !== undefined) observers.set(observed, (observers.get(observed) ?? 0) + 1);
+    const produced = operation.type === 'info' ? keyOf(producedValue(operation)) : undefined;
+    if (produced === undefined) continue;
+    const writers = indeterminate.get(produced);
+    if (writers === undefined) indeterminate.set(produced, [operation]);
+    else writers.push(operation);
+  }
+  const dropped = new Set<Operation>();
+  const unseen = [...indeterminate.keys()].filter((value) => !observers.has(value));
+  // A dropped cas no longer observes the value that it expected, so that value may become unobserved too.
+  for (const value of unseen) {
+    for (const writer of indeterminate.get(value) ?? []) {
+      dropped.add(writer);
+      const expected = keyOf(observedValue(writer));
+      if (expected === undefined) continue;
+      const left = (observers.get(expected) ?? 0) - 1;
+      observers.set(expected, left);
+      if (left === 0) unseen.push(expected);
+    }
+  }
+  return dropped.size === 0 ? operations : operations.filter((operation) => !dropped.has(operation));
+}
+
+const keyOf = (value: Value | undefined): ValueKey | undefined => (value === undefined ? undefined : valueKey(value));

@@ -5,12 +5,10 @@
  */
 import type { Operation, Value } from '../history/operation.ts';
 import { abridged, isList, sameValue, showValue, valueKey, type ValueKey } from '../history/value.ts';
-import { contentsKey } from './fifo-queue.ts';
+import { Rejection, type DataType, type Words, type Lookahead } from './data-type.ts';
+import { contentsKey, byValue } from './fifo-queue.ts';
 import { malformed, unknownFunction } from './malformed.ts';
-import { Rejection, type DataType, type Words } from './data-type.ts';
-import { byValue } from './fifo-queue.ts';
-import { renamer, vocabularies } from './usual-name.ts';
-import { setLookahead } from './viable.ts';
+import { renamer, vocabularies } from './function-names.ts';
 
 /** The members of a set, sorted and without duplicates. */
 export type Members = readonly Value[];
@@ -158,7 +156,7 @@ function withoutUnseen(operations: readonly Operation[]): readonly Operation[] {
   return dropped.size === 0 ? operations : operations.filter((operation) => !dropped.has(operation));
 }
 
-export const showMembers = (members: Members): string => `{${abridged(members, showValue)}}`;
+const showMembers = (members: Members): string => `{${abridged(members, showValue)}}`;
 
 export const setWords: Words = {
   state: 'set',
@@ -176,3 +174,34 @@ export const setWords: Words = {
     return `${f === 'add' ? 'added' : 'removed'} ${shown}${on}${result}`;
   },
 };
+
+/**
+ * Lookahead pruning for sets. Without it, a search tries all orders of concurrent operations until a later read rules
+ * them out.
+ *
+ * In a set without removals, each state contains the result of every smaller read and is contained in the result of
+ * every larger read. Returns undefined if the history has removals or no reads.
+ */
+function setLookahead(
+  operations: readonly Operation[],
+  seenBy: (read: Operation) => readonly Value[],
+): Lookahead<readonly Value[]> | undefined {
+  if (operations.some(({ f }) => f === 'remove')) return undefined;
+  const bySize = new Map<number, readonly Value[]>();
+  for (const operation of operations)
+    if (operation.f === 'read' && operation.type === 'ok') bySize.set(seenBy(operation).length, seenBy(operation));
+  const chain = [...bySize.values()].toSorted((one, other) => one.length - other.length);
+  if (chain.length === 0) return undefined;
+  const sets = chain.map((members) => new Set(members.map(valueKey)));
+  const isViable = (members: readonly Value[]): boolean => {
+    let above = chain.findIndex(({ length }) => length >= members.length);
+    if (above === -1) above = chain.length;
+    const larger = sets[above];
+    if (larger !== undefined && !members.every((member) => larger.has(valueKey(member)))) return false;
+    const smaller = chain[above - 1];
+    if (smaller === undefined) return true;
+    const mine = new Set(members.map(valueKey));
+    return smaller.every((member) => mine.has(valueKey(member)));
+  };
+  return { isViable };
+}

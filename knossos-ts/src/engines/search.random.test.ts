@@ -1,13 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { appendString } from '../data-types/append-string.ts';
+import { Rejection, type DataType } from '../data-types/data-type.ts';
+import { fifoQueue } from '../data-types/fifo-queue.ts';
+import { casRegister, putIfAbsent } from '../data-types/register.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import type { Operation } from '../history/operation.ts';
 import { pairOperations } from '../history/pair-operations.ts';
-import { appendString } from '../data-types/append-string.ts';
-import { casRegister } from '../data-types/cas-register.ts';
-import { fifoQueue } from '../data-types/fifo-queue.ts';
-import { Rejection, type DataType } from '../data-types/data-type.ts';
-import { putIfAbsent } from '../data-types/put-if-absent.ts';
 import { busyHistory } from '../testing/busy-history.ts';
 import { mustBeLegalOrder } from '../testing/legal-order.ts';
 import { sampleSize } from '../testing/sample-size.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
-import { casRegister } from '../data-types/cas-register.ts';
+import { casRegister } from '../data-types/register.ts';
 import { Script } from '../testing/script.ts';
 import { busyHistory } from '../testing/busy-history.ts';
 import { eventsOf } from '../testing/events-of.ts';

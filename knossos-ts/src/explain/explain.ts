@@ -2,20 +2,18 @@
  * Builds the counterexample for a violation on one key. It finds the offending operation (the first one whose result no
  * legal order explains), reduces the history to a few operations, and describes them in one sentence.
  */
-import type { DataType, Words } from '../data-types/data-type.ts';
-import { inSteps } from '../data-types/in-steps.ts';
+import { type DataType, type Words, inSteps } from '../data-types/data-type.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { completed, until } from '../history/prefix.ts';
 import { showKey } from '../history/value.ts';
+import { count, counted } from '../text/format.ts';
 import type { Counterexample } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { coreProof } from './core.ts';
-import { ValueIndex } from './value-index.ts';
-import { explainRegister, withLater } from './register-sentences.ts';
-import { anyImpossible, firstImpossible, type Bounds } from './first-impossible.ts';
 import { findDirectViolation } from './direct/find-violation.ts';
-import type { DirectViolation } from './direct/violation.ts';
 import { isRefuted } from './direct/queue-verifier.ts';
+import type { DirectViolation } from './direct/violation.ts';
+import { anyImpossible, firstImpossible, type Bounds } from './first-impossible.ts';
 import { forcedOrders } from './forced-orders.ts';
 import {
   noLegalOrder,
@@ -27,8 +25,9 @@ import {
   analyzeOrders,
 } from './orders.ts';
 import { describeCall, describeLocation } from './phrases.ts';
+import { explainRegister, withLater } from './register-sentences.ts';
 import { shrink } from './shrink.ts';
-import { count, counted } from '../text/format.ts';
+import { ValueIndex } from './value-index.ts';
 
 /** Callbacks that report intermediate results, so that the caller can stop at any time and keep the best one. */
 interface Progress {

@@ -2,15 +2,14 @@
  * Finds the first operation whose result no legal order explains. The history up to its return is legal without that
  * result and violated with it.
  */
+import { inSteps, type DataType } from '../data-types/data-type.ts';
+import { advanceInSlices } from '../engines/resumable-search.ts';
 import { searchFor } from '../engines/search.ts';
-import { inSteps } from '../data-types/in-steps.ts';
-import type { DataType } from '../data-types/data-type.ts';
 import type { Operation } from '../history/operation.ts';
 import { completed, pending, until } from '../history/prefix.ts';
-import { firstViolated, type Violated } from './first-violated.ts';
 import { findDirectViolation } from './direct/find-violation.ts';
 import type { DirectViolation } from './direct/violation.ts';
-import { advanceInSlices } from '../engines/resumable-search.ts';
+import { firstViolated, type Violated } from './first-violated.ts';
 
 /** Known bounds on the position of a violation. */
 export interface Bounds {

@@ -2,15 +2,14 @@
  * Describes the possible orders of a proof's operations: the longest legal order, why the offending operation cannot
  * follow it, and why the alternatives fail.
  */
-import { Rejection, type DataType, type Words } from '../data-types/data-type.ts';
-import { inSteps } from '../data-types/in-steps.ts';
+import { Rejection, type DataType, type Words, inSteps } from '../data-types/data-type.ts';
 import { searchFor } from '../engines/search.ts';
 import type { Operation } from '../history/operation.ts';
 import { pending, until } from '../history/prefix.ts';
+import { capital, duration, listed } from '../text/format.ts';
 import type { Counterexample, OrderStep } from '../verdict.ts';
 import { bruteForceLimit, hasNoOrder } from './brute-force.ts';
 import { nameWithProcess, createNamer } from './phrases.ts';
-import { capital, duration, listed } from '../text/format.ts';
 
 export type OrderAnalysis = Pick<Counterexample, 'impossible' | 'order' | 'rejected'> & {
   /** Undefined if there are too many operations to try all orders. */

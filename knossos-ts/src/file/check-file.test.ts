@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { check } from '../check/check.ts';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import type { FormatName } from '../formats/format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';

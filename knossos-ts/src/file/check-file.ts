@@ -7,7 +7,7 @@ import { statSync } from 'node:fs';
 import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
 import { analysisOf } from '../check/summary.ts';
-import { renamer } from '../data-types/usual-name.ts';
+import { renamer } from '../data-types/function-names.ts';
 import { count } from '../text/format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import {

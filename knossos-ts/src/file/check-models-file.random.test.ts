@@ -10,7 +10,7 @@ import { checkModelsSync } from '../consistency/check-models.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { formatJsonLine } from '../formats/json-lines.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { overlappingCalls } from '../history/overlapping-calls.ts';
+import { overlappingCalls } from '../history/markers.ts';
 import { sampleSize } from '../testing/sample-size.ts';
 import { pick, seeded } from '../testing/seeded.ts';
 import { tinyHistory } from '../transactions/isolation/testing/tiny-histories.ts';

@@ -6,7 +6,7 @@ import { checkModels } from '../consistency/check-models.ts';
 import { levelsWantedBy, wantedBy, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
-import { renamer, vocabularies } from '../data-types/usual-name.ts';
+import { renamer, vocabularies } from '../data-types/function-names.ts';
 import { count } from '../text/format.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';

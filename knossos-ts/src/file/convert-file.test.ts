@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import { Script } from '../testing/script.ts';
 import { convertFile } from './convert-file.ts';
 

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { filePieces } from '../formats/history-file.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { Script } from '../testing/script.ts';
 import { checkFile } from './check-file.ts';

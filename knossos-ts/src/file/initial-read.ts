@@ -6,10 +6,10 @@
 import { initialOf } from '../data-types/key-value.ts';
 import { seenBy, writtenBy, type Touch } from '../data-types/touches.ts';
 import { FirstWrites } from '../explain/recording-mistakes.ts';
-import { reportsNotFound } from '../history/answers.ts';
+import { reportsNotFound } from '../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { sameValue } from '../history/value.ts';
-import { createOperation } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/packed-operations.ts';
 
 /** Number of events to examine. A different initial value shows up early. */
 const maxEvents = 10_000;

@@ -5,8 +5,8 @@
  */
 import { analysisOf } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
-import { renamer, canonicalName } from '../data-types/usual-name.ts';
-import { partsIn } from '../history/answers.ts';
+import { renamer, canonicalName } from '../data-types/function-names.ts';
+import { partsIn } from '../history/results.ts';
 import type { HistoryEvent, Value, Operation } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
 import { isInvariant, vocabularyOf, type FileModel } from '../invariants/catalogue.ts';

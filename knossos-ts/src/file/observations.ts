@@ -5,10 +5,10 @@
 import { partFunction } from '../data-types/cells.ts';
 import { elementsOf, seenBy, writtenBy } from '../data-types/touches.ts';
 import { ByProcess } from '../formats/by-process.ts';
-import { partsIn, tookEffect } from '../history/answers.ts';
+import { partsIn, tookEffect } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey, isList, sameValue } from '../history/value.ts';
-import { createOperation } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/packed-operations.ts';
 import { isInvariant, type FileModel } from '../invariants/catalogue.ts';
 import type { FileAnalysis } from './file-options.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { FormatName } from '../formats/format.ts';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
 import { must } from '../testing/legal-order.ts';

@@ -1,6 +1,7 @@
 /** All formats, by name. */
+import type { HistoryEvent } from '../history/operation.ts';
 import { csv } from './csv.ts';
-import { edn } from './edn-reader.ts';
+import { edn } from './edn.ts';
 import type { Format, FormatName } from './format.ts';
 import { jsonLines } from './json-lines.ts';
 import { json } from './json-reader.ts';
@@ -21,3 +22,10 @@ export const formats: { readonly [name in FormatName]: Format } = {
 };
 
 export const formatNames: readonly FormatName[] = Object.keys(formats) as FormatName[];
+
+/**
+ * Formats a history line by line, without newlines. The Porcupine formats have no indices or times, and cannot
+ * represent every history.
+ */
+export const formatHistory = (events: Iterable<HistoryEvent>, format: FormatName): Iterable<string> =>
+  formats[format].write(events);

@@ -3,13 +3,15 @@
  * invocation; in other files a missing invocation is an error.
  */
 import { HistoryError } from '../history/history-error.ts';
+import { noRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { isList } from '../history/value.ts';
 import { isNoTime } from './exact-times.ts';
 import type { EventFields, EventReader } from './format.ts';
 import { keywordName } from './names.ts';
 import type { Piece } from './piece.ts';
 import { hasParts } from './transaction-names.ts';
-import { UntimedTransactions } from './untimed-transactions.ts';
+import { withoutReadResults } from './transaction-values.ts';
 import { uninvoked } from './well-formed.ts';
 import { cutOff } from './whole-file.ts';
 
@@ -85,5 +87,30 @@ export class CompletionsReader implements EventReader {
       throw new HistoryError(message, { line });
     }
     this.#lastPositions.set(process, position);
+  }
+}
+
+/** Creates the events of transactions that were recorded without invocations, and therefore without real time. */
+export class UntimedTransactions {
+  readonly #interpret: (fields: EventFields) => HistoryEvent;
+  #count = 0;
+
+  /** `interpret` converts a Jepsen map to an event. */
+  constructor(interpret: (fields: EventFields) => HistoryEvent) {
+    this.#interpret = interpret;
+  }
+
+  /**
+   * Yields an invocation and the completion. The first transaction is preceded by the `noRealTime` marker. The nth
+   * transaction is invoked at index 2n, and all events have the same time.
+   */
+  *eventsOf(completion: EventFields): Generator<HistoryEvent> {
+    const { line, value = null } = completion;
+    if (this.#count === 0)
+      yield this.#interpret({ line, index: 0, time: 0, process: 'nemesis', type: 'info', f: noRealTime });
+    const index = 2 * ++this.#count;
+    const input = isList(value) ? withoutReadResults(value) : [];
+    yield this.#interpret({ ...completion, index, time: 0, type: 'invoke', f: 'txn', value: input, error: null });
+    yield this.#interpret({ ...completion, index: index + 1, time: 0, f: 'txn' });
   }
 }

@@ -2,16 +2,20 @@
  * Detects the format of a history from its first characters. EDN and JSON do not declare whether their values are `[key
  * value]`, so that is inferred from a cas or from an operation without input, such as a read.
  */
-import { isCsv } from './csv.ts';
-import type { EventReader, FormatName } from './format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { isList, showValue } from '../history/value.ts';
-import { historyTextKind } from './history-text.ts';
-import { createReader } from './layout.ts';
-import { notAHistory, findWrapperField } from './no-history.ts';
+import { isList, showValue, sameValue } from '../history/value.ts';
+import { formats, formatNames } from './catalogue.ts';
+import { areCompletions, CompletionsReader } from './completions.ts';
+import { isCsv, csvExample } from './csv.ts';
+import { excerpt } from './excerpt.ts';
+import type { EventReader, FormatName, ReaderOptions } from './format.ts';
+import { historyTextKind, HistoryText } from './history-text.ts';
+import { createMultilineReader } from './json-lines.ts';
+import { JsonObjects, type JsonRecord } from './json-objects.ts';
+import { readLooseJson } from './json-text.ts';
+import { isNonClient } from './names.ts';
 import { areOperations } from './operations-json.ts';
-import { areOurEvents } from './own-events.ts';
 import type { Piece } from './piece.ts';
 import { isPlume } from './plume.ts';
 import { stripBom } from './text-lines.ts';
@@ -128,3 +132,142 @@ function isAboutSingleObject({ f, value }: HistoryEvent): boolean | undefined {
 }
 
 const isPair = (value: Value): value is readonly [Value, Value] => isList(value) && value.length === 2;
+
+/**
+ * Distinguishes our own events from Jepsen's maps in JSON. Both may have the same fields in any order, so the
+ * completions decide: ours contain results, while Jepsen's repeat the input, as does the output of `convert --to json`.
+ *
+ * Whether the text holds our own events. Returns undefined if its start means the same in both formats.
+ */
+function areOurEvents(head: string): boolean | undefined {
+  const maps = readLeadingMaps(head).filter(({ process, f, value }) => !isNonClient(process, f, value));
+  const [first] = maps;
+  if (first === undefined) return undefined;
+  // We always write these fields; in Jepsen's maps they are optional.
+  if (!['index', 'time', 'key'].every((name) => name in first)) return false;
+  if (maps.some(hasSwapped)) return true;
+  if (maps.some(isJepsens)) return false;
+  if (maps.some(({ error = null }) => error !== null)) return true;
+  const invocations = new Map<Value, JsonRecord>();
+  let repeats = false;
+  // Lines may be in any order, so an invocation may be missing here.
+  for (const map of maps.toSorted((one, other) => Number(one['index']) - Number(other['index']))) {
+    const { process = null, type = null, f = null, value = null } = map;
+    const invocation = invocations.get(process);
+    if (type === 'invoke') invocations.set(process, map);
+    else if (f !== 'txn' && invocation?.['f'] === f && (invocation['value'] ?? null) !== null) {
+      if (value === null) return true;
+      repeats ||= sameValue(value, invocation['value'] ?? null);
+    }
+  }
+  if (maps.some((map) => !('key' in map))) return false;
+  // A result may equal the input, such as the count after a first add of 1. In that case the field order identifies the
+  // writer.
+  if (repeats) return hasKeyFirst(first);
+  // In Jepsen's maps keys are part of the values, except for transactions.
+  return maps.some(({ f, key = null }) => f !== 'txn' && key !== null) ? true : undefined;
+}
+
+/** Our own events have the key before the value; in Jepsen's maps, as we write them, it follows the value. */
+function hasKeyFirst(map: JsonRecord): boolean {
+  const names = Object.keys(map);
+  return names.indexOf('key') < names.indexOf('value');
+}
+
+/** Returns the complete objects at the start of the text. */
+function readLeadingMaps(head: string): JsonRecord[] {
+  const maps: JsonRecord[] = [];
+  const reader = new JsonObjects((map) => maps.push(map));
+  try {
+    for (const _ of reader.push(head));
+    for (const _ of reader.end());
+  } catch {
+    // The error is reported when the whole text is read.
+  }
+  return maps;
+}
+
+const isJepsens = ({ result, error = null }: JsonRecord): boolean =>
+  result !== undefined || (error !== null && !hasFields(error, ['code', 'text']));
+
+const hasSwapped = ({ type, f, value = null }: JsonRecord): boolean =>
+  f === 'cas' && type === 'ok' && hasFields(value, ['swapped']);
+
+const hasFields = (value: Value, names: readonly string[]): boolean =>
+  typeof value === 'object' && value !== null && !isList(value) && names.every((name) => name in value);
+
+/** Selects the reader for the layout of a text in a given format. */
+export function createReader(format: FormatName, head: string, options: ReaderOptions): EventReader {
+  const asWritten = (): EventReader => createEventReader(format, head, { ...options, asWritten: true });
+  const hasMaps = format === 'edn' || format === 'json' || format === 'jsonl';
+  if (!hasMaps || !areCompletions(head, asWritten)) return createEventReader(format, head, options);
+  // Transactions look the same in our format as in Jepsen's JSON.
+  return new CompletionsReader(asWritten(), formats[format === 'edn' ? 'edn' : 'json'].interpret(options));
+}
+
+function createEventReader(format: FormatName, head: string, options: ReaderOptions): EventReader {
+  const kind = format === 'edn' ? historyTextKind(stripBom(head).trimStart()) : undefined;
+  if (kind !== undefined) return new HistoryText(kind, options);
+  if (format === 'jsonl' && !isOneEventPerLine(head)) return createMultilineReader(options);
+  return formats[format].read(options);
+}
+
+/** A first line without a newline counts as one event, because it may be torn. */
+function isOneEventPerLine(head: string): boolean {
+  const text = stripBom(head).trimStart();
+  if (text.startsWith('[')) return false;
+  const end = text.indexOf('\n');
+  return end === -1 || !/^\{\s*"/.test(text) || readLooseJson(text.slice(0, end)) !== undefined;
+}
+
+/**
+ * Returns the error for unrecognized input. `head` is the start of the text, including its whole first line, and
+ * `isHistory` tests whether a text starts like a history.
+ */
+function notAHistory(head: string, isHistory: (text: string) => boolean): HistoryError {
+  const lines = head.split('\n', maxTitleLines);
+  const line = lines.findIndex((text) => text.trim() !== '') + 1;
+  const found = (lines[line - 1] ?? '').trim();
+  return new HistoryError(
+    `Line ${line}: expected a history (${formatNames.join(', ')}), found ${excerpt(found)}${fix()}`,
+    {
+      line,
+    },
+  );
+
+  function fix(): string {
+    const wrapper = findWrapperField(head.trimStart());
+    if (wrapper !== undefined) return `, an object with the history in ${wrapper}; pass only that list`;
+    if (/^[[({]*\s*\{\s*'/.test(found)) return ', which is Python syntax; write JSON with json.dumps';
+    if (/^"[[{(]/.test(found)) return ', which was quoted by a spreadsheet; use the original file';
+    if (/^[^[({]+\{.*\bprocess\b/.test(found)) return `, which has text before the event; keep only the part in {}`;
+    if (isTable(found)) return table;
+    const start = lines.findIndex(
+      (text, at) => at >= line && text.trim() !== '' && isHistory(lines.slice(at).join('\n')),
+    );
+    if (start !== -1) return `; the history starts on line ${start + 1}, so delete the lines above it`;
+    return hasCells(found) ? table : '';
+  }
+}
+
+/** Returns the field that contains the history, if it is part of a larger object: `{"events": [{"process": ...`. */
+function findWrapperField(text: string): string | undefined {
+  const [, name] =
+    /^\{\s*([":][^"\s]+"?)\s*:?\s*[[(]\s*\{[^{}]*[":](?:process|client_?id|client|call|op)\b/i.exec(text) ?? [];
+  return name === undefined || /^[":](value|key|error|result|input|output)\b/i.test(name) ? undefined : name;
+}
+
+/** Number of lines to search for the start of a history. */
+const maxTitleLines = 50;
+
+/** Whether a line looks like a table row: it has our field names, or an event type in one of its cells. */
+const isTable = (line: string): boolean =>
+  /[,;\t|]/.test(line) &&
+  (/\bprocess\b/i.test(line)
+    ? /\b(type|f|value)\b/i.test(line)
+    : /(^|[,;\t|])\s*"?:?(invoke|ok)"?\s*[,;\t|]/i.test(line));
+
+/** Whether a line has cells, with any column names. */
+const hasCells = (line: string): boolean => /^[\w\s"-]+([,;\t|][\w\s"-]*){2,}$/.test(line);
+
+const table = `, which looks like a table without columns for the operation and its start and end times; write one row per operation under a header such as ${csvExample}`;

@@ -3,16 +3,12 @@
  * malformed one, falls back to the general reader.
  */
 import type { Value } from '../history/operation.ts';
-import { ByteLine } from './byte-line.ts';
+import { ByteLine, findStringEnd, ValueCache, Field, MapFields, word } from './byte-line.ts';
 import { readEdn } from './edn-text.ts';
 import { ednToValue } from './edn-values.ts';
-import { findStringEnd } from './end-of-string.ts';
 import type { JepsenMap } from './jepsen-events.ts';
-import { ValueCache } from './known-values.ts';
-import { Field, MapFields } from './map-fields.ts';
 import type { LineScanner } from './scanned-lines.ts';
 import { mayBeIncomplete } from './unprinted.ts';
-import { word } from './word.ts';
 
 const [lineEnd, carriageReturn, space, quote, hash, comma, semicolon] = [10, 13, 32, 34, 35, 44, 59] as const;
 const [openList, backslash, closeList, caret, openRecord, closeRecord] = [91, 92, 93, 94, 123, 125] as const;

@@ -3,10 +3,87 @@
  * 64-bit integers, accept truncated texts, and do not report line numbers.
  */
 import { HistoryError } from '../history/history-error.ts';
-import { parseAtom, parseCharacter, escapes } from './edn-atoms.ts';
-import { EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn } from './edn-forms.ts';
 import { angleDepthChange } from './form-cutter.ts';
 import { maxValueDepth } from './format.ts';
+
+/** `:name`, without the colon. */
+export class Keyword {
+  readonly name: string;
+
+  constructor(name: string) {
+    this.name = name;
+  }
+}
+
+export class EdnMap {
+  readonly entries: readonly (readonly [Edn, Edn])[];
+  /** The line on which the map starts. */
+  readonly line: number;
+
+  constructor(entries: readonly (readonly [Edn, Edn])[], line: number) {
+    this.entries = entries;
+    this.line = line;
+  }
+
+  /** Returns the value stored under the keyword `:name`, or undefined if there is none. */
+  get(name: string): Edn | undefined {
+    return this.entries.find(([key]) => key instanceof Keyword && key.name === name)?.[1];
+  }
+}
+
+export class EdnSet {
+  readonly items: readonly Edn[];
+
+  constructor(items: readonly Edn[]) {
+    this.items = items;
+  }
+}
+
+/** `#tag form`. */
+export class Tagged {
+  readonly tag: string;
+  readonly form: Edn;
+
+  constructor(tag: string, form: Edn) {
+    this.tag = tag;
+    this.form = form;
+  }
+}
+
+export type LiteralKind = 'symbol' | 'char' | 'ratio' | 'decimal' | 'float' | '#';
+
+/**
+ * A value that is identified by its text: a symbol, a character, a ratio, a decimal or floating-point number with more
+ * digits than a JavaScript number holds, `##Inf` and the like.
+ */
+export class Literal {
+  readonly kind: LiteralKind;
+  /** The character itself. For all other kinds the text as written, without `M` and `##`. */
+  readonly text: string;
+
+  constructor(kind: LiteralKind, text: string) {
+    this.kind = kind;
+    this.text = text;
+  }
+}
+
+/**
+ * A parsed EDN form. Nil, booleans, numbers, strings and lists are plain JavaScript values.
+ * Integers beyond Number.MAX_SAFE_INTEGER are bigints. Numbers with a point or an exponent are
+ * floats.
+ */
+export type Edn =
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | Keyword
+  | EdnMap
+  | EdnSet
+  | Tagged
+  | Literal
+  | readonly Edn[];
 
 /** The text ended in the middle of a form. */
 export class EndOfText extends HistoryError {}
@@ -29,7 +106,7 @@ export function readFirst(text: string, line: number): { readonly form: Edn; rea
 const closing: { readonly [open: string]: string } = { '[': ']', '(': ')', '{': '}' };
 const space = /[\s,]+/y;
 const comment = /[^\n]*/y;
-const token = /[^\s,()[\]{}";]*/y;
+const tokenPattern = /[^\s,()[\]{}";]*/y;
 const plain = /[^"\\]*/y;
 const regex = /"(?:[^"\\]|\\[^])*"/y;
 const newline = 10;
@@ -81,7 +158,7 @@ class Reader {
     if (first === '\\') {
       this.#at++;
       const start = this.#at++;
-      this.#take(token);
+      this.#take(tokenPattern);
       return this.#require(
         parseCharacter(this.#text.slice(start, this.#at)),
         'a character',
@@ -89,7 +166,7 @@ class Reader {
       );
     }
     if (first === ']' || first === ')' || first === '}') throw this.#error(`expected a form, found ${first}`);
-    const found = this.#take(token);
+    const found = this.#take(tokenPattern);
     return this.#require(parseAtom(found), 'a number, a keyword or a symbol', found);
   }
 
@@ -175,12 +252,12 @@ class Reader {
     if (next === '{') return new EdnSet(this.#sequence('{'));
     if (next === '#') {
       this.#at++;
-      return new Literal('#', this.#take(token));
+      return new Literal('#', this.#take(tokenPattern));
     }
     if (next === '"') return new Tagged('regex', this.#regex());
     if (next === '<') return new Tagged('unreadable', this.#unreadable());
     if (next === "'") this.#at++;
-    const tag = next === "'" ? 'var' : this.#take(token);
+    const tag = next === "'" ? 'var' : this.#take(tokenPattern);
     if (tag === '') {
       if (next === '') throw this.#cutOff('a tag after #');
       // The printer writes # for what is nested deeper than *print-level*.
@@ -229,3 +306,93 @@ const inNamespace = (namespace: string, map: EdnMap, line: number): EdnMap =>
     ]),
     line,
   );
+
+/** Parses a token, or returns undefined if it is not an atom. Integers of any size are exact. */
+function parseAtom(token: string): Edn | undefined {
+  if (token === 'nil') return null;
+  if (token === 'true' || token === 'false') return token === 'true';
+  if (/^[+-]?\d/.test(token)) return parseNumber(token);
+  if (token.startsWith(':')) return token.length > 1 ? new Keyword(token.slice(1)) : undefined;
+  return new Literal('symbol', token);
+}
+
+function parseNumber(token: string): Edn | undefined {
+  if (token.length <= 15 && /^(0|[1-9]\d*)$/.test(token)) return Number(token);
+  if (/^[+-]?(0|[1-9]\d*)N?$/.test(token)) return narrowInteger(BigInt(token.replace(/^\+|N$/g, '')));
+  if (/^[+-]?\d+\/\d+$/.test(token)) return parseRatio(token);
+  if (!/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token) || /^[+-]?\d+M?$/.test(token)) return parseDecimalOrHex(token);
+  if (token.endsWith('M')) return parseDecimal(token.slice(0, -1));
+  return token.length > maxFloatLength ? new Literal('float', token) : Number(token);
+}
+
+/**
+ * Maximum length of a float token that is converted to a number at once. Longer tokens keep their text, because a
+ * double may not hold all their digits.
+ */
+const maxFloatLength = 18;
+
+const narrowInteger = (value: bigint): number | bigint =>
+  value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+
+/**
+ * Parses integers with an `M` suffix, and the hexadecimal addresses of Java objects. Numbers with a leading zero would
+ * be octal in Clojure and are rejected.
+ */
+function parseDecimalOrHex(token: string): Edn | undefined {
+  if (/^0[xX][\da-fA-F]+$/.test(token)) return narrowInteger(BigInt(token));
+  return /^[+-]?(0|[1-9]\d*)M$/.test(token) ? parseDecimal(token.slice(0, -1)) : undefined;
+}
+
+/** Returns a number if the conversion is lossless, and otherwise a literal with the original digits. */
+function parseDecimal(digits: string): Edn {
+  const value = Number(digits);
+  const significant = digits
+    .replace(/[eE].*$/, '')
+    .replace(/[^\d]/g, '')
+    .replace(/^0+|0+$/g, '').length;
+  return Number.isFinite(value) && significant <= 15 ? value : new Literal('decimal', digits);
+}
+
+function parseRatio(token: string): Edn | undefined {
+  const [numerator, denominator] = token.split('/').map((part) => BigInt(part.replace(/^\+/, ''))) as [bigint, bigint];
+  if (denominator === 0n) return undefined;
+  const divisor = gcd(numerator < 0n ? -numerator : numerator, denominator);
+  return denominator === divisor
+    ? narrowInteger(numerator / denominator)
+    : new Literal('ratio', `${numerator / divisor}/${denominator / divisor}`);
+}
+
+function gcd(one: bigint, other: bigint): bigint {
+  let [a, b] = [one, other];
+  while (b !== 0n) [a, b] = [b, a % b];
+  return a;
+}
+
+/** Escape sequences in strings, by the character after the backslash. */
+export const escapes: { readonly [char: string]: string } = {
+  n: '\n',
+  t: '\t',
+  r: '\r',
+  b: '\b',
+  f: '\f',
+  '"': '"',
+  '\\': '\\',
+};
+
+export const namedCharacters: { readonly [name: string]: string } = {
+  newline: '\n',
+  space: ' ',
+  tab: '\t',
+  return: '\r',
+  backspace: '\b',
+  formfeed: '\f',
+};
+
+/** Parses the part of a character literal after the backslash. Returns undefined if there is no such character. */
+function parseCharacter(name: string): Literal | undefined {
+  const named = namedCharacters[name];
+  if (named !== undefined) return new Literal('char', named);
+  if (/^u[0-9a-fA-F]{4}$/.test(name))
+    return new Literal('char', String.fromCharCode(Number.parseInt(name.slice(1), 16)));
+  return /^[^]$/u.test(name) ? new Literal('char', name) : undefined;
+}

@@ -12,12 +12,10 @@
  * | `{:a 1, "b" 2}`  | `{"a": 1, "\"b\"": 2}`                                      |
  * | `{1 2, [3] 4}`   | `{"1": 2, "[3]": 4}`                                        |
  */
-import { escapes, namedCharacters } from './edn-atoms.ts';
-import { EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn } from './edn-forms.ts';
-import { readEdn } from './edn-text.ts';
-import { readJson, writeJson } from './json-text.ts';
 import type { Value } from '../history/operation.ts';
 import { isList, valueKey } from '../history/value.ts';
+import { escapes, namedCharacters, EdnMap, EdnSet, Keyword, Literal, Tagged, type Edn, readEdn } from './edn-text.ts';
+import { readJson, writeJson } from './json-text.ts';
 
 export type Fields = { readonly [name: string]: Value };
 

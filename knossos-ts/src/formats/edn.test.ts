@@ -1,9 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { parseEdn } from './edn-reader.ts';
-import { formatEdn, formatEdnLines } from './edn-output.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { parseEdn, formatEdn, formatEdnLines } from './edn.ts';
 
 const base = { time: 5, process: 0, f: 'cas', key: 'k' } as const;
 

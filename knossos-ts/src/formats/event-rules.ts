@@ -3,10 +3,9 @@ import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { showValue } from '../history/value.ts';
 import { excerpt } from './excerpt.ts';
+import { missingField, invalidFieldHint } from './field-hints.ts';
 import { missingValueHint } from './jepsen-events.ts';
 import { isTooDeep, writeJson } from './json-text.ts';
-import { missingField } from './missing-field.ts';
-import { invalidFieldHint } from './unfit-field.ts';
 
 export type Fields = { readonly [name: string]: unknown };
 

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { parseEdn } from './edn-reader.ts';
-import { formatEdn, formatEdnLines } from './edn-output.ts';
+import { parseEdn, formatEdn, formatEdnLines } from './edn.ts';
 import type { FormatName } from './format.ts';
 import { formatJsonLine, parseJsonLines } from './json-lines.ts';
 import { readHistory } from './read-history.ts';
-import { formatHistory } from './write-history.ts';
+import { formatHistory } from './catalogue.ts';
 
 /** A write and a read of one process, at the given times. */
 const lines = (times: readonly string[]): string =>

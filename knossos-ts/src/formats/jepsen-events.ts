@@ -4,24 +4,22 @@
  * the input; here it is an observation and a completion carries a result. The conversion is lossless in both
  * directions. EDN and JSON differ only in notation.
  */
+import { withAliases } from '../data-types/function-names.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, showValue } from '../history/value.ts';
 import { ByProcess } from './by-process.ts';
 import { ExactTimes, isNoTime, withWrittenTime } from './exact-times.ts';
+import { missingField, invalidFieldHint } from './field-hints.ts';
 import type { EventFields, ReaderOptions } from './format.ts';
 import { LineOrder } from './line-order.ts';
-import { observed } from './observations.ts';
-import { missingField } from './missing-field.ts';
 import { isNonClient, mutators, keywordName, readers } from './names.ts';
-import { OmittedInput } from './omitted-input.ts';
-import { StepwiseDrains } from './stepwise-drains.ts';
+import { observed } from './observations.ts';
 import { hasParts, TransactionNames } from './transaction-names.ts';
 import { isTransaction, plainParts, withReadPlaceholders } from './transaction-values.ts';
 import { withoutVersion } from './versions.ts';
-import { withValue } from './with-value.ts';
-import { invalidFieldHint } from './unfit-field.ts';
 import { uninvoked } from './well-formed.ts';
+import { withValue } from './with-value.ts';
 
 /** The known fields of a map, as written. Names in the values may still have the leading colon of a keyword. */
 export interface JepsenMap {
@@ -265,4 +263,66 @@ function normalizeError(error: Value): { code: number | null; text: string } | u
     if ((code === null || typeof code === 'number') && typeof text === 'string') return { code, text };
   }
   return { code: null, text: keywordName(error) ?? showValue(error) };
+}
+
+const adders = withAliases(['add']);
+
+/** Functions that require an input. */
+const writers = withAliases(['write', 'put', 'append', 'enqueue', 'insert'], ['add']);
+
+/**
+ * Detects invocations whose input was omitted because it was zero or an empty string, as with Go's `omitempty`.
+ * Treating the input as null would make a correct read of that zero look like a violation.
+ */
+class OmittedInput {
+  /** The lines of the first `add` with an input and of the first without one. */
+  #added: number | undefined;
+  #bare: number | undefined;
+
+  /**
+   * Records an invocation. Returns the line of an invocation, this or an earlier one, whose input is certainly missing.
+   */
+  findMissing(f: string, hasInput: boolean, line: number): number | undefined {
+    if (writers.has(f)) return hasInput ? undefined : line;
+    if (!adders.has(f)) return undefined;
+    // A counter that is only ever incremented by one needs no amounts, but then no add may have one.
+    if (hasInput) this.#added ??= line;
+    else this.#bare ??= line;
+    return this.#added === undefined ? undefined : this.#bare;
+  }
+}
+
+/**
+ * Combines drains that were recorded value by value, as in Jepsen's tests of RabbitMQ, Disque and Kafka. The draining
+ * process dequeues between the drain's invocation and its `:exhausted`. Some tests write an invocation for each
+ * dequeue, and others repeat the drain's invocation. The combined drain returns the list of values that it took.
+ */
+class StepwiseDrains {
+  /** The values that the current drain of each process has taken so far. */
+  readonly #taken = new Map<number, Value[]>();
+
+  /** Whether an event is a step of the current drain of its process. */
+  isStep(process: number, type: EventType, f: string): boolean {
+    if (f !== 'drain' && f !== 'dequeue') return false;
+    const taken = this.#taken.get(process);
+    if (f === 'drain' && type === 'invoke') {
+      if (taken === undefined) this.#taken.set(process, []);
+      return taken !== undefined && taken.length > 0;
+    }
+    return taken !== undefined && f === 'dequeue' && type !== 'info';
+  }
+
+  took(process: number, value: Value): void {
+    if (value !== null) this.#taken.get(process)?.push(value);
+  }
+
+  /** Returns the completion of a drain with all values that it took. */
+  completed(event: HistoryEvent, process: number): HistoryEvent {
+    const taken = this.#taken.get(process);
+    this.#taken.delete(process);
+    if (taken === undefined || taken.length === 0 || event.type === 'info') return event;
+    // A failed drain removed its values without finding the queue empty. No data type accepts this result, so the
+    // verdict is unknown.
+    return event.type === 'ok' ? { ...event, value: taken } : { ...event, type: 'ok', value: { taken } };
+  }
 }

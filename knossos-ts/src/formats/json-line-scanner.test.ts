@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../history/operation.ts';
+import { JsonLineScanner, JsonMapScanner } from './json-line-scanner.ts';
 import { formatJsonLine } from './json-lines.ts';
-import { JsonLineScanner } from './json-line-scanner.ts';
-import { JsonMapScanner } from './json-map-scanner.ts';
 import type { LineScanner } from './scanned-lines.ts';
 
 /** Returns undefined for a line that falls back to the general reader. A scanned line needs some padding after it. */

@@ -1,10 +1,9 @@
 /** Reads a sequence or list of JSON objects in any line layout, and converts each to an event or another item. */
-import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
-import { maxValueDepth, maxEventLength } from './format.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { describeInvalidJson } from './json-fault.ts';
-import { isTooDeep, readJson, readLooseJson } from './json-text.ts';
+import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
+import { maxValueDepth, maxEventLength } from './format.ts';
+import { describeInvalidJson, isTooDeep, readJson, readLooseJson } from './json-text.ts';
 import { decodePiece, type Piece } from './piece.ts';
 
 export type JsonRecord = { readonly [name: string]: Value };

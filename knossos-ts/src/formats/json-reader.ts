@@ -8,7 +8,7 @@ import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { JepsenEvents, resultsFileError, type JepsenMap } from './jepsen-events.ts';
 import { asJepsen, withInvocations } from './jepsen-output.ts';
-import { JsonMapScanner } from './json-map-scanner.ts';
+import { JsonMapScanner } from './json-line-scanner.ts';
 import { JsonObjects, type JsonRecord } from './json-objects.ts';
 import type { LineOrder } from './line-order.ts';
 import { writeJson, writtenNumber } from './json-text.ts';

@@ -3,8 +3,9 @@
  * equal and a stale read may look fresh. Here integers of any size are exact, as bigints where necessary. Numbers with
  * a point or an exponent are floats.
  */
-import { maxValueDepth } from './format.ts';
 import type { Value } from '../history/operation.ts';
+import { excerpt } from './excerpt.ts';
+import { maxValueDepth } from './format.ts';
 
 /** Returns undefined if the text is not JSON. */
 export function readJson(text: string): { readonly value: unknown } | undefined {
@@ -185,4 +186,24 @@ function isEscaped(text: string, at: number): boolean {
 function exact(token: string): number | bigint {
   const value = Number(token);
   return /^-?\d+$/.test(token) && !Number.isSafeInteger(value) ? BigInt(token) : value;
+}
+
+const jsonToken = /\s*(?:"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|[[\]{},:])/y;
+
+const foreignTokens: readonly (readonly [RegExp, string])[] = [
+  [/^(?:None|True|False)\b|^'/, 'is Python syntax; write JSON with json.dumps'],
+  [/^-?(?:NaN|nan|Infinity|inf)\b|^undefined\b/, 'is not JSON; write null or a string'],
+  [/^(?:\/\/|\/\*|#)/, 'starts a comment; delete it, because JSON has no comments'],
+];
+
+/**
+ * Describes invalid JSON for an error message. Returns the offending token and a fix if the mistake is a known one, and
+ * otherwise an excerpt of the text.
+ */
+export function describeInvalidJson(text: string): string {
+  let at = 0;
+  for (jsonToken.lastIndex = 0; jsonToken.test(text);) at = jsonToken.lastIndex;
+  const rest = text.slice(at, at + 20).trimStart();
+  const remedy = foreignTokens.find(([pattern]) => pattern.test(rest))?.[1];
+  return remedy === undefined ? excerpt(text) : `${/^-?\w+|^\W+/.exec(rest)?.[0]} in it, which ${remedy}`;
 }

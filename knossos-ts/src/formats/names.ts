@@ -1,5 +1,5 @@
 /** Classifies the function and process names that occur in histories. */
-import { withAliases, type Functions } from '../data-types/usual-name.ts';
+import { withAliases, type Functions } from '../data-types/function-names.ts';
 import type { Value } from '../history/operation.ts';
 import { hasParts } from './transaction-names.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
 import type { DataTypeName } from '../data-types/catalogue.ts';
-import { formatHistory } from './write-history.ts';
+import { formatHistory } from './catalogue.ts';
 import { readHistory } from './read-history.ts';
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };

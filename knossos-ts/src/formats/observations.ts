@@ -3,7 +3,7 @@
  * usually with a human-readable message that is not interpreted. "No such key" is an observation like any other read,
  * and ignoring it would hide lost writes.
  */
-import { parseCasResult, parseInsertResult } from '../history/answers.ts';
+import { parseCasResult, parseInsertResult } from '../history/results.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue } from '../history/value.ts';
 import { withValue } from './with-value.ts';

@@ -4,7 +4,7 @@
  */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { overlappingCalls } from '../history/overlapping-calls.ts';
+import { overlappingCalls } from '../history/markers.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
 import { withWrittenTime, type WrittenTime } from './exact-times.ts';
 import type { FormatOptions } from './format.ts';

@@ -1,8 +1,7 @@
 /** Joins events into records of whole operations, in the order of their completions. */
 import { HistoryError } from '../history/history-error.ts';
-import { marksNoRealTime } from '../history/no-real-time.ts';
+import { marksNoRealTime, marksOverlap } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
-import { marksOverlap } from '../history/overlapping-calls.ts';
 import { isNoTime, writtenTime, type WrittenTime } from './exact-times.ts';
 import type { FormatName } from './format.ts';
 import { readers } from './names.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { writeFile, run } from '../cli/testing/run-command.ts';
 import { pairOperations } from '../history/pair-operations.ts';
 import { readHistory } from './read-history.ts';
-import { formatHistory } from './write-history.ts';
+import { formatHistory } from './catalogue.ts';
 
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`;
 

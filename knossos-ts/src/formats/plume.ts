@@ -3,7 +3,7 @@
  * `w(key,value,session,transaction)`. Every key starts at 0. The transaction -1 stands for all aborted transactions.
  * A session runs its transactions in the order of their first lines; there is no real time.
  */
-import { reportsNoEffect } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/results.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';
@@ -13,7 +13,7 @@ import { withInvocations } from './jepsen-output.ts';
 import { json } from './json-reader.ts';
 import type { Piece } from './piece.ts';
 import { TextLines } from './text-lines.ts';
-import { UntimedTransactions } from './untimed-transactions.ts';
+import { UntimedTransactions } from './completions.ts';
 import { checkMemory, cutOff } from './whole-file.ts';
 
 export const plume: Format = {

@@ -3,7 +3,7 @@
  * register. A failed cas there means that the register had a different value, which is an observation. A read that
  * timed out is a failure. The format has no keys, indices or times.
  */
-import { tookEffect } from '../history/answers.ts';
+import { tookEffect } from '../history/results.ts';
 import { HistoryError } from '../history/history-error.ts';
 import type { EventType, HistoryEvent, Value } from '../history/operation.ts';
 import { isList, showValue } from '../history/value.ts';

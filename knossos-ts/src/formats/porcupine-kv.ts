@@ -3,7 +3,7 @@
  * :value "x 0 0 y"}`, with get, put and append of strings. An operation without a completion has an unknown outcome.
  * The format has no indices and no times; both default to the position.
  */
-import { edn } from './edn-reader.ts';
+import { edn } from './edn.ts';
 import { writeEdn } from './edn-values.ts';
 import type { Format } from './format.ts';
 import { withInvocations } from './jepsen-output.ts';

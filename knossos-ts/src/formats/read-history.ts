@@ -1,12 +1,10 @@
 /** Reads a history in any format, event by event, so that the text need not fit into memory. */
+import type { HistoryEvent, Value } from '../history/operation.ts';
 import { formats } from './catalogue.ts';
-import { CheckedEvents } from './checked-events.ts';
-import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head } from './detect.ts';
+import { detectFormat, detectIndependent, detectVersions, enoughToDetect, type Head, createReader } from './detect.ts';
 import type { EventReader, FormatName, FormatOptions } from './format.ts';
-import { createReader } from './layout.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
-import type { HistoryEvent, Value } from '../history/operation.ts';
 import { BrokenRule, WellFormed } from './well-formed.ts';
 
 export interface ReadOptions extends FormatOptions {
@@ -144,5 +142,63 @@ export class HistoryReading implements Iterable<HistoryEvent> {
 
   #withNewlines(piece: Piece): Piece {
     return this.#endsInReturns ? decodePiece(piece).replaceAll('\r', '\n') : piece;
+  }
+}
+
+export interface Pieces {
+  /** Returns the next piece, or undefined after the last one. */
+  next(): Piece | undefined;
+  /** Called at the end, after an error, or when iteration stops early. */
+  close(): void;
+}
+
+/** Iterates over the validated events of all pieces of a text. A generator would add a third to the scanning time. */
+export class CheckedEvents implements IterableIterator<HistoryEvent> {
+  readonly #reader: EventReader;
+  readonly #pieces: Pieces;
+  readonly #checked: (event: HistoryEvent) => HistoryEvent;
+  #events: Iterator<HistoryEvent> = [].values();
+  #isLast = false;
+
+  constructor(reader: EventReader, pieces: Pieces, checked: (event: HistoryEvent) => HistoryEvent) {
+    this.#reader = reader;
+    this.#pieces = pieces;
+    this.#checked = checked;
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  next(): IteratorResult<HistoryEvent, undefined> {
+    try {
+      const next = this.#events.next();
+      const event = next.done === true ? this.#firstOfNextPiece() : next.value;
+      return { done: event === undefined, value: event && this.#checked(event) } as IteratorResult<
+        HistoryEvent,
+        undefined
+      >;
+    } catch (error) {
+      this.return();
+      throw error;
+    }
+  }
+
+  return(): IteratorResult<HistoryEvent, undefined> {
+    this.#isLast = true;
+    this.#events = [].values();
+    this.#pieces.close();
+    return { done: true, value: undefined };
+  }
+
+  #firstOfNextPiece(): HistoryEvent | undefined {
+    while (!this.#isLast) {
+      const piece = this.#pieces.next();
+      this.#isLast = piece === undefined;
+      this.#events = (piece === undefined ? this.#reader.end() : this.#reader.push(piece))[Symbol.iterator]();
+      const first = this.#events.next();
+      if (first.done !== true) return first.value;
+    }
+    return this.return().value;
   }
 }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
 import { readHistory } from './read-history.ts';
-import { formatHistory } from './write-history.ts';
+import { formatHistory } from './catalogue.ts';
 
 type Line = readonly [process: number, type: string, f: string, value: string, error?: string];
 

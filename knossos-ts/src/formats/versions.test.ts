@@ -1,7 +1,7 @@
 /** Values with the versions of the store, as written by Jepsen's etcd tests. */
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
-import { formatHistory } from './write-history.ts';
+import { formatHistory } from './catalogue.ts';
 import { readHistory } from './read-history.ts';
 
 const versioned = (last: string): string => `

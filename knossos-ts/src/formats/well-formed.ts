@@ -11,7 +11,7 @@ import { TransactionNames } from './transaction-names.ts';
 import { withReadPlaceholders } from './transaction-values.ts';
 import { withValue } from './with-value.ts';
 import { HistoryError } from '../history/history-error.ts';
-import { marksNoRealTime } from '../history/no-real-time.ts';
+import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 

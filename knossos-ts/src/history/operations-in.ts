@@ -2,8 +2,7 @@
  * Views of a recorded history: its operations, in total or by key, and its nemesis events. The operations of a long
  * history are created on each access, so iterate over them instead of collecting them.
  */
-import type { GroupedOperations } from '../intake/grouped-operations.ts';
-import { longHistoryOf } from '../intake/long-history.ts';
+import { type GroupedOperations, longHistoryOf } from '../intake/long-history.ts';
 import type { HistoryEvent, Operation, Value } from './operation.ts';
 import { pairOperations } from './pair-operations.ts';
 import { valueKey, type ValueKey } from './value.ts';

@@ -7,14 +7,12 @@
  * acts again after an `info`, because that operation may still be running.
  */
 import { HistoryError } from '../history/history-error.ts';
-import { marksNoRealTime } from '../history/no-real-time.ts';
+import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { notifyCollector } from './cells.ts';
-import { IntColumn } from './int-column.ts';
+import { notifyCollector, IntColumn } from './columns.ts';
 import { IntTable } from './int-table.ts';
 import { KeyColumn } from './key-column.ts';
-import { createOperation } from './operation-of.ts';
-import { PackedOperations, type OperationValues } from './packed-operations.ts';
+import { createOperation, PackedOperations, type OperationValues } from './packed-operations.ts';
 import { TimeTies, type TieRule } from './time-ties.ts';
 
 /** States of a process without an operation in progress: it may act again (`idle`) or never (`retired`). */

@@ -3,7 +3,7 @@
  * blocks are found by hashing with open addressing. Sequential keys, such as most processes and written values,
  * therefore take six bytes each and are cache-friendly, and regular key patterns do not create long clusters.
  */
-import { cellsOf, nextCapacity, larger } from './cells.ts';
+import { cellsOf, nextCapacity, larger } from './columns.ts';
 
 /** A block holds the values of 2^3 keys. */
 const bits = 3;

@@ -1,7 +1,6 @@
 /** Stores the key of each operation as a small number, and groups the operations by key. */
 import type { Value } from '../history/operation.ts';
-import { cellsOf } from './cells.ts';
-import { IntColumn } from './int-column.ts';
+import { cellsOf, IntColumn } from './columns.ts';
 import { IntTable, none } from './int-table.ts';
 import { ValueCodes } from './value-codes.ts';
 

@@ -4,8 +4,6 @@
  */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { EventColumns } from './event-columns.ts';
-import { GroupedOperations } from './grouped-operations.ts';
-import { lazyArray } from './lazy-array.ts';
 import { PackedOperations } from './packed-operations.ts';
 
 const histories = new WeakMap<object, LongHistory>();
@@ -124,4 +122,104 @@ export class LongHistory {
     while ((returned[first] ?? -1) >= 0) first++;
     this.#firsts.push(first);
   }
+}
+
+/**
+ * The operations of a long history, grouped by key. Keys are identified by their index in `keys`, in order of first
+ * use.
+ */
+export class GroupedOperations {
+  readonly #columns: EventColumns;
+  readonly #packed: PackedOperations;
+  /** The operations of key k are `members[starts[k]]` up to, but excluding, `members[starts[k + 1]]`. */
+  readonly #starts: Int32Array;
+  readonly #members: Int32Array;
+
+  constructor(columns: EventColumns, packed: PackedOperations) {
+    const { starts, members } = columns.keys.partition(false);
+    this.#columns = columns;
+    this.#packed = packed;
+    this.#starts = starts;
+    this.#members = members ?? Int32Array.from({ length: columns.size }, (_, number) => number);
+  }
+
+  get keys(): readonly Value[] {
+    return this.#columns.keys.keys;
+  }
+
+  /** Returns the index of a key in `keys`, or undefined if no operation uses it. */
+  indexOf(key: Value): number | undefined {
+    return this.#columns.keys.numberOf(key);
+  }
+
+  /** The number of operations on a key. */
+  sizeOf(key: number): number {
+    return (this.#starts[key + 1] as number) - (this.#starts[key] as number);
+  }
+
+  /** Returns the operations on a key, in invocation order. */
+  operationsOf(key: number): readonly Operation[] {
+    return Array.from(this.#between(key, key + 1), (number) => this.#columns.operation(number));
+  }
+
+  /** Returns the events of the keys from index `from` up to, but excluding, `to`, in history order. */
+  eventsOf(from: number, to: number): readonly HistoryEvent[] {
+    const members = this.#between(from, to);
+    const { called, returned, keys } = this.#columns;
+    // Each sort key is position * range + 2 * member index, plus 1 for a completion.
+    const range = 2 * members.length;
+    const order = new Float64Array(range);
+    let count = 0;
+    for (let member = 0; member < members.length; member++) {
+      const number = members[member] as number;
+      order[count++] = (called[number] as number) * range + 2 * member;
+      const end = returned[number] as number;
+      if (end >= 0) order[count++] = end * range + 2 * member + 1;
+    }
+    const sorted = order.subarray(0, count);
+    sorted.sort();
+    return Array.from(sorted, (code) => {
+      const [position, which] = [Math.floor(code / range), code % range];
+      const number = members[which >> 1] as number;
+      const key = keys.keyOf(number);
+      return which % 2 === 0
+        ? this.#packed.invocation(number, key, position)
+        : this.#packed.completion(number, key, position);
+    });
+  }
+
+  /** Returns the operation numbers for a range of key indices. */
+  #between(from: number, to: number): Int32Array {
+    return this.#members.subarray(this.#starts[from], this.#starts[to]);
+  }
+}
+
+/**
+ * Returns a read-only array whose elements are created on each access, so that a history of many millions of events can
+ * be passed to code that expects an array.
+ */
+function lazyArray<T>(length: number, at: (index: number) => T, all: () => Iterator<T>): readonly T[] {
+  /** Returns the array index that a property name denotes, or -1 for methods and other properties. */
+  const toIndex = (name: string | symbol): number => {
+    const index = typeof name === 'string' && name !== '' ? Number(name) : -1;
+    return Number.isInteger(index) && index >= 0 && index < length ? index : -1;
+  };
+  return new Proxy<T[]>([], {
+    get(target, name) {
+      if (name === 'length') return length;
+      if (name === Symbol.iterator) return all;
+      const index = toIndex(name);
+      return index < 0 ? Reflect.get(target, name) : at(index);
+    },
+    has: (target, name) => toIndex(name) >= 0 || Reflect.has(target, name),
+    getOwnPropertyDescriptor(target, name) {
+      const index = toIndex(name);
+      if (index < 0) return Reflect.getOwnPropertyDescriptor(target, name);
+      return { value: at(index), enumerable: true, configurable: true };
+    },
+    ownKeys: () => [...Array.from({ length }, (_, index) => String(index)), 'length'],
+    set: () => false,
+    defineProperty: () => false,
+    deleteProperty: () => false,
+  });
 }

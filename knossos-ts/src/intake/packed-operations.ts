@@ -5,11 +5,7 @@
  */
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import { FloatColumn } from './float-column.ts';
-import { IntColumn } from './int-column.ts';
-import { KindTable, type Kind } from './kind-table.ts';
-import { NarrowColumn } from './narrow-column.ts';
-import { withNode } from './operation-of.ts';
+import { FloatColumn, IntColumn, NarrowColumn } from './columns.ts';
 
 /**
  * Values are stored as codes, chosen so that common values have small codes. A non-negative integer below this limit is
@@ -222,4 +218,93 @@ function swappedIn(value: Value): boolean | undefined {
   for (const name in value) if (name !== 'swapped') return undefined;
   const { swapped: result } = value;
   return typeof result === 'boolean' ? result : undefined;
+}
+
+interface Kind {
+  readonly f: string;
+  /** The node recorded in the completion. */
+  readonly node: string | undefined;
+  /** The node recorded in the invocation, which is rare. */
+  readonly invocationNode: string | undefined;
+  readonly error: HistoryEvent['error'];
+}
+
+const maxLinearSearch = 4;
+
+/**
+ * Interns the fields that many operations have in common: the function, the node and the error. One column of these
+ * numbers replaces three references per operation.
+ */
+class KindTable {
+  readonly #kinds: Kind[] = [];
+  /** The common kinds, indexed by function and node. */
+  readonly #plain = new Map<string, Map<string | undefined, number>>();
+  /** The kinds that have an error or an invocation node. */
+  readonly #others = new Map<string, number>();
+
+  numberOf(f: string, node?: string, invocationNode?: string, error?: HistoryEvent['error']): number {
+    const kinds = this.#kinds;
+    // Most histories have only a few kinds, and a linear search over those is faster than a map.
+    for (let number = 0; number < kinds.length && number < maxLinearSearch; number++) {
+      const kind = kinds[number] as Kind;
+      if (kind.f === f && kind.node === node && kind.invocationNode === invocationNode && kind.error === error)
+        return number;
+    }
+    return this.#lookUp(f, node, invocationNode, error);
+  }
+
+  #lookUp(f: string, node?: string, invocationNode?: string, error?: HistoryEvent['error']): number {
+    if (invocationNode === undefined && error === undefined) {
+      let nodes = this.#plain.get(f);
+      if (nodes === undefined) this.#plain.set(f, (nodes = new Map()));
+      let number = nodes.get(node);
+      if (number === undefined) nodes.set(node, (number = this.#add({ f, node, invocationNode, error })));
+      return number;
+    }
+    const name = JSON.stringify([f, node, invocationNode, error?.code, error?.text]);
+    let number = this.#others.get(name);
+    if (number === undefined) this.#others.set(name, (number = this.#add({ f, node, invocationNode, error })));
+    return number;
+  }
+
+  get(number: number): Kind {
+    return this.#kinds[number] as Kind;
+  }
+
+  hasFunction(f: string): boolean {
+    return this.#kinds.some((kind) => kind.f === f);
+  }
+
+  #add(kind: Kind): number {
+    return this.#kinds.push(kind) - 1;
+  }
+}
+
+/** Builds an operation from its two events and their positions. Without a completion, the operation is `info`. */
+export function createOperation(
+  invocation: HistoryEvent,
+  completion: HistoryEvent | undefined,
+  { called, returned }: { readonly called: number; readonly returned: number },
+): Operation {
+  const type = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
+  return withNode(completion?.node ?? invocation.node, {
+    id: invocation.index,
+    process: invocation.process as number,
+    f: invocation.f,
+    key: invocation.key,
+    input: invocation.value,
+    type,
+    output: type === 'ok' && completion !== undefined ? completion.value : null,
+    called,
+    returned: type === 'info' ? Infinity : returned,
+    invokedAt: invocation.time,
+    completedAt: completion?.time ?? Infinity,
+  });
+}
+
+/** Lists every field, because object spread took most of the time when checking small histories. */
+function withNode(node: string | undefined, operation: Omit<Operation, 'node'>): Operation {
+  if (node === undefined) return operation;
+  const { id, process, f, key, input, type, output, called, returned, invokedAt, completedAt } = operation;
+  return { id, process, f, key, input, type, output, called, returned, invokedAt, completedAt, node };
 }

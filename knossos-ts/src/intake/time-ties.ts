@@ -4,8 +4,7 @@
  * completion, so within a tie calls come before returns, as in Porcupine. If time goes backward, the order of events
  * decides.
  */
-import { cellsOf } from './cells.ts';
-import { IntColumn } from './int-column.ts';
+import { cellsOf, IntColumn } from './columns.ts';
 
 /**
  * How to order events with the same time. `concurrent` treats their order as unknown; `ordered` uses the listed order.

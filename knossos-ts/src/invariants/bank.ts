@@ -7,7 +7,7 @@ import { sum, wholeNumber, type Count } from '../data-types/counter.ts';
 import { malformed } from '../data-types/malformed.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { count } from '../text/format.ts';
-import { reportsNoEffect } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList, sameValue, showKey, showValue } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';

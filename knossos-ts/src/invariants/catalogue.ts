@@ -1,6 +1,6 @@
 /** The registry of invariants, and the list of all models that a file can be checked against. */
 import { dataTypeNamed, dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
-import { vocabularies, type Vocabulary } from '../data-types/usual-name.ts';
+import { vocabularies, type Vocabulary } from '../data-types/function-names.ts';
 import type { Value } from '../history/operation.ts';
 import { bank } from './bank.ts';
 import { eventualCounter } from './eventual-counter.ts';

@@ -4,9 +4,9 @@
  * it. Only the lower and upper bounds of these sums are checked.
  */
 import { amountOf, counter, countSeen, sum, type Count } from '../data-types/counter.ts';
-import { vocabularies } from '../data-types/usual-name.ts';
+import { vocabularies } from '../data-types/function-names.ts';
 import { describeLocation } from '../explain/phrases.ts';
-import { reportsNoEffect } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/results.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Verdict } from '../verdict.ts';
 import { undecided, violation, type Invariant, type InvariantOptions, type KeyChecker } from './invariant.ts';

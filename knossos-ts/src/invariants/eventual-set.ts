@@ -4,10 +4,10 @@
  * lost if it was acknowledged or read, and the final read misses it.
  */
 import { membersSeen, missingElement, set } from '../data-types/set.ts';
-import { growOnlySet } from '../data-types/usual-name.ts';
+import { growOnlySet } from '../data-types/function-names.ts';
 import { describeLocation } from '../explain/phrases.ts';
 import { counted } from '../text/format.ts';
-import { reportsNoEffect } from '../history/answers.ts';
+import { reportsNoEffect } from '../history/results.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { showValue, valueKey, type ValueKey } from '../history/value.ts';
 import type { Verdict } from '../verdict.ts';

@@ -1,11 +1,11 @@
 /** Checks an invariant on events that arrive one by one. Each key has its own checker. */
 import { analysisOf } from '../check/summary.ts';
 import { unknownFunction } from '../data-types/malformed.ts';
-import { renamer } from '../data-types/usual-name.ts';
+import { renamer } from '../data-types/function-names.ts';
 import { listed } from '../text/format.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { valueKey, type ValueKey } from '../history/value.ts';
-import { createOperation } from '../intake/operation-of.ts';
+import { createOperation } from '../intake/packed-operations.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { Analysis } from '../verdict.ts';
 import { invariants, type InvariantName } from './catalogue.ts';

@@ -2,7 +2,7 @@
  * Invariants are the checks of workloads that allow stale reads, such as Jepsen's bank. They are weaker than
  * linearizability and need no search, so they are checked in one pass while a history is read.
  */
-import type { Vocabulary } from '../data-types/usual-name.ts';
+import type { Vocabulary } from '../data-types/function-names.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import type { Counterexample, Verdict } from '../verdict.ts';
 

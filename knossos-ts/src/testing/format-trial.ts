@@ -1,11 +1,10 @@
 /** Checks that a history keeps its verdict when it is written in a format and read back. */
 import { checkSync } from '../check-history.ts';
-import { formatNames } from '../formats/catalogue.ts';
+import { dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
+import { formatNames, formatHistory } from '../formats/catalogue.ts';
 import type { FormatName } from '../formats/format.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { formatHistory } from '../formats/write-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { dataTypeNames, type DataTypeName } from '../data-types/catalogue.ts';
 import { eventsOf } from './events-of.ts';
 import { must } from './legal-order.ts';
 import { randomHistory } from './random-history.ts';

@@ -5,7 +5,7 @@ import { hasLegalOrder } from '../explain/brute-force.ts';
 import { writeEdn } from '../formats/edn-values.ts';
 import { asJepsen, withInvocations } from '../formats/jepsen-output.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { isolationLevels, levelAt, rankOf } from '../transactions/isolation/levels.ts';
 import { isAllowed } from '../transactions/isolation/testing/level-trial.ts';

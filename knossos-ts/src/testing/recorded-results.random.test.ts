@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { checkSync } from '../check/check.ts';
 import { readHistory } from '../formats/read-history.ts';
-import { formatHistory } from '../formats/write-history.ts';
+import { formatHistory } from '../formats/catalogue.ts';
 import type { Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import { dataTypeNames } from '../data-types/catalogue.ts';

@@ -8,7 +8,7 @@
  * that.
  */
 import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
-import { marksNoRealTime } from '../history/no-real-time.ts';
+import { marksNoRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
 import {

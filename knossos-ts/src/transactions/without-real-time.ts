@@ -1,4 +1,4 @@
-import { needsRealTime } from '../history/no-real-time.ts';
+import { needsRealTime } from '../history/markers.ts';
 import type { TransactionAnalysis } from './analysis.ts';
 import { withLevels } from './isolation/isolation-analysis.ts';
 import { usesRealTime } from './isolation/levels.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { FormatName } from '../../formats/format.ts';
-import { formatHistory } from '../../formats/write-history.ts';
+import { formatHistory } from '../../formats/catalogue.ts';
 import type { HistoryEvent } from '../../history/operation.ts';
 import { main } from '../main.ts';
 

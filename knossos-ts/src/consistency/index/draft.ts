@@ -2,7 +2,7 @@
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
 import { casInput, casResult } from '../../data-types/register-values.ts';
-import { renameHint } from '../../data-types/usual-name.ts';
+import { renameHint } from '../../data-types/function-names.ts';
 import type { Impossible, Indexed } from './history-index.ts';
 
 export interface Draft {

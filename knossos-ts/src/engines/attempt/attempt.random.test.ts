@@ -4,7 +4,7 @@ import { hasLegalOrder } from '../../explain/brute-force.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
 import { dataTypes, type DataTypeName } from '../../data-types/catalogue.ts';
-import { casRegister } from '../../data-types/cas-register.ts';
+import { casRegister } from '../../data-types/register.ts';
 import type { DataType } from '../../data-types/data-type.ts';
 import { seesAbsence } from '../../data-types/register-values.ts';
 import { busyHistory } from '../../testing/busy-history.ts';

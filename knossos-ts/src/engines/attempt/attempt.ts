@@ -5,7 +5,7 @@
  * than its operations. It is a depth-first search over returns (after Lowe, "Testing for linearizability", 2017) with a
  * work limit: it either finds a legal order or decides nothing.
  */
-import { cellsOf, larger } from '../../intake/cells.ts';
+import { cellsOf, larger } from '../../intake/columns.ts';
 import { absent, never, type RegisterLog } from '../chain-zone/register-log.ts';
 import { Choices, hiding, kindOf, unclear } from './choices.ts';
 import { Course } from './course.ts';

@@ -3,7 +3,7 @@
  * goes in first. Likely choices come first. Every choice keeps the order legal; leaving some out only reduces the
  * chance of finding an order.
  */
-import { larger } from '../../intake/cells.ts';
+import { larger } from '../../intake/columns.ts';
 import { absent } from '../chain-zone/register-log.ts';
 import type { Course } from './course.ts';
 

@@ -4,7 +4,7 @@
  * an operation that only observes the value is added as soon as possible (R1), equivalent operations with an unknown
  * outcome are only counted (R3), and a write may be hidden by the next one (R6).
  */
-import { cellsOf } from '../../intake/cells.ts';
+import { cellsOf } from '../../intake/columns.ts';
 import { absent, before, type RegisterLog } from '../chain-zone/register-log.ts';
 import { hashPair } from '../general/pair-map.ts';
 import { Unsure } from './unsure.ts';

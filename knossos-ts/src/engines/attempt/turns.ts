@@ -2,7 +2,7 @@
  * The calls and returns of one register in order. Operations are already sorted by call, so only returns have to be
  * sorted, and only among the operations in progress.
  */
-import { cellsOf } from '../../intake/cells.ts';
+import { cellsOf } from '../../intake/columns.ts';
 import { never, type RegisterLog } from '../chain-zone/register-log.ts';
 
 /** The maximum number of concurrent operations. Comparing all of them pairwise still takes about a millisecond. */

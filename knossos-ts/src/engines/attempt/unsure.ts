@@ -3,7 +3,7 @@
  * same values are interchangeable once they are called. Operations whose value nobody observed are omitted, because
  * they explain nothing.
  */
-import { cellsOf } from '../../intake/cells.ts';
+import { cellsOf } from '../../intake/columns.ts';
 import { absent, never, type RegisterLog } from '../chain-zone/register-log.ts';
 
 /** The maximum number of classes, per value and in total, before the general search has to take over. */

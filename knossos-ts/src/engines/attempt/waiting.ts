@@ -2,7 +2,7 @@
  * The operations that were called and are not in the order yet. Any of them can be removed from the linked list, and
  * reinserted in reverse order of removal (Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1, dancing links).
  */
-import { cellsOf } from '../../intake/cells.ts';
+import { cellsOf } from '../../intake/columns.ts';
 
 export class Waiting {
   /** By operation. The index after the last operation is the head of the list. */

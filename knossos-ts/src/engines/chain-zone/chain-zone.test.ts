@@ -3,7 +3,7 @@ import { checkSync } from '../../check/check.ts';
 import { hasLegalOrder } from '../../explain/brute-force.ts';
 import type { HistoryEvent, Operation } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
-import { casRegister } from '../../data-types/cas-register.ts';
+import { casRegister } from '../../data-types/register.ts';
 import { busyHistory } from '../../testing/busy-history.ts';
 import { eventsOf } from '../../testing/events-of.ts';
 import { mustBeLegalOrder } from '../../testing/legal-order.ts';

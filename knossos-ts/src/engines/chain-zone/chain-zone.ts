@@ -11,7 +11,7 @@
  * can therefore refute the history, but not prove it legal. The same holds for operations that only observed that some
  * value was absent; those may be placed afterwards (see place-absences.ts).
  */
-import { bytesOf, cellsOf } from '../../intake/cells.ts';
+import { bytesOf, cellsOf } from '../../intake/columns.ts';
 import { findAmbiguous, type Ambiguity } from './ambiguity.ts';
 import type { Break } from './break.ts';
 import { absent, before, never, type RegisterLog } from './register-log.ts';

@@ -2,7 +2,7 @@
  * The columns of all registers, grouped by key. Reading key by key from columns in time order would cause about five
  * cache misses per operation; writing them once in key order does not.
  */
-import { bytesOf, cellsOf } from '../../intake/cells.ts';
+import { bytesOf, cellsOf } from '../../intake/columns.ts';
 import type { Partition } from '../../intake/key-column.ts';
 import type { RegisterColumns } from './register-columns.ts';
 

@@ -2,11 +2,10 @@
  * The operations of registers as numbers: the value that each must have observed, and the value that it writes. Filled
  * one operation at a time, by invocation, for all keys together.
  */
-import { reportsNotFound, reportsNoEffect } from '../../history/answers.ts';
+import { reportsNotFound, reportsNoEffect } from '../../history/results.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
-import { ByteColumn } from '../../intake/byte-column.ts';
-import { IntColumn } from '../../intake/int-column.ts';
+import { ByteColumn, IntColumn } from '../../intake/columns.ts';
 import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 
 /** How an operation constrains the order. */

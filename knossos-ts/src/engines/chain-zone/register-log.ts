@@ -4,7 +4,7 @@
  * the log is the first one of the register in the columns, and so on without gaps. Operations without a constraint are
  * included as operations that never returned, observed nothing and wrote nothing.
  */
-import { cellsOf, larger } from '../../intake/cells.ts';
+import { cellsOf, larger } from '../../intake/columns.ts';
 import { IntTable } from '../../intake/int-table.ts';
 import { noValue } from '../../intake/value-codes.ts';
 import type { Grouped } from './grouped.ts';

@@ -5,7 +5,7 @@
  * latest call to the earliest return, and the block fits anywhere in it.
  */
 import type { Break } from './break.ts';
-import { cellsOf, floatsOf, nextCapacity, larger } from '../../intake/cells.ts';
+import { cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
 
 const perPiece = 2 ** 16;
 const nothing = new Int32Array(0);

@@ -1,9 +1,8 @@
 /** The operations of append-only lists that are read as a whole, as columns, for all keys together. */
-import { reportsNoEffect } from '../../history/answers.ts';
+import { reportsNoEffect } from '../../history/results.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
-import { ByteColumn } from '../../intake/byte-column.ts';
-import { IntColumn } from '../../intake/int-column.ts';
+import { ByteColumn, IntColumn } from '../../intake/columns.ts';
 import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 
 export const ListKind = {

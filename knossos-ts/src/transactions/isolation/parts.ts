@@ -1,4 +1,4 @@
-import { tookEffect } from '../../history/answers.ts';
+import { tookEffect } from '../../history/results.ts';
 import type { Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';
 

@@ -1,9 +1,7 @@
-import { IntColumn } from '../../intake/int-column.ts';
+import { IntColumn } from '../../intake/columns.ts';
 import { componentsOf, type Successors } from '../components.ts';
-import type { DependencyGraph } from './dependency-graph.ts';
+import { type DependencyGraph, missing, Dependency, never } from './dependency-graph.ts';
 import type { Selection } from './topological-pass.ts';
-import { missing } from './dependency-graph.ts';
-import { Dependency, never } from './dependency-graph.ts';
 
 /**
  * Finds the vertices that may lie on a cycle: the members of nontrivial strongly connected components and, with real

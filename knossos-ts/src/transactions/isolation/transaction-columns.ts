@@ -3,8 +3,7 @@
  * and the order of each process. Transactions are numbered by invocation. A million of them take about 100 MB.
  */
 import type { Value } from '../../history/operation.ts';
-import { ByteColumn } from '../../intake/byte-column.ts';
-import { IntColumn } from '../../intake/int-column.ts';
+import { ByteColumn, IntColumn } from '../../intake/columns.ts';
 import { IntTable } from '../../intake/int-table.ts';
 import { ValueCodes } from '../../intake/value-codes.ts';
 import { missing } from './dependency-graph.ts';

@@ -2,7 +2,7 @@
  * Reads transactions into columns as their events arrive. Subclasses interpret the read results for lists and
  * registers. A single operation counts as a transaction with one part.
  */
-import { partsIn, reportsNoEffect } from '../../history/answers.ts';
+import { partsIn, reportsNoEffect } from '../../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
 import { isList, showValue } from '../../history/value.ts';
 import type { OperationReader } from '../../intake/event-columns.ts';

@@ -3,7 +3,7 @@
  * reads a version and writes the same key creates the next version. A block is such a run of versions, with their
  * writers and readers.
  */
-import { IntColumn } from '../../../intake/int-column.ts';
+import { IntColumn } from '../../../intake/columns.ts';
 import { missing } from '../dependency-graph.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NarrowColumn } from './narrow-column.ts';
+import { NarrowColumn } from './columns.ts';
 
 test('numbers of any size stay the same while the column grows and widens', () => {
   const numbers = Array.from({ length: 100_000 }, (_, position) =>

@@ -1,4 +1,5 @@
-/** Explains how to fix an event without a required field. */
+/** Hints that explain how to fix a missing or invalid field of an event. */
+import type { Value } from '../history/operation.ts';
 
 /**
  * Returns the hint for a missing field. `names` are the fields that the event does have, and `label` formats a field
@@ -21,3 +22,26 @@ export function missingField(field: string, names: readonly string[], label: (na
       .join(', ')}}`;
   return `, found no such field; write two events for each operation, ${event('invoke')} when it starts and ${event('ok')} when it completes`;
 }
+
+/** Returns a hint for an invalid field, or an empty string. `found` is its value, without the colon of a keyword. */
+export function invalidFieldHint(field: string, found: Value): string {
+  if (typeof found !== 'string') return '';
+  switch (field) {
+    case 'index':
+      return /^\d+$/.test(found) ? withoutQuotes : '';
+    case 'process':
+      return /^\d+$/.test(found) ? withoutQuotes : '; give each client a number';
+    case 'time':
+      return '; write a number, or omit all times and indices if the lines are in order';
+    case 'type':
+      return types.has(found.toLowerCase())
+        ? '; write it in lower case'
+        : '; an operation starts with invoke and ends with ok, fail (it did not happen) or info (it may have happened)';
+    default:
+      return '';
+  }
+}
+
+const withoutQuotes = '; write the number without quotes';
+
+const types: ReadonlySet<string> = new Set(['invoke', 'ok', 'fail', 'info']);

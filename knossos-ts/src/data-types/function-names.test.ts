@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { renameHint } from './usual-name.ts';
+import { renameHint } from './function-names.ts';
 
 test('an unknown function with a common alias gets a suggestion', () => {
   expect(renameHint('Put', 'read, write and cas')).toMatchInlineSnapshot(`"; rename it to write in the history"`);

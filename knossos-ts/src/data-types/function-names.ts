@@ -15,8 +15,7 @@ const lock = { acquire: ['lock', 'trylock'], release: ['unlock'] };
 
 export const growOnlySet: Vocabulary = { add: ['broadcast', 'insert'], read: ['get', 'elements'] };
 
-/** The names of the catalogue, which imports this file. */
-type Name =
+export type DataTypeName =
   | 'register'
   | 'cas-register'
   | 'put-if-absent'
@@ -30,7 +29,7 @@ type Name =
   | 'append-string'
   | 'list-append';
 
-export const vocabularies: { readonly [name in Name]: Vocabulary } = {
+export const vocabularies: { readonly [name in DataTypeName]: Vocabulary } = {
   register,
   'cas-register': { ...register, cas },
   'put-if-absent': { ...register, insert },

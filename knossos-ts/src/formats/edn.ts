@@ -1,19 +1,23 @@
-/** Reads histories in EDN: a sequence of maps, or one list of maps. */
-import { EdnLineScanner } from './edn-line-scanner.ts';
-import { EdnMap, Keyword, Literal, Tagged, type Edn } from './edn-forms.ts';
-import { EndOfText, readEdn } from './edn-text.ts';
-import { ednToValue, writeEdn } from './edn-values.ts';
-import { formatEdnLines } from './edn-output.ts';
-import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
-import { maxEventLength, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
+/**
+ * Reads and writes histories in EDN, as a sequence of maps or one list of maps. jepsen-events.ts describes how Jepsen's
+ * maps differ from our events.
+ */
 import { HistoryError } from '../history/history-error.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
+import { EdnLineScanner } from './edn-line-scanner.ts';
+import { EdnMap, Keyword, Literal, Tagged, type Edn, EndOfText, readEdn } from './edn-text.ts';
+import { ednToValue, writeEdn } from './edn-values.ts';
+import { writtenTime } from './exact-times.ts';
 import { excerpt } from './excerpt.ts';
+import { FormCutter, rejectTrailing, type Cut } from './form-cutter.ts';
+import { maxEventLength, type EventReader, type Format, type FormatOptions, type ReaderOptions } from './format.ts';
 import { JepsenEvents, jepsenFields, resultsFileError, type JepsenMap } from './jepsen-events.ts';
+import { asJepsen, withInvocations } from './jepsen-output.ts';
 import type { LineOrder } from './line-order.ts';
 import { decodePiece, type Piece } from './piece.ts';
 import { ScannedLines, type LineReader } from './scanned-lines.ts';
 import { tooLong } from './text-lines.ts';
+import { isTransaction } from './transaction-values.ts';
 import { mayBeIncomplete, rejectUnprinted } from './unprinted.ts';
 
 export const edn: Format = {
@@ -157,3 +161,37 @@ function toJepsenMap({ entries, line }: EdnMap): JepsenMap {
 
 /** Some versions of jepsen.independent tag their pairs. */
 const isTuple = ({ tag }: Tagged): boolean => /(^|[./])tuple$/i.test(tag);
+
+/**
+ * Formats an event as one EDN map, without a newline. A completion repeats the input of its invocation, as Knossos
+ * expects; without `invocation` the value is nil. The value is `[key value]`. An event without a key gets `:key nil`,
+ * so that its value is not mistaken for such a pair. A transaction always gets a `:key` field.
+ */
+export function formatEdn(event: HistoryEvent, invocation?: HistoryEvent): string {
+  const { index, process, node } = event;
+  const { type, f, value, key, error, result } = asJepsen(event, invocation);
+  return [
+    `{:index ${index}, :time ${writtenTime(event)}, :process ${process === 'nemesis' ? ':nemesis' : process}`,
+    `:type :${type}, :f ${formatFunction(f)}, :value ${f === 'txn' ? writeTransaction(value) : writeEdn(value)}`,
+    ...(key === undefined ? [] : [`:key ${writeEdn(key)}`]),
+    ...(result === undefined ? [] : [`:result ${writeEdn(result)}`]),
+    ...(error === undefined ? [] : [`:error ${writeEdn(error)}`]),
+    ...(node === undefined ? [] : [`:node ${JSON.stringify(node)}`]),
+  ]
+    .join(', ')
+    .concat('}');
+}
+
+/** Returns the whole history, one line per event. Each completion repeats the input of its invocation. */
+export function* formatEdnLines(events: Iterable<HistoryEvent>): Generator<string> {
+  for (const [event, invocation] of withInvocations(events)) yield formatEdn(event, invocation);
+}
+
+/** Elle expects the functions of a transaction as keywords. */
+const writeTransaction = (value: Value): string =>
+  isTransaction(value)
+    ? writeEdn(value.map(([name, ...rest]) => [typeof name === 'string' ? `:${name}` : (name ?? null), ...rest]))
+    : writeEdn(value);
+
+const formatFunction = (name: string): string =>
+  /^[A-Za-z*!_?<>=.+-][\w*!?<>=.+/-]*$/.test(name) ? `:${name}` : JSON.stringify(name);

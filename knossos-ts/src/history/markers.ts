@@ -1,0 +1,23 @@
+/** Markers: nemesis events whose `f` declares a limitation of the whole history. */
+import type { HistoryEvent } from './operation.ts';
+
+/**
+ * Marks a history that records only the order within each process. The order of events across processes is arbitrary,
+ * so such a history can neither confirm nor refute a model that depends on real time. It precedes all operations.
+ */
+export const noRealTime = 'no-real-time';
+
+export const marksNoRealTime = ({ process, f }: HistoryEvent): boolean => process === 'nemesis' && f === noRealTime;
+
+/** Why a model that depends on real time is undecided. */
+export const needsRealTime = 'it depends on real time, which this history does not record';
+
+/**
+ * Marks a history in which a client had several operations in progress at once. Each of those gets its own process, so
+ * processes no longer correspond to client sessions, and models that depend on sessions cannot be decided.
+ */
+export const overlappingCalls = 'overlapping-calls';
+
+export const marksOverlap = ({ process, f }: HistoryEvent): boolean => process === 'nemesis' && f === overlappingCalls;
+
+export const hasOverlappingCalls = (events: readonly HistoryEvent[]): boolean => events.some(marksOverlap);
