@@ -1,4 +1,4 @@
-/** Operations per second: measured on the machine that README.md describes, and promised by the project. */
+/** Throughput per CPU second: the baseline measured on the machine described in README.md, and the project's target. */
 export const baselines: {
   readonly [name in 'driver' | 'client' | 'simulator' | 'realtime']: {
     readonly perCpuSecond: number;

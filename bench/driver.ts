@@ -1,4 +1,4 @@
-/** Measures the generator, the clients and the journal to a real file, with nodes that answer at once. */
+/** Measures the generator, the clients and the file journal against nodes that reply instantly. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,16 +14,16 @@ import { workloads } from '../workloads/index.ts';
 import { InstantCluster } from './instant-cluster.ts';
 import { instantStore, instantStoreCluster } from './instant-store.ts';
 import { instantSystem } from './instant-system.ts';
-import { type Figure, measured } from './figure.ts';
+import { type Figure, measure } from './figure.ts';
 
 const secondsOfLoad = 5;
 
 export const driverFigure = (): Promise<Figure> =>
-  figureOf('driver', instantSystem, async (nodes) => new InstantCluster(nodes));
+  measureSystem('driver', instantSystem, async (nodes) => new InstantCluster(nodes));
 
-export const clientFigure = (): Promise<Figure> => figureOf('client', instantStore, instantStoreCluster);
+export const clientFigure = (): Promise<Figure> => measureSystem('client', instantStore, instantStoreCluster);
 
-async function figureOf(
+async function measureSystem(
   name: string,
   system: System,
   deploy: (nodes: readonly NodeId[]) => Promise<Cluster>,
@@ -38,7 +38,7 @@ async function figureOf(
     using journal = new Journal(
       fileSink(join(folder, 'history.jsonl'), { path: folder, alternative: 'set TMPDIR to another folder' }),
     );
-    return await measured(name, 'operations', async () => {
+    return await measure(name, 'operations', async () => {
       await drive({ test, cluster, journal, signal: new AbortController().signal });
       return journal.events.filter(({ type }) => type === 'ok').length;
     });

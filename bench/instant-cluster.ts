@@ -1,4 +1,4 @@
-/** A cluster in real time whose node answers at once, so that only the harness is measured. */
+/** A real-time cluster whose nodes reply instantly, so that only harness is measured. */
 import type { NodeId } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
 import { instant } from '../src/core/time.ts';
@@ -16,14 +16,14 @@ export class InstantCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly world: World;
   readonly faults: Faults;
-  readonly #begun = process.hrtime.bigint();
+  readonly #startedAt = process.hrtime.bigint();
   readonly #state = new Map<string, Json>();
   #requests: Request[] = [];
 
   constructor(nodes: readonly NodeId[]) {
     this.nodes = nodes;
     this.world = {
-      now: () => instant(Number(process.hrtime.bigint() - this.#begun)),
+      now: () => instant(Number(process.hrtime.bigint() - this.#startedAt)),
       after: (delay, fire) => {
         const timer = setTimeout(fire, delay / 1e6);
         return () => clearTimeout(timer);
@@ -35,7 +35,7 @@ export class InstantCluster implements Cluster {
     };
     this.faults = {
       kinds: new Set(),
-      inject: (_id, _fault, done) => done({ ok: false, error: 'nothing breaks here' }),
+      inject: (_id, _fault, done) => done({ ok: false, error: 'faults are not supported' }),
       heal: (_id, done) => done({ ok: true, value: '' }),
       inspect: (_node, done) => done({ ok: true, value: { role: 'replica' } }),
       peek: (_node, key, done) => done({ ok: true, value: this.#state.get(key) ?? null }),

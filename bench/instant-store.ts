@@ -1,4 +1,6 @@
-/** A store with a plain async client that answers at once, from memory. The rest is what a run on a real cluster uses. */
+/**
+ * An in-memory store with a plain async client that replies instantly. It is driven by the same code as a real cluster.
+ */
 import type { NodeId } from '../src/core/ids.ts';
 import type { Json } from '../src/core/json.ts';
 import { AttachedCluster } from '../src/environments/attached/attached-cluster.ts';

@@ -3,7 +3,7 @@ import type { ClientContext, ClientEffects, ClientInput, ClientMachine } from '.
 import type { AnyProtocolSystem } from '../src/protocol/system.ts';
 import type { Now } from '../src/core/time.ts';
 
-/** A client that passes on calls and answers unchanged. */
+/** A client that forwards calls and replies unchanged. */
 class DirectClient implements ClientMachine {
   readonly #context: ClientContext;
   #attempt = 0;
@@ -28,7 +28,7 @@ class DirectClient implements ClientMachine {
 export const instantSystem: AnyProtocolSystem = {
   kind: 'protocol',
   name: 'instant',
-  summary: 'Answers at once.',
+  summary: 'Replies instantly.',
   protocol: {
     name: 'instant',
     start: () => {

@@ -1,6 +1,6 @@
 /**
- * The history of a correct store of registers, of any length, event by event: 10 clients, 1,000 operations per second, 5
- * keys at a time, and a node that is down for 2 of every 10 seconds, in which some operations fail or stay open.
+ * Generates a valid register history of any length, one event at a time: 10 clients, 1,000 operations per second and 5
+ * keys at a time. One node is down for 2 of every 10 seconds, during which some operations fail or are indeterminate.
  */
 import { type HistoryEvent, type Value, formatJsonLine } from 'knossos-ts';
 import { nodeNames } from '../src/core/ids.ts';
@@ -21,26 +21,26 @@ interface Register {
   used: number;
 }
 
-const fresh = (number: number): Register => ({ key: `k${number}`, value: null, issued: 0, used: 0 });
+const createRegister = (number: number): Register => ({ key: `k${number}`, value: null, issued: 0, used: 0 });
 
 interface Client {
   process: number;
-  /** When it does the next thing. */
+  /** The time of the client's next event. */
   at: number;
   open: { readonly register: Register; readonly f: 'read' | 'write'; readonly value: number | null } | null;
 }
 
 export class LongHistory {
   readonly #random: Random = seeded('long history');
-  /** The first are those in use. */
-  readonly #registers: Register[] = Array.from({ length: 5 }, (_, place) => fresh(place + 1));
+  /** All registers. The first five are in use. */
+  readonly #registers: Register[] = Array.from({ length: 5 }, (_, index) => createRegister(index + 1));
   readonly #clients: readonly Client[] = Array.from({ length: 10 }, (_, process) => ({
     process,
     at: process * 1e6,
     open: null,
   }));
 
-  /** The lines of its file. */
+  /** Yields the history as JSON lines. */
   *lines(operations: number): Generator<string> {
     let index = 0;
     for (const entry of this.#entries(operations)) yield formatJsonLine({ index: index++, ...entry });
@@ -52,19 +52,19 @@ export class LongHistory {
     const faults = faultsUntil((operations / 1000) * second);
     let fault = faults.next().value;
     let now = 0;
-    for (let begun = 0; begun < operations || this.#clients.some(({ open }) => open !== null);) {
-      const busy = begun < operations ? this.#clients : this.#clients.filter(({ open }) => open !== null);
+    for (let invoked = 0; invoked < operations || this.#clients.some(({ open }) => open !== null);) {
+      const busy = invoked < operations ? this.#clients : this.#clients.filter(({ open }) => open !== null);
       const client = busy.reduce((one, other) => (other.at < one.at ? other : one));
       now = client.at;
       for (; fault !== undefined && fault.time <= now; fault = faults.next().value) yield fault;
-      if (client.open === null) begun++;
-      yield client.open === null ? this.#begin(client) : this.#end(client, client.open);
+      if (client.open === null) invoked++;
+      yield client.open === null ? this.#invoke(client) : this.#complete(client, client.open);
     }
     for (; fault !== undefined; fault = faults.next().value) yield fault;
     yield* this.#final(now + 20 * second);
   }
 
-  #begin(client: Client): Entry {
+  #invoke(client: Client): Entry {
     const random = this.#random;
     const register = this.#draw();
     const f = random.chance(0.3) ? 'write' : 'read';
@@ -75,7 +75,7 @@ export class LongHistory {
     return { time, process, type: 'invoke', f, key: register.key, value };
   }
 
-  #end(client: Client, { register, f, value }: NonNullable<Client['open']>): Entry {
+  #complete(client: Client, { register, f, value }: NonNullable<Client['open']>): Entry {
     const random = this.#random;
     const { process, at: time } = client;
     const isDown = time % (10 * second) > 8 * second;
@@ -92,15 +92,15 @@ export class LongHistory {
   }
 
   #draw(): Register {
-    const place = this.#random.below(5);
-    const known = this.#registers[place] as Register;
-    if (known.used++ < operationsPerKey) return known;
-    const next = fresh(this.#registers.push(known) + 1);
-    this.#registers[place] = next;
+    const index = this.#random.below(5);
+    const current = this.#registers[index] as Register;
+    if (current.used++ < operationsPerKey) return current;
+    const next = createRegister(this.#registers.push(current) + 1);
+    this.#registers[index] = next;
     return next;
   }
 
-  /** Every key is read, and every node asked for all of them. */
+  /** Yields the final phase: a read of every key, then two rounds of peeks at every node. */
   *#final(from: number): Generator<Entry> {
     let now = instant(from);
     const values: { [key: string]: Value } = {};
@@ -125,10 +125,10 @@ function* faultsUntil(end: number): Generator<Entry, undefined> {
     const node = nodes[id % nodes.length] as (typeof nodes)[number];
     const at = (tenths: number): ReturnType<typeof instant> => instant(10 * id * second - 2e9 + tenths * 1e8);
     const fault = { kind: 'kill', nodes: [node] } as const;
-    const begun = { id, nemesis: 'kill', variant: 'one', targets: node, nodes: [node], fault };
-    yield markEvent(at(0), { mark: 'begin', ...begun });
-    yield markEvent(at(1), { mark: 'begun', id, kind: 'kill', held: true, text: `${node} no longer runs` });
+    const details = { id, nemesis: 'kill', variant: 'one', targets: node, nodes: [node], fault };
+    yield markEvent(at(0), { mark: 'begin', ...details });
+    yield markEvent(at(1), { mark: 'begun', id, kind: 'kill', held: true, text: `${node} is down` });
     yield markEvent(at(19), { mark: 'end', id, kind: 'kill' });
-    yield markEvent(at(20), { mark: 'ended', id, kind: 'kill', held: true, text: `${node} runs again` });
+    yield markEvent(at(20), { mark: 'ended', id, kind: 'kill', held: true, text: `${node} was restarted` });
   }
 }

@@ -1,4 +1,4 @@
-/** `npm run bench`: measures the promised figures and compares them with the baselines. See README.md. */
+/** `npm run bench`: measures throughput and compares it with the baselines and targets. See README.md. */
 import { baselines } from './baselines.ts';
 import { clientFigure, driverFigure } from './driver.ts';
 import { type Figure, perCpuSecond, perSecond } from './figure.ts';
@@ -16,19 +16,22 @@ function line(figure: Figure): string {
   return [
     name.padEnd(10),
     `${thousands(count)} ${unit}:`,
-    `${thousands(wall)} per second of real time,`,
-    `${thousands(cpu)} per second of processor time;`,
+    `${thousands(wall)} per wall-clock second,`,
+    `${thousands(cpu)} per CPU second;`,
     `${(cpu / baseline.perCpuSecond).toFixed(2)} of the baseline,`,
     `${(cpu / baseline.target).toFixed(2)} of the target ${thousands(baseline.target)}`,
   ].join(' ');
 }
 
-/** Seeds per second depend on the options that are drawn, so there is no baseline. Compare only the lines with each other. */
+/**
+ * Formats a scaling measurement. Seeds per second depend on the options drawn, so there is no baseline: compare these
+ * lines only with each other.
+ */
 const scaling = (figure: Figure): string => {
   const { cpuSeconds, seconds, count, unit } = figure;
   return [
-    `${figure.name.padEnd(10)} ${count} ${unit} in ${seconds.toFixed(2)} s of real time, ${cpuSeconds.toFixed(2)} s of processor time:`,
-    `${perSecond(figure).toFixed(1)} per second of real time, ${perCpuSecond(figure).toFixed(1)} per second of processor time`,
+    `${figure.name.padEnd(10)} ${count} ${unit} in ${seconds.toFixed(2)} s of wall-clock time, ${cpuSeconds.toFixed(2)} s of CPU time:`,
+    `${perSecond(figure).toFixed(1)} per wall-clock second, ${perCpuSecond(figure).toFixed(1)} per CPU second`,
   ].join(' ');
 };
 

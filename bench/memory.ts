@@ -1,5 +1,5 @@
 /**
- * `npm run bench:memory`: the most memory that a long run takes, and a long history when it is analysed. See README.md.
+ * `npm run bench:memory`: measures the peak memory of a long run and of analyzing a long history. See README.md.
  *
  *     npm run bench:memory -- run 2000000 [NODES]
  *     npm run bench:memory -- history 20000000
@@ -14,36 +14,47 @@ import { LongHistory } from './long-history.ts';
 
 const checkout = fileURLToPath(new URL('../../', import.meta.url));
 
-/** Prints what the process has used when it exits: kilobytes of memory, and microseconds of processor time. */
+/** A preload script that prints the process's peak memory in kilobytes and its CPU time in microseconds on exit. */
 const meter = `process.on('exit', () => {
   const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
   console.error('used', maxRSS, userCPUTime + systemCPUTime);
 });`;
 
-function harness(...words: readonly string[]): string {
+function harness(...args: readonly string[]): string {
   const flags = ['--import', `data:text/javascript,${encodeURIComponent(meter)}`, 'bin/harness'];
-  const { stderr, stdout, status } = spawnSync(process.execPath, [...flags, ...words], {
+  const { stderr, stdout, status } = spawnSync(process.execPath, [...flags, ...args], {
     cwd: checkout,
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
   });
   const [, kilobytes, microseconds] = /^used (\d+) (\d+)$/m.exec(stderr) ?? [];
-  if (status !== 0 || kilobytes === undefined) throw new Error(`harness ${words.join(' ')} failed: ${stdout}${stderr}`);
-  return `${(Number(kilobytes) / 1e6).toFixed(2)} GB of memory, ${(Number(microseconds) / 1e6).toFixed(0)} s of processor time`;
+  if (status !== 0 || kilobytes === undefined) throw new Error(`harness ${args.join(' ')} failed: ${stdout}${stderr}`);
+  return `${(Number(kilobytes) / 1e6).toFixed(2)} GB of memory, ${(Number(microseconds) / 1e6).toFixed(0)} s of CPU time`;
 }
 
-const [what = 'run', count = '200000', nodes = '5'] = process.argv.slice(2);
+const [mode = 'run', count = '200000', nodes = '5'] = process.argv.slice(2);
 const operations = Number(count);
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
-const store = mkdtempSync(join(tmpdir(), 'harness-memory-'));
+const resultsFolder = mkdtempSync(join(tmpdir(), 'harness-memory-'));
 try {
-  const seconds = what === 'run' ? operations / 1000 : 20;
+  const seconds = mode === 'run' ? operations / 1000 : 20;
   const load = ['--rate', '1000', '--time-limit', String(seconds), '--seed', '1'];
-  const run = harness('test', '--env', 'sim', '--system', 'quorum', '--node-count', nodes, ...load, '--store', store);
-  const folder = realpathSync(join(store, 'latest'));
-  if (what === 'run') print(`run of ${operations} operations: ${run}`);
+  const run = harness(
+    'test',
+    '--env',
+    'sim',
+    '--system',
+    'quorum',
+    '--node-count',
+    nodes,
+    ...load,
+    '--store',
+    resultsFolder,
+  );
+  const folder = realpathSync(join(resultsFolder, 'latest'));
+  if (mode === 'run') print(`run of ${operations} operations: ${run}`);
   else writeAtomically(join(folder, 'history.jsonl'), new LongHistory().lines(operations));
   print(`analysis of ${operations} operations: ${harness('analyze', folder)}`);
 } finally {
-  rmSync(store, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:page`: the size of the page of a run with 300,000 operations, and how long a browser takes to open it.
- * See README.md.
+ * `npm run bench:page`: measures the size of the HTML report for a run of 300,000 operations, and how long a browser
+ * takes to open it. See README.md.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,11 +15,13 @@ import { nemeses } from '../nemeses/index.ts';
 import { page } from '../reports/html/page.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
-import { measured } from './figure.ts';
+import { measure } from './figure.ts';
 
 const visits = 5;
 
-/** Raft on 5 nodes with the register workload: 10 clients, 5 keys at a time, unique values, partitions and kills. */
+/**
+ * Runs Raft on 5 nodes with the register workload: 10 clients, 5 keys at a time, unique values, partitions and kills.
+ */
 async function longRun(): Promise<FinishedRun> {
   const environment = simulation();
   const load = { nodeCount: 5, concurrency: '10', rate: 1000, timeLimit: 580 };
@@ -32,7 +34,7 @@ async function longRun(): Promise<FinishedRun> {
 interface Opening {
   /** Seconds until all operations are listed. */
   readonly real: number;
-  /** Seconds of processor time of the page's main thread, which does nearly everything. */
+  /** CPU seconds of the page's main thread, which does nearly all the work. */
   readonly processor: number;
 }
 
@@ -40,10 +42,10 @@ async function open(browser: Browser, url: string): Promise<Opening> {
   const tab = await browser.newPage();
   const session = await tab.context().newCDPSession(tab);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const begun = performance.now();
+  const start = performance.now();
   await tab.goto(url);
   await tab.locator('[data-count]', { hasText: 'operations' }).waitFor();
-  const real = (performance.now() - begun) / 1e3;
+  const real = (performance.now() - start) / 1e3;
   const { metrics } = await session.send('Performance.getMetrics');
   await tab.close();
   return { real, processor: metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN };
@@ -56,7 +58,7 @@ const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 
 const { report, history } = await longRun();
 let text = '';
-const writing = await measured('page', 'operations', async () => {
+const writing = await measure('page', 'operations', async () => {
   text = page(report, history);
   return report.counts.operations;
 });
@@ -66,7 +68,7 @@ print(`operations ${writing.count}`);
 print(
   `size       ${megabytes(Buffer.byteLength(text))} MB, of which ${megabytes(packed.length)} MB are the operations`,
 );
-print(`writing    ${writing.cpuSeconds.toFixed(2)} s of processor time`);
+print(`writing    ${writing.cpuSeconds.toFixed(2)} s of CPU time`);
 
 const folder = await mkdtemp(join(tmpdir(), 'harness-bench-'));
 const browser = await chromium.launch({
@@ -79,7 +81,7 @@ try {
   const openings: Opening[] = [];
   for (let visit = 0; visit < visits; visit++) openings.push(await open(browser, pathToFileURL(file).href));
   const [real, processor] = [median(openings.map((one) => one.real)), median(openings.map((one) => one.processor))];
-  print(`opening    ${processor} s of processor time, ${real} s of real time (medians of ${visits})`);
+  print(`opening    ${processor} s of CPU time, ${real} s of wall-clock time (medians of ${visits})`);
 } finally {
   await browser.close();
   await rm(folder, { recursive: true, force: true });

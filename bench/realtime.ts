@@ -1,6 +1,6 @@
 /**
- * Measures how much faster than real time a simulated run with its checks is, on one core: 60 virtual seconds, 5 nodes, 10
- * clients, 50 operations per second, heartbeats every 100 ms, partitions and kills.
+ * Measures how much faster than real time a simulated run is on one core, including its checks: 60 virtual seconds, 5
+ * nodes, 10 clients, 50 operations per second, heartbeats every 100 ms, partitions and kills.
  */
 import { simulation } from '../src/environments/simulation/simulation.ts';
 import { expand } from '../src/harness/plan/expand.ts';
@@ -9,7 +9,7 @@ import { run } from '../src/harness/run.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
-import { type Figure, measured } from './figure.ts';
+import { type Figure, measure } from './figure.ts';
 
 const virtualSeconds = 60;
 const seeds = 5;
@@ -19,7 +19,7 @@ export async function realtimeFigure(): Promise<Figure> {
   const choice = { ...environment, reason: '' };
   const signal = new AbortController().signal;
   const limits = { ...defaultCheckLimits, workers: 0 };
-  const play = async (seed: number): Promise<void> => {
+  const runSeed = async (seed: number): Promise<void> => {
     const load = { nodeCount: 5, concurrency: '10', rate: 50, timeLimit: virtualSeconds, set: ['heartbeat=100'] };
     const request = { system: 'raft', nemesis: 'partition,kill', seed, ...load };
     const test = expand(request, choice, { systems, workloads, nemeses });
@@ -27,9 +27,9 @@ export async function realtimeFigure(): Promise<Figure> {
     const { report } = await run(settings);
     if (report.outcome.exitCode !== 0) throw new Error(`Seed ${seed}: ${report.outcome.headline}`);
   };
-  await play(1000);
-  return measured('realtime', 'virtual seconds', async () => {
-    for (let seed = 1; seed <= seeds; seed++) await play(seed);
+  await runSeed(1000);
+  return measure('realtime', 'virtual seconds', async () => {
+    for (let seed = 1; seed <= seeds; seed++) await runSeed(seed);
     return seeds * virtualSeconds;
   });
 }

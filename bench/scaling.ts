@@ -1,10 +1,10 @@
-/** Measures how many seeds per second `harness explore` runs with one thread, and with one per processor. */
+/** Measures how many seeds per second `harness explore` runs with one thread and with one thread per core. */
 import { availableParallelism } from 'node:os';
 import { SeedPool } from '../src/cli/execution/seed-pool.ts';
 import { simulated } from '../src/cli/execution/environments.ts';
 import { createSwarm } from '../src/cli/execution/seed-draws.ts';
 import { runSeeds } from '../src/harness/run-seeds.ts';
-import { type Figure, measured } from './figure.ts';
+import { type Figure, measure } from './figure.ts';
 
 const seedsPerThread = 60;
 
@@ -18,12 +18,12 @@ async function scalingFigure(threads: number): Promise<Figure> {
   const chosen = simulated();
   const draw = createSwarm({ system: 'raft', nemesis: 'partition,kill,pause', seed: 1, liveness: true }, chosen);
   await using pool = new SeedPool(chosen.reason, threads);
-  const lanes = pool.runners(draw);
+  const runners = pool.runners(draw);
   const { signal } = new AbortController();
   const explore = async (first: number, count: number): Promise<number> =>
-    (await runSeeds({ first, count, keepGoing: true }, lanes, () => {}, signal)).count;
-  // The compiler of each thread warms up first.
+    (await runSeeds({ first, count, keepGoing: true }, runners, () => {}, signal)).count;
+  // Warm up the JIT compiler of each thread.
   await explore(100_000, 15 * threads);
   // Awaited here, because the threads are closed at the end of this function.
-  return await measured(`explore ${threads}`, 'seeds', () => explore(1, seedsPerThread * threads));
+  return await measure(`explore ${threads}`, 'seeds', () => explore(1, seedsPerThread * threads));
 }

@@ -7,7 +7,7 @@ import { systemOptionsOf } from '../src/harness/plan/plan.ts';
 import { nemeses } from '../nemeses/index.ts';
 import { systems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
-import { type Figure, measured } from './figure.ts';
+import { type Figure, measure } from './figure.ts';
 
 const seeds = 40;
 
@@ -25,7 +25,7 @@ export async function simulatorFigure(): Promise<Figure> {
     return cluster.trace()?.events ?? 0;
   };
   for (let seed = 1; seed <= 5; seed++) await run(seed);
-  return measured('simulator', 'events', async () => {
+  return measure('simulator', 'events', async () => {
     let events = 0;
     for (let seed = 1; seed <= seeds; seed++) events += await run(seed);
     return events;

@@ -1,10 +1,10 @@
 /**
- * chartjs-node-canvas asks for the package canvas, which downloads its program from outside the npm registry.
- * @napi-rs/canvas has the same API, and npm installs all of it.
+ * A stand-in for the `canvas` package, which chartjs-node-canvas requires but which downloads its binary from outside
+ * the npm registry. @napi-rs/canvas has the same API and installs entirely from npm.
  */
 const canvas = require('@napi-rs/canvas');
 
-/** Filters are made for photographs. Without them, a plot is smaller and takes less than half of the time. */
+/** PNG filters are designed for photographs. Without them, a plot is smaller and encodes in less than half the time. */
 const options = { filters: canvas.PngFilter.None };
 
 module.exports = {
@@ -14,8 +14,8 @@ module.exports = {
    * @param {number} height
    */
   createCanvas(width, height) {
-    const made = canvas.createCanvas(width, height);
-    made.toBuffer = () => made.encodeSync('png', options);
-    return made;
+    const instance = canvas.createCanvas(width, height);
+    instance.toBuffer = () => instance.encodeSync('png', options);
+    return instance;
   },
 };

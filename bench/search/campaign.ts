@@ -1,6 +1,6 @@
 /**
- * Runs seeds of one system until one fails or the processor time is used up, and prints the result as JSON. The benchmark
- * bundles it with a mutation, so that the sources stay as they are.
+ * Runs seeds of one system until a seed fails or the CPU budget is spent, and prints the result as JSON. The benchmark
+ * applies a mutation while bundling this program, so the sources stay unchanged.
  */
 import { simulation } from '../../src/environments/simulation/simulation.ts';
 import { type Search, drawSwarm, maxNodes } from '../../src/explore/swarm.ts';
@@ -20,7 +20,7 @@ export interface CampaignPlan {
   /** Whether the systems check their assertions. */
   readonly assertions: boolean;
   readonly first: number;
-  /** The processor time to spend, in seconds. */
+  /** The CPU budget in seconds. */
   readonly cpuSeconds: number;
 }
 
@@ -40,9 +40,9 @@ async function campaign({ system, set, search, assertions, first, cpuSeconds }: 
   const widest = expand({ ...base, nodeCount: maxNodes }, choice, catalogue);
   const limits = { ...defaultCheckLimits, workers: 0, onlyClaims: true } as const;
   const { signal } = new AbortController();
-  const begun = process.cpuUsage();
+  const start = process.cpuUsage();
   const spent = (): number => {
-    const { user, system: kernel } = process.cpuUsage(begun);
+    const { user, system: kernel } = process.cpuUsage(start);
     return (user + kernel) / 1e6;
   };
   let inconclusive = 0;

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:search`: how many realistic mistakes does an exploration find, and how soon? Puts each mutation into its
- * system and searches until a seed fails or the processor time is used up. See README.md.
+ * `npm run bench:search`: measures how many realistic bugs `explore` finds, and how quickly. Applies each mutation to
+ * its system and searches until a seed fails or the CPU budget is spent. See README.md.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { maxYoungGenerationSizeMb } from '../../src/cli/execution/seed-pool.ts';
 import { seeded } from '../../src/core/random.ts';
 import type { CampaignPlan, CampaignResult } from './campaign.ts';
 import { type Edit, bundleMutated } from './mutated.ts';
-import { type Measured, summaryOf } from './summary.ts';
+import { type Measured, formatSummary } from './summary.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const folder = join(root, 'bench/search/mutations');
@@ -23,16 +23,16 @@ const source = 'bench/search/campaign.ts';
 const { values: flags } = parseArgs({
   options: {
     system: { type: 'string' },
-    /** `tuning`, `held-out` or `all`. A search may only be changed to find more of the first half. */
+    /** `tuning`, `held-out` or `all`. The search may be tuned only on the `tuning` half. */
     half: { type: 'string', default: 'tuning' },
     mutation: { type: 'string' },
     search: { type: 'string', default: 'mixed' },
     seconds: { type: 'string', default: '60' },
     seed: { type: 'string', default: '1' },
-    /** The systems check their assertions, which other stores do not have. */
+    /** Enables the systems' assertions. They are off by default because real stores have none. */
     assertions: { type: 'boolean', default: false },
     jobs: { type: 'string', default: String(availableParallelism()) },
-    /** Keeps the results in this file, and does not repeat what it holds. */
+    /** Appends results to this file, and skips the mutations that it already contains. */
     output: { type: 'string' },
   },
 });
@@ -42,8 +42,8 @@ interface Mutant {
   readonly name: string;
 }
 
-/** Half of the mutations of each system, chosen by chance and for good. */
-function mutantsOf(system: string): readonly Mutant[] {
+/** Returns the selected half of a system's mutations. The split is random, with a fixed seed. */
+function selectMutants(system: string): readonly Mutant[] {
   const names = readdirSync(join(folder, system))
     .toSorted()
     .map((file) => file.replace(/\.ts$/, ''));
@@ -73,16 +73,20 @@ async function measure({ system, name }: Mutant, work: string): Promise<Measured
     cpuSeconds: Number(flags.seconds),
   };
   const result = await campaign(output, plan);
-  const twin = result.found && (await campaign(correctIn(work), { ...plan, first: result.found.seed, cpuSeconds: 0 }));
-  return { system, name, ...result, isFalse: twin !== null && twin.found !== null };
+  const control =
+    result.found && (await campaign(correctProgramPath(work), { ...plan, first: result.found.seed, cpuSeconds: 0 }));
+  return { system, name, ...result, isFalse: control !== null && control.found !== null };
 }
 
-const correctIn = (work: string): string => join(work, 'correct.mjs');
+const correctProgramPath = (work: string): string => join(work, 'correct.mjs');
 
-/** With the young generation of the threads of `explore`, which consists of three such spaces. */
+/**
+ * Runs a campaign in a child process, with the same young generation size (three semi-spaces) as the threads of
+ * `explore`.
+ */
 async function campaign(program: string, plan: CampaignPlan): Promise<CampaignResult> {
-  const words = [`--max-semi-space-size=${maxYoungGenerationSizeMb / 3}`, program, JSON.stringify(plan)];
-  const { stdout } = await promisify(execFile)(process.execPath, words, { maxBuffer: 2 ** 26 });
+  const args = [`--max-semi-space-size=${maxYoungGenerationSizeMb / 3}`, program, JSON.stringify(plan)];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { maxBuffer: 2 ** 26 });
   return JSON.parse(stdout) as CampaignResult;
 }
 
@@ -93,11 +97,11 @@ const measured = known
   .map((line) => JSON.parse(line) as Measured);
 const systems = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());
 const wanted = systems
-  .flatMap(({ name }) => (flags.system === undefined || name === flags.system ? mutantsOf(name) : []))
+  .flatMap(({ name }) => (flags.system === undefined || name === flags.system ? selectMutants(name) : []))
   .filter(({ system, name }) => !measured.some((one) => one.system === system && one.name === name));
 const work = mkdtempSync(join(tmpdir(), 'harness-search-'));
 try {
-  await bundleMutated({ root, source, output: correctIn(work) }, []);
+  await bundleMutated({ root, source, output: correctProgramPath(work) }, []);
   const limit = pLimit(Number(flags.jobs));
   await Promise.all(
     wanted.map((mutant) =>
@@ -106,14 +110,16 @@ try {
         measured.push(result);
         if (flags.output !== undefined) appendFileSync(flags.output, `${JSON.stringify(result)}\n`);
         const { found, seeds, cpuSeconds } = result;
-        const how =
-          found === null ? 'NOT FOUND' : `${result.isFalse ? 'FALSE ACCUSATION' : found.kind}, seed ${found.seed}`;
-        process.stdout.write(`${mutant.system} ${mutant.name}: ${how}; ${seeds} seeds, ${cpuSeconds.toFixed(1)} s\n`);
+        const status =
+          found === null ? 'NOT FOUND' : `${result.isFalse ? 'FALSE POSITIVE' : found.kind}, seed ${found.seed}`;
+        process.stdout.write(
+          `${mutant.system} ${mutant.name}: ${status}; ${seeds} seeds, ${cpuSeconds.toFixed(1)} s\n`,
+        );
       }),
     ),
   );
 } finally {
   rmSync(work, { recursive: true });
 }
-process.stdout.write(`\n${summaryOf(measured)}\n`);
+process.stdout.write(`\n${formatSummary(measured)}\n`);
 if (measured.some(({ isFalse }) => isFalse)) process.exitCode = 1;

@@ -4,30 +4,33 @@ import { join, relative, sep } from 'node:path';
 import { build } from 'rolldown';
 
 export interface Program {
-  /** The top folder of the repository. */
+  /** The repository root. */
   readonly root: string;
-  /** The source of the program, from there. */
+  /** The program's entry point, relative to `root`. */
   readonly source: string;
-  /** Where the bundle is written. */
+  /** The path of the bundle to write. */
   readonly output: string;
 }
 
 /** Replaces `from`, which the file must contain exactly once. */
 export interface Edit {
-  /** Its path from the top folder of the repository. */
+  /** The path of the file, relative to the repository root. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
 }
 
-/** Throws if an edit does not fit the sources, or changes nothing of the program. */
+/**
+ * Bundles the program with the edits applied. Throws if an edit does not match its file, or if the file is not part of
+ * the program.
+ */
 export async function bundleMutated({ root, source, output }: Program, edits: readonly Edit[]): Promise<void> {
   const waiting = new Set(edits.map(({ file }) => file));
   const load = (id: string): { code: string; moduleType: 'ts' } | null => {
     const file = relative(root, id).replaceAll(sep, '/');
     if (!waiting.delete(file)) return null;
-    const own = edits.filter((edit) => edit.file === file);
-    return { code: own.reduce(edited, readFileSync(id, 'utf8')), moduleType: 'ts' };
+    const fileEdits = edits.filter((edit) => edit.file === file);
+    return { code: fileEdits.reduce(applyEdit, readFileSync(id, 'utf8')), moduleType: 'ts' };
   };
   await build({
     cwd: root,
@@ -41,12 +44,14 @@ export async function bundleMutated({ root, source, output }: Program, edits: re
     output: { file: output, format: 'es', codeSplitting: false },
   });
   const [unused] = waiting;
-  if (unused !== undefined) throw new Error(`${unused} is not part of ${source}, so it cannot be changed there.`);
+  if (unused !== undefined) throw new Error(`A mutation edits ${unused}, which is not part of ${source}.`);
 }
 
-function edited(code: string, { file, from, to }: Edit): string {
+function applyEdit(code: string, { file, from, to }: Edit): string {
   const parts = code.split(from);
   if (parts.length === 2) return parts.join(to);
-  const found = parts.length === 1 ? 'no longer contains' : `contains ${parts.length - 1} times, not once,`;
-  throw new Error(`${file} ${found} this text, which a mutation replaces:\n${from}`);
+
+  throw new Error(
+    `A mutation expects this text exactly once in ${file}, but it occurs ${parts.length - 1} times:\n${from}`,
+  );
 }

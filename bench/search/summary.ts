@@ -1,44 +1,44 @@
-/** The table of the benchmark: by system, how many mutations were found, and how much processor time it took. */
+/** Formats the benchmark's table: for each system, how many mutations were found and how much CPU time it took. */
 import { markdownTable } from '../../src/explore/markdown-table.ts';
 import type { CampaignResult } from './campaign.ts';
 
 export interface Measured extends CampaignResult {
   readonly system: string;
-  /** Of the mutation. */
+  /** The name of the mutation. */
   readonly name: string;
-  /** Whether the seed that failed also fails without the mutation. It then does not count as a find. */
+  /** Whether the failing seed also fails without the mutation. Such a false positive does not count as found. */
   readonly isFalse: boolean;
 }
 
-export function summaryOf(measured: readonly Measured[]): string {
+export function formatSummary(measured: readonly Measured[]): string {
   const systems = [...new Set(measured.map(({ system }) => system))].toSorted();
-  const rowOf = (title: string, ofRow: readonly Measured[]): readonly string[] => {
-    const found = ofRow.filter((one) => one.found !== null && !one.isFalse);
-    const seeds = ofRow.reduce((sum, one) => sum + one.seeds, 0);
-    const inconclusive = ofRow.reduce((sum, one) => sum + one.inconclusive, 0);
+  const formatRow = (title: string, results: readonly Measured[]): readonly string[] => {
+    const found = results.filter((one) => one.found !== null && !one.isFalse);
+    const seeds = results.reduce((sum, one) => sum + one.seeds, 0);
+    const inconclusive = results.reduce((sum, one) => sum + one.inconclusive, 0);
     return [
       title,
-      `${found.length} of ${ofRow.length}`,
-      medianOf(ofRow.map((one) => (found.includes(one) ? one.cpuSeconds : Infinity))),
+      `${found.length} of ${results.length}`,
+      formatMedian(results.map((one) => (found.includes(one) ? one.cpuSeconds : Infinity))),
       `${((100 * inconclusive) / Math.max(1, seeds)).toFixed(1)}%`,
-      String(ofRow.filter(({ isFalse }) => isFalse).length),
+      String(results.filter(({ isFalse }) => isFalse).length),
     ];
   };
   const rows = systems.map((system) =>
-    rowOf(
+    formatRow(
       system,
       measured.filter((one) => one.system === system),
     ),
   );
   return markdownTable([
-    ['system', 'found', 'median CPU seconds', 'inconclusive seeds', 'false accusations'],
+    ['system', 'found', 'median CPU seconds', 'inconclusive seeds', 'false positives'],
     ...rows,
-    rowOf('all', measured),
+    formatRow('all', measured),
   ]).join('\n');
 }
 
-/** Where a mutation that was not found counts as infinite. */
-function medianOf(seconds: readonly number[]): string {
+/** Formats the median. A mutation that was not found counts as infinite. */
+function formatMedian(seconds: readonly number[]): string {
   const sorted = seconds.toSorted((one, other) => one - other);
   const middle = sorted[Math.floor((sorted.length - 1) / 2)] ?? Infinity;
   return middle === Infinity ? '-' : middle.toFixed(1);

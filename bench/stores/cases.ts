@@ -1,29 +1,30 @@
 /**
- * What is known about the stores in `stores/`, as runs that must show it again. `broken` rows are negative controls: a weaker
- * setting that is judged by the stronger promise. Their flags say which load and which fault expose it.
+ * The known behavior of the stores in `stores/`, as runs that must reproduce it. Cases that expect `violation` are
+ * negative controls: a weaker setting is checked against a stronger claim, with the load and faults that expose the
+ * difference.
  */
 export interface StoreCase {
   readonly store: string;
   readonly flags: readonly string[];
-  /** `either`: what holds here is luck and not a promise. The note says why. */
-  readonly expected: 'kept' | 'broken' | 'either';
+  /** `either` means that the store gives no guarantee here, so the verdict depends on luck. The note explains why. */
+  readonly expected: 'pass' | 'violation' | 'either';
   readonly note: string;
 }
 
-/** The flags of a case that does not say otherwise. */
-export const usual: { readonly [flag: string]: string } = {
+/** Default flags, which a case can override. */
+export const defaultFlags: { readonly [flag: string]: string } = {
   '--node-count': '3',
   '--time-limit': '20',
   '--nemesis-interval': '5',
 };
 
-/** The arguments of `harness`, without the seed. */
-export function wordsOf({ store, flags }: StoreCase, environment: string): readonly string[] {
-  const others = Object.entries({ ...usual, '--env': environment }).filter(([flag]) => !flags.includes(flag));
+/** Returns the `harness` arguments for a case, without the seed. */
+export function buildArgs({ store, flags }: StoreCase, environment: string): readonly string[] {
+  const others = Object.entries({ ...defaultFlags, '--env': environment }).filter(([flag]) => !flags.includes(flag));
   return ['test', '--system', store, ...flags, ...others.flat()];
 }
 
-/** Who else has found the same, by store. */
+/** Published analyses with the same findings, by store. */
 export const published: { readonly [store: string]: { readonly title: string; readonly url: string } } = {
   etcd: { title: 'Jepsen: etcd 3.4.3', url: 'https://etcd.io/blog/jepsen-343-results/' },
   galera: {
@@ -36,7 +37,7 @@ export const published: { readonly [store: string]: { readonly title: string; re
     url: 'https://www.postgresql.org/about/featurematrix/detail/205/',
   },
   redis: {
-    title: 'Jepsen: Redis-Raft, about the older ways to replicate',
+    title: 'Jepsen: Redis-Raft, which also covers the earlier replication modes',
     url: 'https://jepsen.io/analyses/redis-raft-1b3fbf6',
   },
   zookeeper: {
@@ -46,131 +47,136 @@ export const published: { readonly [store: string]: { readonly title: string; re
 };
 
 const linearizable = ['--claim', 'linearizable'];
-/** Locks must be held for longer than their lease. */
+/** Holds locks for longer than their lease. */
 const longHeld = 'lease=2,operations-per-key=1000,release-fraction=0.05';
-/** Long enough to replace the primary. */
+/** Partitions the primary for long enough to cause a failover. */
 const failover = ['--nemesis', 'partition:primary', '--nemesis-interval', '8', '--time-limit', '40'];
-/** Containers share the disk of their engine, which keeps its power. */
+/** Runs locally, because containers share the engine's disk, which cannot lose power. */
 const powerCut = ['--env', 'local', '--nemesis', 'power:all', '--nemesis-interval', '12', '--time-limit', '60'];
 const allThree = 'partition,kill,pause';
-const wrongClocks = ['--env', 'local', '--nemesis', 'clock'];
-const badDisks = ['--env', 'local', '--nemesis', 'disk', '--nemesis-interval', '6', '--time-limit', '40'];
+const clockFaults = ['--env', 'local', '--nemesis', 'clock'];
+const diskFaults = ['--env', 'local', '--nemesis', 'disk', '--nemesis-interval', '6', '--time-limit', '40'];
 
 export const cases: readonly StoreCase[] = [
   ...['none', 'partition', 'kill', 'pause', allThree].map((nemesis): StoreCase => ({
     store: 'etcd',
     flags: ['--nemesis', nemesis],
-    expected: 'kept',
+    expected: 'pass',
     note: '',
   })),
-  { store: 'etcd', flags: powerCut, expected: 'kept', note: 'Acknowledged writes are on disk.' },
-  { store: 'etcd', flags: badDisks, expected: 'kept', note: 'Full and slow disks.' },
-  { store: 'etcd', flags: ['--nemesis', 'membership'], expected: 'kept', note: 'Members come back without data.' },
-  { store: 'etcd', flags: ['--workload', 'append', '--nemesis', 'kill'], expected: 'kept', note: 'transactions' },
-  { store: 'etcd', flags: ['--workload', 'set', '--nemesis', 'partition'], expected: 'kept', note: 'sets' },
-  { store: 'etcd', flags: ['--workload', 'lock'], expected: 'kept', note: 'Locks, while there are no faults.' },
+  { store: 'etcd', flags: powerCut, expected: 'pass', note: 'Acknowledged writes are on disk.' },
+  { store: 'etcd', flags: diskFaults, expected: 'pass', note: 'Full and slow disks.' },
+  {
+    store: 'etcd',
+    flags: ['--nemesis', 'membership'],
+    expected: 'pass',
+    note: 'Removed members rejoin without their data.',
+  },
+  { store: 'etcd', flags: ['--workload', 'append', '--nemesis', 'kill'], expected: 'pass', note: 'Transactions.' },
+  { store: 'etcd', flags: ['--workload', 'set', '--nemesis', 'partition'], expected: 'pass', note: 'Sets.' },
+  { store: 'etcd', flags: ['--workload', 'lock'], expected: 'pass', note: 'Locks without faults.' },
   {
     store: 'etcd',
     flags: ['--workload', 'lock', '--set', longHeld, '--nemesis', 'pause', ...linearizable],
-    expected: 'broken',
-    note: 'An owner that is silent for longer than its lease loses the lock, and does not know.',
+    expected: 'violation',
+    note: 'An owner that is paused for longer than its lease loses the lock without noticing.',
   },
   {
     store: 'etcd',
     flags: ['--set', 'reads=serializable', '--nemesis', 'partition', ...linearizable],
-    expected: 'broken',
-    note: 'A node that is cut off answers reads from what it has.',
+    expected: 'violation',
+    note: 'A partitioned node serves stale reads.',
   },
   ...['none', 'partition', 'kill'].map((nemesis): StoreCase => ({
     store: 'zookeeper',
     flags: ['--nemesis', nemesis],
-    expected: 'kept',
+    expected: 'pass',
     note: '',
   })),
   {
     store: 'zookeeper',
     flags: ['--nemesis', 'partition', ...linearizable],
-    expected: 'broken',
-    note: 'Every node answers reads from what it has.',
+    expected: 'violation',
+    note: 'Every node serves reads from its local state.',
   },
   {
     store: 'zookeeper',
     flags: ['--rate', '2000', ...linearizable],
-    expected: 'broken',
-    note: 'Also without faults, if the load is high.',
+    expected: 'violation',
+    note: 'Under high load, stale reads occur even without faults.',
   },
   ...['none', 'kill'].map((nemesis): StoreCase => ({
     store: 'nats',
     flags: ['--set', 'cas=0', '--nemesis', nemesis, '--nemesis-interval', '12', ...linearizable],
-    expected: 'kept',
-    note: 'More than it promises.',
+    expected: 'pass',
+    note: 'Stronger than NATS guarantees.',
   })),
   {
     store: 'nats',
     flags: ['--set', 'cas=0', '--nemesis', 'partition', '--nemesis-interval', '12', ...linearizable],
     expected: 'either',
-    note: 'A leader that was replaced may still answer reads.',
+    note: 'A deposed leader may serve stale reads.',
   },
   {
     store: 'nats',
     flags: ['--set', 'cas=0', '--nemesis', allThree, '--nemesis-interval', '12', '--time-limit', '60'],
     expected: 'either',
-    note: 'As under partitions.',
+    note: 'A deposed leader may serve stale reads.',
   },
   {
     store: 'nats',
     flags: ['--rate', '1000'],
     expected: 'either',
-    note: 'Two updates may win on one revision.',
+    note: 'Two updates of the same revision may both succeed.',
   },
   {
     store: 'nats',
     flags: ['--set', 'cas=0', ...powerCut],
-    expected: 'broken',
-    note: 'Acknowledged writes reach the disk two minutes later.',
+    expected: 'violation',
+    note: 'Acknowledged writes are synced to disk only every two minutes.',
   },
   {
     store: 'nats',
     flags: ['--set', 'reads=any,cas=0', '--rate', '3000', ...linearizable],
-    expected: 'broken',
-    note: 'Any replica answers reads, which is the default of NATS. A slow load does not show it.',
+    expected: 'violation',
+    note: 'By default, any replica serves reads. Stale reads show only under high load.',
   },
   ...['none', 'partition', 'kill'].map((nemesis): StoreCase => ({
     store: 'postgres',
     flags: ['--nemesis', nemesis],
-    expected: 'kept',
-    note: nemesis === 'none' ? '' : 'Nobody replaces the primary, so writes wait for it.',
+    expected: 'pass',
+    note: nemesis === 'none' ? '' : 'There is no automatic failover, so writes wait for the primary.',
   })),
   {
     store: 'postgres',
     flags: ['--nemesis', 'membership:primary', '--time-limit', '30'],
-    expected: 'kept',
+    expected: 'pass',
     note: 'Failover: the primary is stopped, and the standby with the most WAL is promoted.',
   },
   {
     store: 'postgres',
     flags: ['--nemesis', 'membership:primary,kill', '--time-limit', '40'],
     expected: 'either',
-    note: 'A restarted primary shows commits that no standby has, and a failover may lose them.',
+    note: 'A restarted primary exposes unreplicated commits, which a failover may lose.',
   },
-  { store: 'postgres', flags: powerCut, expected: 'kept', note: 'Acknowledged commits are on disk.' },
-  { store: 'postgres', flags: wrongClocks, expected: 'kept', note: 'Wrong clocks.' },
-  { store: 'postgres', flags: ['--workload', 'append'], expected: 'kept', note: 'transactions' },
+  { store: 'postgres', flags: powerCut, expected: 'pass', note: 'Acknowledged commits are on disk.' },
+  { store: 'postgres', flags: clockFaults, expected: 'pass', note: 'Clock faults.' },
+  { store: 'postgres', flags: ['--workload', 'append'], expected: 'pass', note: 'Transactions.' },
   {
     store: 'postgres',
     flags: ['--workload', 'append', '--set', 'level=repeatable read', '--claim', 'serializable'],
-    expected: 'broken',
+    expected: 'violation',
     note: 'Write skew.',
   },
   {
     store: 'postgres',
     flags: ['--set', 'reads=standby', '--rate', '1000', ...linearizable],
-    expected: 'broken',
-    note: 'A standby confirms that it has a commit before it shows it to readers.',
+    expected: 'violation',
+    note: 'A standby acknowledges a commit before it is visible to readers.',
   },
-  { store: 'galera', flags: [], expected: 'kept', note: '' },
-  { store: 'galera', flags: wrongClocks, expected: 'kept', note: 'Wrong clocks.' },
-  { store: 'galera', flags: ['--workload', 'append'], expected: 'kept', note: 'transactions' },
+  { store: 'galera', flags: [], expected: 'pass', note: '' },
+  { store: 'galera', flags: clockFaults, expected: 'pass', note: 'Clock faults.' },
+  { store: 'galera', flags: ['--workload', 'append'], expected: 'pass', note: 'Transactions.' },
   {
     store: 'galera',
     flags: ['--nemesis', 'kill', '--nemesis-interval', '20', '--time-limit', '60'],
@@ -186,47 +192,47 @@ export const cases: readonly StoreCase[] = [
   {
     store: 'galera',
     flags: ['--set', 'syncWait=0', '--rate', '1000', ...linearizable],
-    expected: 'broken',
-    note: 'Stale reads at its defaults.',
+    expected: 'violation',
+    note: 'Stale reads with the default settings.',
   },
   {
     store: 'galera',
     flags: ['--workload', 'append', '--set', 'snapshots=false', '--claim', 'snapshot-isolation'],
-    expected: 'broken',
-    note: 'Lost updates at the defaults of MariaDB 10.11, also on a single node.',
+    expected: 'violation',
+    note: 'Lost updates with the defaults of MariaDB 10.11, even on a single node.',
   },
-  { store: 'redis', flags: ['--nemesis', 'kill'], expected: 'kept', note: 'Replicas converge.' },
+  { store: 'redis', flags: ['--nemesis', 'kill'], expected: 'pass', note: 'Replicas converge.' },
   {
     store: 'redis',
     flags: [...failover, ...linearizable],
-    expected: 'broken',
-    note: 'The old primary acknowledges writes that are lost when it follows the new one.',
+    expected: 'violation',
+    note: 'The old primary acknowledges writes, then loses them when it becomes a replica.',
   },
   ...['kill:primary', 'pause:primary', allThree].map((nemesis): StoreCase => ({
     store: 'redis',
     flags: ['--nemesis', nemesis, '--nemesis-interval', '12', '--time-limit', '60', '--rate', '900', ...linearizable],
-    expected: nemesis === 'pause:primary' ? 'broken' : 'either',
+    expected: nemesis === 'pause:primary' ? 'violation' : 'either',
     note:
       nemesis === 'pause:primary'
-        ? 'The old primary goes on when it wakes up.'
-        : 'A failover may lose writes, and the old primary comes back as one.',
+        ? 'The old primary keeps serving after it resumes.'
+        : 'A failover may lose writes, and the old primary restarts as a primary.',
   })),
   {
     store: 'redis',
     flags: [...powerCut, ...linearizable],
     expected: 'either',
-    note: 'Acknowledged writes are on the disk of the primary, but another node may be promoted.',
+    note: 'Acknowledged writes are durable on the primary, but another node may be promoted.',
   },
   {
     store: 'redis',
     flags: ['--set', 'fsync=everysec', ...powerCut, ...linearizable],
-    expected: 'broken',
-    note: 'The last second is not on disk.',
+    expected: 'violation',
+    note: 'The last second of writes is not durable.',
   },
   {
     store: 'redis',
     flags: ['--set', 'wait=1', ...failover, ...linearizable],
     expected: 'either',
-    note: 'WAIT makes lost writes rare. The old primary still answers reads.',
+    note: 'WAIT makes lost writes rare, but the old primary still serves stale reads.',
   },
 ];

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:stores`: runs what is known about existing stores, and writes docs/real-stores.md. Exits with 1 if a verdict
- * is not the expected one, if a case cannot start, or if every case is skipped. See README.md.
+ * `npm run bench:stores`: reproduces the known behavior of real stores and generates docs/generated/real-stores.md.
+ * Exits with 1 if a verdict is unexpected, a case cannot start, or every case is skipped. See README.md.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,95 +9,95 @@ import { parseArgs } from 'node:util';
 import { chooseEnvironment } from '../../src/cli/execution/environments.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord } from '../../src/report/run-summary.ts';
-import { type StoreCase, cases, usual, wordsOf } from './cases.ts';
-import { type Seen, page } from './page.ts';
+import { type StoreCase, cases, defaultFlags, buildArgs } from './cases.ts';
+import { type CaseResult, page } from './page.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
 const { values: flags } = parseArgs({
   options: {
-    /** Only this one. */
+    /** Runs only the cases of this store. */
     store: { type: 'string' },
     env: { type: 'string', default: 'docker' },
     seeds: { type: 'string', default: '2' },
     seed: { type: 'string', default: '1' },
-    /** Keeps the results in this file, and does not repeat what it holds. */
+    /** Appends results to this file, and skips the cases that it already contains. */
     results: { type: 'string', default: join(root, 'store/real-stores.jsonl') },
-    /** Default: nothing is written, because a part of the stores makes no page. */
+    /** The path of the page to write. By default, no page is written. */
     output: { type: 'string' },
   },
 });
 
 if (flags.output !== undefined && flags.store !== undefined)
-  throw new Error('--output needs all stores. Leave --store out.');
+  throw new Error('--output needs the results of all stores. Remove --store.');
 
-const titleOf = ({ store, flags: given }: StoreCase): string => [store, ...given].join(' ');
+const formatTitle = ({ store, flags: given }: StoreCase): string => [store, ...given].join(' ');
 
-/** Results of other settings are measured again. */
+/** Saved results are reused only if they were measured with the same settings. */
 const settings = [flags.env, flags.seed, flags.seeds].join(' ');
 
-interface Kept extends Seen {
+interface SavedResult extends CaseResult {
   readonly settings: string;
 }
 
-/** Resolves to the error message if harness ended without a result. */
-async function measure(one: StoreCase): Promise<Seen | string> {
-  const runs: Pick<Seen, 'rows' | 'lost'>[] = [];
-  // One command for each seed, because a command ends at its first violation.
+/** Runs a case with every seed. Resolves to an error message if harness exits without a verdict. */
+async function measure(storeCase: StoreCase): Promise<CaseResult | string> {
+  const runs: Pick<CaseResult, 'rows' | 'lost'>[] = [];
+  // Run each seed separately, because a command stops at its first violation.
   for (let seed = Number(flags.seed); runs.length < Number(flags.seeds); seed++) {
-    const run = await runOnce([...wordsOf(one, flags.env), '--seed', String(seed)]);
+    const run = await runOnce([...buildArgs(storeCase, flags.env), '--seed', String(seed)]);
     if (typeof run === 'string') return run;
     runs.push(run);
   }
   const lost = runs.flatMap((run) => run.lost ?? []);
-  return { ...one, rows: runs.flatMap(({ rows }) => rows), lost: lost.length === 0 ? null : Math.max(...lost) };
+  return { ...storeCase, rows: runs.flatMap(({ rows }) => rows), lost: lost.length === 0 ? null : Math.max(...lost) };
 }
 
-function runOnce(words: readonly string[]): Promise<Pick<Seen, 'rows' | 'lost'> | string> {
-  const store = join(root, 'store');
-  const record = join(store, `real-stores-${flags.store ?? 'all'}.json`);
-  // The record of the previous case must not be taken for the result of this one.
+function runOnce(args: readonly string[]): Promise<Pick<CaseResult, 'rows' | 'lost'> | string> {
+  const resultsFolder = join(root, 'store');
+  const record = join(resultsFolder, `real-stores-${flags.store ?? 'all'}.json`);
+  // Remove the previous case's record, so that it is not mistaken for this result.
   rmSync(record, { force: true });
   return new Promise((resolve) =>
     execFile(
       join(root, 'bin/harness'),
-      [...words, '--store', store, '--reporter', `json=${record}`],
+      [...args, '--store', resultsFolder, '--reporter', `json=${record}`],
       { timeout: 600_000, maxBuffer: 2 ** 26 },
       (error, _output, stderr) => {
         const hasVerdict = error === null || error.code === 1 || error.code === 2;
-        if (hasVerdict && existsSync(record)) resolve(seenIn(store, record));
+        if (hasVerdict && existsSync(record)) resolve(readResult(resultsFolder, record));
         else resolve(stderr.trim() || (error?.message ?? 'harness wrote no record.'));
       },
     ),
   );
 }
 
-function seenIn(store: string, record: string): Pick<Seen, 'rows' | 'lost'> {
+function readResult(resultsFolder: string, record: string): Pick<CaseResult, 'rows' | 'lost'> {
   const { rows } = JSON.parse(readFileSync(record, 'utf8')) as CommandRecord;
   const lost = rows.flatMap(({ folder }) => {
     if (folder === null) return [];
-    const report = JSON.parse(readFileSync(join(store, folder, 'results.json'), 'utf8')) as RunReport;
+    const report = JSON.parse(readFileSync(join(resultsFolder, folder, 'results.json'), 'utf8')) as RunReport;
     return report.convergence?.lost ?? [];
   });
   return { rows, lost: lost.length === 0 ? null : Math.max(...lost) };
 }
 
 /**
- * Whether harness refused a fault that this machine cannot inject, such as a power loss without root. Exit code 254 does not
- * tell: a missing engine, image or program has it, too.
+ * Whether harness rejected a fault that this machine cannot inject, such as a power loss without root. Exit code 254
+ * alone is not enough, because a missing engine, image or program also causes it.
  */
 async function isUnsupportedFault(message: string): Promise<boolean> {
   const { serviceLimitations } = await chooseEnvironment('local');
   return [...(serviceLimitations?.().values() ?? [])].some((reason) => message.includes(reason));
 }
 
-/** Null if the verdict is the expected one. */
-function surprise({ expected, rows }: Seen): string | null {
+/** Describes how the result differs from the expected verdict. Returns null if it matches. */
+function describeMismatch({ expected, rows }: CaseResult): string | null {
   const codes = rows.map(({ exitCode }) => exitCode);
-  const wanted = { kept: [0], broken: [1], either: [0, 1] }[expected];
-  const strange = rows.find(({ exitCode }) => !wanted.includes(exitCode));
-  if (codes.length > 0 && strange === undefined) return null;
-  return `${expected === 'either' ? 'a verdict' : expected} was expected: ${strange?.brief ?? 'nothing was run'}. ${strange?.sentence ?? ''}`;
+  const wanted = { pass: [0], violation: [1], either: [0, 1] }[expected];
+  const unexpected = rows.find(({ exitCode }) => !wanted.includes(exitCode));
+  if (codes.length > 0 && unexpected === undefined) return null;
+  return `expected a ${expected === 'either' ? 'verdict' : expected}, got ${unexpected?.brief ?? 'no runs'}. ${unexpected?.sentence ?? ''}`;
 }
 
 const results = flags.results;
@@ -106,46 +106,46 @@ const known = existsSync(results)
   ? readFileSync(results, 'utf8')
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line) as Kept)
+      .map((line) => JSON.parse(line) as SavedResult)
       .filter((one) => one.settings === settings)
   : [];
 const chosen = cases.filter(({ store }) => flags.store === undefined || store === flags.store);
-const seen: Seen[] = [];
-let surprises = 0;
+const seen: CaseResult[] = [];
+let mismatches = 0;
 let errors = 0;
 let skipped = 0;
-for (const one of chosen) {
-  const before = known.find((other) => titleOf(other) === titleOf(one));
-  const now = before === undefined ? await measure(one) : { ...before, ...one };
-  if (typeof now === 'string') {
-    const isSkipped = await isUnsupportedFault(now);
+for (const storeCase of chosen) {
+  const before = known.find((other) => formatTitle(other) === formatTitle(storeCase));
+  const result = before === undefined ? await measure(storeCase) : { ...before, ...storeCase };
+  if (typeof result === 'string') {
+    const isSkipped = await isUnsupportedFault(result);
     if (isSkipped) skipped++;
     else errors++;
-    process.stdout.write(`${isSkipped ? 'skip ' : 'FAIL '} ${titleOf(one)}: ${now}\n`);
+    process.stdout.write(`${isSkipped ? 'skip ' : 'FAIL '} ${formatTitle(storeCase)}: ${result}\n`);
     continue;
   }
-  if (before === undefined) appendFileSync(results, `${JSON.stringify({ ...now, settings })}\n`);
-  seen.push(now);
-  const trouble = surprise(now);
-  if (trouble !== null) surprises++;
+  if (before === undefined) appendFileSync(results, `${JSON.stringify({ ...result, settings })}\n`);
+  seen.push(result);
+  const mismatch = describeMismatch(result);
+  if (mismatch !== null) mismatches++;
   process.stdout.write(
-    `${trouble === null ? 'ok   ' : 'FAIL '} ${titleOf(one)}${trouble === null ? '' : `: ${trouble}`}\n`,
+    `${mismatch === null ? 'ok   ' : 'FAIL '} ${formatTitle(storeCase)}${mismatch === null ? '' : `: ${mismatch}`}\n`,
   );
 }
 if (seen.length === 0) {
   const names = [...new Set(cases.map(({ store }) => store))].join(', ');
   process.stdout.write(`FAIL  Nothing was run.${chosen.length === 0 ? ` --store must be one of: ${names}.` : ''}\n`);
 }
-process.stdout.write(`${seen.length - surprises} passed, ${surprises + errors} failed, ${skipped} skipped\n`);
+process.stdout.write(`${seen.length - mismatches} passed, ${mismatches + errors} failed, ${skipped} skipped\n`);
 const command = [
   './bin/harness test --system STORE',
-  ...Object.entries(usual).flat(),
+  ...Object.entries(defaultFlags).flat(),
   '--env',
   flags.env,
   '--seed',
   flags.seed,
 ];
-const method = `The command of a row is \`${command.join(' ')}\` with the flags of the row, which replace those of the same name. Each was run with ${flags.seeds} seeds.`;
+const method = `Each row runs \`${command.join(' ')}\` with ${flags.seeds} seeds. The row's flags are added to this command and override its defaults.`;
 const hasRun = errors === 0 && seen.length > 0;
 if (flags.output !== undefined && hasRun) writeFileSync(flags.output, page(seen, method));
-process.exitCode = hasRun && surprises === 0 ? 0 : 1;
+process.exitCode = hasRun && mismatches === 0 ? 0 : 1;

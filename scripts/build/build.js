@@ -1,4 +1,4 @@
-/** Builds a checkout, in one process at a time. */
+/** Builds a checkout. A lock ensures that only one process builds at a time. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compile, findCompiler } from './compile.js';
@@ -6,7 +6,7 @@ import { hashFiles, hashInputs } from './inputs.js';
 import { withLock } from './lock.js';
 import { isUpToDate, stampFile } from './up-to-date.js';
 
-/** Sources that change during a build need another build. */
+/** Maximum number of builds in a row. Sources that change during a build require another build. */
 const maxBuilds = 3;
 
 /**
@@ -21,7 +21,7 @@ export async function build(note, root, isDone = isUpToDate) {
     await withLock(join(root, 'dist/.building'), async () => {
       // Another process may have built while this one waited.
       for (let builds = 0; !isDone(root); builds++) {
-        if (builds === maxBuilds) throw new Error('The sources kept changing while they were compiled. Try again.');
+        if (builds === maxBuilds) throw new Error('The sources kept changing during the build. Try again.');
         note('The sources have changed. Building...');
         await buildOnce(root);
       }

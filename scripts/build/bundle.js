@@ -1,17 +1,17 @@
-/** Bundles the programs, because loading hundreds of modules takes longer than most commands. */
+/** Bundles the programs, because loading hundreds of modules would take longer than most commands. */
 import { readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join, posix, relative, sep } from 'node:path';
 import { listSources } from './inputs.js';
 import { bundles, commandLine, isChunk } from './outputs.js';
 
-/** Packages with files, or compiled code, that they find beside their modules. */
-const ownFiles = ['@napi-rs/canvas', 'canvas', 'dockerode', 'jiti'];
+/** Packages that load data files or native code relative to their own modules, and so cannot be bundled. */
+const unbundledPackages = ['@napi-rs/canvas', 'canvas', 'dockerode', 'jiti'];
 
-/** Chunks of earlier builds are kept for a day, because programs that still run load them when they need them. */
-const keptMs = 24 * 3_600_000;
+/** Chunks of earlier builds are kept for a day, because programs that are still running load them lazily. */
+const chunkRetentionMs = 24 * 3_600_000;
 
 /**
- * Returns the files of the bundles, and the descriptions of the packages that are part of them.
+ * Builds the bundles. Returns their paths and the package.json paths of the packages they include.
  * @param {string} root
  * @returns {Promise<readonly string[]>}
  */
@@ -21,8 +21,8 @@ export async function bundle(root) {
   /** @type {import('rolldown').BuildOptions} */
   const common = {
     cwd: root,
-    // The clients of existing stores are loaded only if they are installed.
-    external: [...ownFiles, ...Object.keys(peerDependencies)],
+    // Client libraries of external stores are optional, and are loaded only if they are installed.
+    external: [...unbundledPackages, ...Object.keys(peerDependencies)],
     resolve: { alias: { 'knossos-ts': join(root, 'knossos-ts/src/index.ts') } },
     transform: { target: 'es2023' },
     logLevel: 'silent',
@@ -32,7 +32,7 @@ export async function bundle(root) {
       ...common,
       input: source,
       platform: platform === 'node' ? 'node' : 'browser',
-      plugins: [placesOfModules(root, posix.dirname(file))],
+      plugins: [moduleUrlPlugin(root, posix.dirname(file))],
       output: {
         file,
         format: format === 'es' ? 'es' : 'iife',
@@ -51,7 +51,7 @@ export async function bundle(root) {
       moduleSideEffects: (id) => (slashes(id).startsWith(`${slashes(join(root, 'reports'))}/`) ? false : undefined),
     },
     platform: 'node',
-    plugins: [placesOfModules(root, folder)],
+    plugins: [moduleUrlPlugin(root, folder)],
     output: {
       dir: folder,
       format: 'es',
@@ -67,30 +67,32 @@ export async function bundle(root) {
   return [
     ...files.filter((file) => file.endsWith('.js')),
     ...bundles.map(({ file }) => file),
-    ...packagesOf(root, [parts, ...others.map(({ output }) => output)].flat()),
+    ...listBundledPackages(root, [parts, ...others.map(({ output }) => output)].flat()),
   ];
 }
 
 /**
- * Lets the URLs that a module forms from its own place count from the compiled module, and not from the bundle.
+ * Rewrites `import.meta.url` to the location of the compiled module instead of the bundle.
  * @param {string} root
- * @param {string} folder Of the bundle.
+ * @param {string} folder The folder of the bundle.
  * @returns {import('rolldown').Plugin}
  */
-function placesOfModules(root, folder) {
+function moduleUrlPlugin(root, folder) {
   const compiled = new Map(listSources(root).map(({ path, module }) => [join(root, path), `${module}.js`]));
   return {
-    name: 'places-of-modules',
+    name: 'module-urls',
     transform: {
       filter: { code: 'import.meta.url' },
       async handler(code, id) {
         const module = compiled.get(id);
         if (module === undefined) return null;
-        // Beside an installed harness, the library is a package of its own.
-        const home = folder.startsWith('knossos-ts/') ? module : module.replace(/^knossos-ts\//, 'node_modules/$&');
-        const place = `new URL('${posix.relative(folder, home)}', import.meta.url).href`;
+        // In an installed harness, the library is a separate package.
+        const modulePath = folder.startsWith('knossos-ts/')
+          ? module
+          : module.replace(/^knossos-ts\//, 'node_modules/$&');
+        const url = `new URL('${posix.relative(folder, modulePath)}', import.meta.url).href`;
         const { transform } = await import('rolldown/utils');
-        const result = await transform(id, code, { define: { 'import.meta.url': place }, sourcemap: true });
+        const result = await transform(id, code, { define: { 'import.meta.url': url }, sourcemap: true });
         return { code: result.code, map: result.map ?? null, moduleType: 'js' };
       },
     },
@@ -105,16 +107,16 @@ function removeOldChunks(root, current) {
   for (const name of readdirSync(join(root, commandLine.folder))) {
     const path = `${commandLine.folder}/${name}`;
     if (current.has(path) || !isChunk(path)) continue;
-    if (Date.now() - statSync(join(root, path)).mtimeMs > keptMs) rmSync(join(root, path));
+    if (Date.now() - statSync(join(root, path)).mtimeMs > chunkRetentionMs) rmSync(join(root, path));
   }
 }
 
 /**
- * The package.json of each package with a module in the bundles.
+ * Returns the package.json path of each package that contributes a module to the bundles.
  * @param {string} root
  * @param {readonly (import('rolldown').OutputChunk | import('rolldown').OutputAsset)[]} parts
  */
-function packagesOf(root, parts) {
+function listBundledPackages(root, parts) {
   const modules = parts.flatMap((part) => (part.type === 'chunk' ? part.moduleIds : []));
   const folders = modules.flatMap((path) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(slashes(path)) ?? []);
   return [...new Set(folders)].map((path) => `${slashes(relative(root, path))}/package.json`);

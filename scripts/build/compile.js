@@ -7,40 +7,40 @@ import { bundle } from './bundle.js';
 import { projects } from './inputs.js';
 import { compareOutputs, isBundled, library } from './outputs.js';
 
-/** The compiler's records of its last output. Without them it compiles everything again. */
-const compilerRecords = projects.map(({ outDir }) => `${outDir}.tsbuildinfo`);
+/** The compiler's incremental build info. Without it, everything is recompiled. */
+const buildInfoFiles = projects.map(({ outDir }) => `${outDir}.tsbuildinfo`);
 
 /** The compiler reported errors but still wrote its output. */
 export class TypeErrors extends Error {}
 
 /**
- * Compiles what has changed and removes what deleted sources left behind. Throws the compiler's message.
+ * Compiles changed sources and removes the output of deleted sources. Throws if the compiler reports errors.
  * @param {string} root
  * @param {string} compiler
- * @returns {Promise<readonly string[]>} Files that change when somebody else compiles, cleans up or installs.
+ * @returns {Promise<readonly string[]>} Files that reveal a later compile, cleanup or install by another tool.
  */
 export async function compile(root, compiler) {
   for (const path of compareOutputs(root).stale) rmSync(join(root, path));
-  let complaints = await compileProjects(root, compiler);
+  let diagnostics = await compileProjects(root, compiler);
   if (compareOutputs(root).missing.some((path) => !isBundled(path))) {
     // The compiler does not check whether its earlier output still exists.
-    for (const path of compilerRecords) rmSync(join(root, path), { force: true });
-    complaints = await compileProjects(root, compiler);
+    for (const path of buildInfoFiles) rmSync(join(root, path), { force: true });
+    diagnostics = await compileProjects(root, compiler);
   }
-  const message = `The sources do not compile.\n${complaints}`.trimEnd();
+  const message = `The sources do not compile.\n${diagnostics}`.trimEnd();
   const bundled = await bundle(root).catch((error) => {
-    throw complaints === '' ? error : new Error(message, { cause: error });
+    throw diagnostics === '' ? error : new Error(message, { cause: error });
   });
   const [absent] = compareOutputs(root).missing;
-  if (absent !== undefined) throw new Error(complaints === '' ? `The compiler did not write ${absent}.` : message);
-  if (complaints !== '') throw new TypeErrors(message);
-  return [...compilerRecords, library, ...bundled];
+  if (absent !== undefined) throw new Error(diagnostics === '' ? `The compiler did not write ${absent}.` : message);
+  if (diagnostics !== '') throw new TypeErrors(message);
+  return [...buildInfoFiles, library, ...bundled];
 }
 
 const advice = 'Install and build with: npm ci --include=dev';
 
 /**
- * Throws if a build is impossible here.
+ * Returns the path of the compiler. Throws if any package needed for the build is missing.
  * @param {string} root
  * @returns {string}
  */
@@ -58,7 +58,7 @@ export function findCompiler(root) {
 }
 
 /**
- * Returns the folder of a package; null if it is not installed.
+ * Returns the folder of a package, or null if it is not installed.
  * @param {NodeJS.RequireResolve} resolve
  * @param {string} name
  */
@@ -68,26 +68,26 @@ function findPackage(resolve, name) {
 }
 
 /**
- * Returns the errors of the compiler.
+ * Compiles all projects and returns the compiler's error output.
  * @param {string} root
  * @param {string} compiler
  */
 async function compileProjects(root, compiler) {
-  let complaints = '';
+  let diagnostics = '';
   // Not `tsc --build`, which compares file times.
-  for (const { config } of projects) complaints += await run(root, [compiler, '-p', config]);
-  return complaints;
+  for (const { config } of projects) diagnostics += await run(root, [compiler, '-p', config]);
+  return diagnostics;
 }
 
 /**
- * Runs a Node program. Resolves to its output if it fails, else to nothing.
+ * Runs a Node program. Resolves to its output if it fails, and to an empty string otherwise.
  * @param {string} root
- * @param {readonly string[]} words
+ * @param {readonly string[]} args
  * @returns {Promise<string>}
  */
-const run = (root, words) =>
+const run = (root, args) =>
   new Promise((resolve) => {
-    execFile(process.execPath, words, { cwd: root, maxBuffer: 2 ** 26 }, (error, out, problems) =>
-      resolve(error === null ? '' : out + problems || `${error.message}\n`),
+    execFile(process.execPath, args, { cwd: root, maxBuffer: 2 ** 26 }, (error, stdout, stderr) =>
+      resolve(error === null ? '' : stdout + stderr || `${error.message}\n`),
     );
   });

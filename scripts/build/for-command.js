@@ -1,13 +1,13 @@
-/** Builds a checkout before its command lines load compiled code. */
+/** Builds a checkout before its command-line programs load compiled code. */
 import { bringUpToDate } from './up-to-date.js';
 
-/** The exit code for bad arguments. Node's own exit code for errors, 1, means a violation. */
-const nothingTested = 254;
+/** The exit code for usage errors. Node's default of 1 cannot be used, because it means that a violation was found. */
+const usageExitCode = 254;
 
 export const buildForCommand = () => orExit(bringUpToDate(console.error));
 
 /**
- * Ends the process with the message of the error if the build fails.
+ * Prints the error and exits if the build fails.
  * @param {Promise<void>} build
  */
 export async function orExit(build) {
@@ -15,6 +15,6 @@ export async function orExit(build) {
     await build;
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
-    process.exit(nothingTested);
+    process.exit(usageExitCode);
   }
 }

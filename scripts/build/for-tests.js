@@ -1,4 +1,4 @@
-/** Global set-up of Vitest: tests run the sources, but the processes and threads that they start run compiled code. */
+/** Vitest's global setup. Tests run the sources, but the processes and threads that they start run compiled code. */
 import { TypeErrors } from './compile.js';
 import { bringUpToDate } from './up-to-date.js';
 
@@ -8,7 +8,7 @@ export async function setup(project) {
   project.onTestsRerun(build);
 }
 
-/** Type errors do not prevent tests, because the code is compiled in spite of them. */
+/** Builds the checkout. Type errors do not stop the tests, because the compiler still emits code. */
 async function build() {
   try {
     await bringUpToDate(console.error);

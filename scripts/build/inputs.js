@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** In the order in which they are compiled, by paths from the package's root. */
+/** The TypeScript projects in build order. Paths are relative to the package root. */
 export const projects = [
   {
     config: 'knossos-ts/tsconfig.build.json',
@@ -14,7 +14,7 @@ export const projects = [
   { config: 'tsconfig.build.json', folder: '', rootDir: '', outDir: 'dist/' },
 ];
 
-/** Every change of these files needs a new build. */
+/** Configuration files whose changes require a new build. */
 const settings = [
   'tsconfig.base.json',
   'package-lock.json',
@@ -28,7 +28,7 @@ const settings = [
  */
 
 /**
- * All sources that a build compiles: those in the `include` folders, without tests and what only tests use.
+ * Lists the sources that a build compiles: the `include` folders, without tests and test support code.
  * @param {string} root
  * @returns {Source[]}
  */
@@ -47,7 +47,7 @@ export function listSources(root) {
 }
 
 /**
- * All files below a folder, in a fixed order; none if it does not exist.
+ * Lists all files below a folder in a fixed order. A missing folder has no files.
  * @param {string} root
  * @param {string} folder
  * @param {readonly string[]} [skipped] Names of folders to leave out.
@@ -93,7 +93,7 @@ export function hashFiles(root, paths) {
  */
 function readText(path) {
   try {
-    // Node reads text in one step, and bytes in several.
+    // Reading as UTF-8 takes Node a single native call, whereas reading bytes takes several.
     return readFileSync(path, 'utf8');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;

@@ -1,12 +1,12 @@
-/** A lock between processes: a file that names its owner. */
+/** An interprocess lock, implemented as a file that contains the owner's process id. */
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-const [pauseMs, timeoutMs] = [50, 300_000];
+const [pollMs, timeoutMs] = [50, 300_000];
 
 /**
- * Runs `work` when no other process holds the lock. Removes the lock of a killed owner. If two processes do that at the same
+ * Runs `work` while holding the lock. A lock whose owner has died is removed. If two processes remove it at the same
  * instant, both may build, which only costs time.
  * @template T
  * @param {string} path
@@ -15,12 +15,15 @@ const [pauseMs, timeoutMs] = [50, 300_000];
  */
 export async function withLock(path, work) {
   mkdirSync(dirname(path), { recursive: true });
-  for (let waited = 0; !take(path); waited += pauseMs) {
-    const owner = ownerOf(path);
+  for (let waited = 0; !tryAcquire(path); waited += pollMs) {
+    const owner = readOwner(path);
     if (owner === null) continue;
     if (!isAlive(owner)) rmSync(path, { force: true });
-    else if (waited < timeoutMs) await setTimeout(pauseMs);
-    else throw new Error(`Process ${owner} has been building for minutes. If it has not, remove ${path}.`);
+    else if (waited < timeoutMs) await setTimeout(pollMs);
+    else
+      throw new Error(
+        `Process ${owner} has held the build lock for several minutes. If it is not building, remove ${path}.`,
+      );
   }
   try {
     return await work();
@@ -30,14 +33,14 @@ export async function withLock(path, work) {
 }
 
 /** @param {string} path */
-function take(path) {
+function tryAcquire(path) {
   const file = create(path);
   if (file === null) return false;
   try {
     writeSync(file, String(process.pid));
     return true;
   } catch (error) {
-    // The disk is full. A lock without an owner would block everybody.
+    // The disk is probably full. A lock without an owner would block all later builds.
     rmSync(path, { force: true });
     throw error;
   } finally {
@@ -46,7 +49,7 @@ function take(path) {
 }
 
 /**
- * Returns null if the file exists.
+ * Creates the file and returns its descriptor, or null if it already exists.
  * @param {string} path
  */
 function create(path) {
@@ -59,10 +62,11 @@ function create(path) {
 }
 
 /**
- * Returns null if the lock is free, and 0 if its owner has not written its number yet, which counts as alive.
+ * Returns the owner's process id, or null if the lock is free. An id that is not written yet reads as 0, which
+ * counts as alive.
  * @param {string} path
  */
-function ownerOf(path) {
+function readOwner(path) {
   try {
     return Number(readFileSync(path, 'utf8'));
   } catch (error) {

@@ -1,4 +1,4 @@
-/** `npm run build`. Also repairs missing and additional files in the output. */
+/** Implements `npm run build`. Also restores missing output files and removes stale ones. */
 import { build } from './build.js';
 import { orExit } from './for-command.js';
 import { compareOutputs } from './outputs.js';

@@ -3,8 +3,8 @@ import { basename } from 'node:path';
 import { listFiles, listSources, projects } from './inputs.js';
 
 /**
- * The command line of harness, whose commands load only their own chunks, and what the package exports: a package of a user
- * that imports harness must get the classes and the state of the program that runs.
+ * The harness CLI, split into chunks so that each command loads only its own code. The package's exports are bundled
+ * with it, so that user code that imports harness shares classes and state with the running program.
  */
 export const commandLine = {
   folder: 'dist/program',
@@ -12,7 +12,7 @@ export const commandLine = {
   chunks: 'chunk-',
 };
 
-/** Programs that the build makes single files of, by their sources. */
+/** The programs that are bundled into a single file each. */
 export const bundles = [
   {
     source: 'knossos-ts/src/cli/main.ts',
@@ -21,9 +21,9 @@ export const bundles = [
     format: 'es',
     sourcemap: true,
   },
-  /** The program of a node process. Its map translates stack traces. */
+  /** The program of a node process. Its source map is used to translate stack traces. */
   { source: 'src/cli/node.ts', file: 'dist/src/cli/node-bundle.js', platform: 'node', format: 'es', sourcemap: true },
-  /** The script of the HTML report, which the page carries. */
+  /** The script embedded in the HTML report. */
   {
     source: 'reports/html/client/main.ts',
     file: 'dist/reports/html/client-bundle.js',
@@ -31,7 +31,7 @@ export const bundles = [
     format: 'iife',
     sourcemap: false,
   },
-  /** The same for the page of a store. */
+  /** The script embedded in the index page of a results folder. */
   {
     source: 'reports/site/client/main.ts',
     file: 'dist/reports/site/client-bundle.js',
@@ -47,21 +47,21 @@ export const library = 'knossos-ts/dist/index.js';
 /** The benchmarks and the fuzzer of knossos-ts are compiled into this folder by other commands. */
 const foreign = 'knossos-ts';
 
-/** The entries of the command line, which import its chunks. */
+/** The entry points of the CLI, which import its chunks. */
 const entries = commandLine.sources.map((source) => `${commandLine.folder}/${basename(source, '.ts')}.js`);
 
 /** @param {string} path */
 export const isChunk = (path) => path.startsWith(`${commandLine.folder}/${commandLine.chunks}`);
 
 /**
- * Whether the bundler wrote it, and not the compiler.
+ * Whether the file is written by the bundler and not by the compiler.
  * @param {string} path
  */
 export const isBundled = (path) =>
   path.startsWith(`${commandLine.folder}/`) || bundles.some(({ file }) => path.startsWith(file));
 
 /**
- * Compares the compiled files with those that the sources should produce. Hidden files are records of the build itself.
+ * Compares the compiled files with those that the sources should produce. Hidden files are build metadata.
  * @param {string} root
  * @returns {{ readonly missing: readonly string[], readonly stale: readonly string[] }} Stale files are those whose
  * source was deleted; an import or a folder listing could still find them.

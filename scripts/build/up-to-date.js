@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { hashFiles, hashInputs } from './inputs.js';
 
-/** The folder of the whole package. */
+/** The root folder of the checkout. */
 export const checkout = fileURLToPath(new URL('../../', import.meta.url));
 
 /** Written at the end of a build, with the hashes of its inputs and results. */
@@ -13,12 +13,12 @@ export const stampFile = 'dist/.build.json';
 /**
  * @typedef {object} Stamp
  * @property {string} inputs The hash of everything that affects the result of a build.
- * @property {readonly string[]} results Files that change when somebody else compiles, cleans up or installs.
+ * @property {readonly string[]} results Files that reveal a later compile, cleanup or install by another tool.
  * @property {string} resultsHash
  */
 
 /**
- * Builds if the sources have changed. Rejects if that is impossible.
+ * Builds if the sources have changed. Rejects if the build fails.
  * @param {(text: string) => void} note Called before a build.
  * @param {string} [root]
  * @returns {Promise<void>}
@@ -37,7 +37,7 @@ export function isUpToDate(root) {
 }
 
 /**
- * Returns null if there was no build or the last one failed.
+ * Returns the stamp of the last build, or null if there was no build or it failed.
  * @param {string} root
  * @returns {Stamp | null}
  */

@@ -1,25 +1,25 @@
 /**
- * Mutations: mistakes that people have made in such systems, put into a correct one. `npm run bench:search` measures how
- * many of them an exploration finds. There is a folder for each system, and a file for each mutation.
+ * A mutation injects a bug from a real implementation into a correct system. `npm run bench:search` measures how many
+ * of them `explore` finds. There is a folder for each system and a file for each mutation.
  */
 import type { Json } from '../../../src/core/json.ts';
 import type { ClusterOptions } from '../../../systems/testing/cluster.ts';
 import type { Edit } from '../mutated.ts';
 
-/** A file exports it as `mutation`. */
+/** Each mutation file exports one of these as `mutation`. */
 export interface Mutation<TestCluster> {
-  /** What the code does wrong, in a sentence. */
+  /** The bug, in one sentence. */
   readonly summary: string;
-  /** The address of the bug report or the paper that describes the mistake. */
+  /** The URL of the bug report or paper that describes the bug. */
   readonly source: string;
   readonly edits: readonly Edit[];
-  /** Options of the system without which the mistake cannot show, such as `reads=lease`. Default: none. */
+  /** System options needed to expose the bug, such as `reads=lease`. Default: none. */
   readonly needs?: readonly string[];
-  /** Of the play. */
+  /** Cluster options for `script`. */
   readonly options?: ClusterOptions;
-  /** A play in which a client observes the mistake. Returns the answers that the client got. */
+  /** A scenario in which a client observes the bug. Returns the replies that the client received. */
   readonly script: (cluster: TestCluster) => Json;
-  /** What the script returns with the correct system, and with the mutation. */
+  /** The results of `script` for the correct system and for the mutated system. */
   readonly right: Json;
   readonly wrong: Json;
 }
