@@ -13,7 +13,7 @@ import { randomHistory } from '../src/testing/random-history.ts';
 import { tryRecords, tryUntimed } from '../src/testing/record-trial.ts';
 import type { Random } from '../src/testing/seeded.ts';
 import { tryTies } from '../src/testing/tied-history.ts';
-import { tryTransactions } from '../src/transactions/testing/trial.ts';
+import { tryTransactions } from '../src/transactions/versioned/testing/trial.ts';
 import { tryListLevels } from '../src/transactions/isolation/testing/level-trial.ts';
 import { tryRegisterLevels } from '../src/transactions/isolation/testing/register-trial.ts';
 import { tryTiedLevels } from '../src/transactions/isolation/testing/tie-trial.ts';

@@ -66,7 +66,7 @@ export type {
 } from './transactions/anomalies.ts';
 export type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from './transactions/analysis.ts';
 export { checkTransactions } from './transactions/check-transactions.ts';
-export type { IsolationAnalysis, IsolationAnomaly } from './transactions/isolation/isolation-analysis.ts';
+export type { IsolationAnalysis, IsolationAnomaly } from './transactions/isolation/levels.ts';
 export {
   impliesLevel,
   isolationLevels,

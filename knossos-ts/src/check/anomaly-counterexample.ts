@@ -1,12 +1,13 @@
+/** Transaction anomalies in the form of linearizability counterexamples. */
 import type { Value } from '../history/operation.ts';
-import type { IsolationAnomaly } from '../transactions/isolation/isolation-analysis.ts';
+import type { IsolationAnomaly } from '../transactions/isolation/levels.ts';
 import type { Counterexample } from '../verdict.ts';
 
 /**
  * Converts a transaction anomaly to a linearizability counterexample. `impossible` is the id of the offending
  * operation.
  */
-export const counterexampleOf = (
+export const toCounterexample = (
   key: Value,
   { anomaly, level, sentence, operations, cycle, verified }: IsolationAnomaly,
   impossible: number,

@@ -35,7 +35,7 @@ function overlapping(writes: number, values = writes): HistoryEvent[] {
   return script.events;
 }
 
-function oneAfterTheOther(writes: number): Script {
+function sequentialWrites(writes: number): Script {
   const script = new Script();
   for (let value = 0; value < writes; value++) script.does(value % 5, 'write', value, null);
   return script;
@@ -54,8 +54,8 @@ const histories: readonly (readonly [string, readonly HistoryEvent[], number, is
   ['400 overlapping writes', overlapping(400), 500, false],
   ['2,000 overlapping writes', overlapping(2_000), 500, false],
   ['2,000 overlapping writes of two values', overlapping(2_000, 2), 500, true],
-  ['300,000 writes in a row', oneAfterTheOther(300_000).events, 100, true],
-  ['300,000 writes in a row that are read in time', oneAfterTheOther(300_000).events, 900, true],
+  ['300,000 writes in a row', sequentialWrites(300_000).events, 100, true],
+  ['300,000 writes in a row that are read in time', sequentialWrites(300_000).events, 900, true],
   ['a chain of 20,000 unknown cas', chainOfUnknown(20_000), 500, true],
 ];
 
@@ -95,7 +95,7 @@ test('an abort stops the search of 1,600 overlapping cas', async () => {
 
 test('a partially read history is undecided, even if the part read has a violation', () => {
   const { events } = new Script().does(1, 'read', null, 'from nowhere');
-  const more = oneAfterTheOther(10_000).events.map((event) => ({ ...event, index: event.index + events.length }));
+  const more = sequentialWrites(10_000).events.map((event) => ({ ...event, index: event.index + events.length }));
 
   const { verdict, summary, keys } = checkSync([...events, ...more], { model, budget: { milliseconds: 0 } });
 
@@ -105,11 +105,11 @@ test('a partially read history is undecided, even if the part read has a violati
 });
 
 /** A history that is too long to read in time; `read` counts the events that were read. */
-function* withoutEnd(read: { events: number }): Generator<HistoryEvent> {
-  const place = { process: 0, f: 'write', key: 'x' };
+function* endlessHistory(read: { events: number }): Generator<HistoryEvent> {
+  const fields = { process: 0, f: 'write', key: 'x' };
   for (let index = 0; index < 2_000_000; index++) {
     read.events++;
-    yield { ...place, index, time: index, type: index % 2 === 0 ? 'invoke' : 'ok', value: index >> 1 };
+    yield { ...fields, index, time: index, type: index % 2 === 0 ? 'invoke' : 'ok', value: index >> 1 };
   }
 }
 
@@ -122,7 +122,7 @@ test.each<[string, (history: Iterable<HistoryEvent>) => string | undefined]>([
   ['linearizability', (history) => reasonIn(checkSync(history, { model, budget: short }).verdict)],
 ])('a check of %s stops reading an endless history at its deadline', (_, reason) => {
   const read = { events: 0 };
-  expect([reason(withoutEnd(read)), read.events < 2_000_000]).toEqual(['time', true]);
+  expect([reason(endlessHistory(read)), read.events < 2_000_000]).toEqual(['time', true]);
 });
 
 test('a violation through 1,600 indeterminate cas operations is reported by the deadline', () => {
@@ -139,7 +139,7 @@ test('a violation through 1,600 indeterminate cas operations is reported by the 
 });
 
 test('an abort stops the check between two models', async () => {
-  const events = oneAfterTheOther(10).events;
+  const events = sequentialWrites(10).events;
   const controller = new AbortController();
   setImmediate(() => controller.abort());
 
@@ -149,7 +149,7 @@ test('an abort stops the check between two models', async () => {
 });
 
 test('a stale read after 50,000 writes is explained with the operations near it', () => {
-  const { events } = oneAfterTheOther(50_000).does(9, 'read', null, 5);
+  const { events } = sequentialWrites(50_000).does(9, 'read', null, 5);
 
   const { verdict } = checkSync(events, { model });
 
@@ -163,20 +163,20 @@ test.each([
 ] as const)(
   'an interrupted explanation for %s still yields a violation whose operations have no legal order',
   (_, dataType, writes, reads) => {
-    const script = oneAfterTheOther(writes);
+    const script = sequentialWrites(writes);
     for (let read = 0; read < reads; read++) script.does(8, 'read', null, writes - 1);
     const operations = pairOperations(script.does(9, 'read', null, 5).events);
     const sizes: number[] = [];
-    for (let looks = 1, isOver = false; !isOver; looks++) {
+    for (let steps = 1, isDone = false; !isDone; steps++) {
       const task = new KeyTask(dataType, '17', operations);
       let verdict: Verdict | undefined;
-      for (let look = 0; look < looks && !isOver; look++) {
+      for (let step = 0; step < steps && !isDone; step++) {
         verdict = task.advance(-Infinity, () => 0);
-        isOver = verdict !== undefined;
+        isDone = verdict !== undefined;
       }
       verdict ??= task.giveUp('time');
       if (verdict.valid === 'unknown' && sizes.length === 0) continue;
-      if (verdict.valid !== false) throw new Error(`After ${looks} steps the verdict is ${verdict.valid}`);
+      if (verdict.valid !== false) throw new Error(`After ${steps} steps the verdict is ${verdict.valid}`);
       const { counterexample } = verdict;
       expect(searchFor(casRegister(null), counterexample.operations).advance(Infinity)?.legal).toBe(false);
       expect(counterexample.operations.map(({ id }) => id)).toContain(counterexample.impossible);

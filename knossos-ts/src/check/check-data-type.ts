@@ -2,16 +2,15 @@
  * Checks a history against a custom data type. It runs in the calling thread, because the data type is code and cannot
  * be sent to a worker.
  */
+import type { DataType } from '../data-types/data-type.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
-import type { DataType } from '../data-types/data-type.ts';
 import type { Analysis, Verdict } from '../verdict.ts';
-import { KeyTask, unknown } from './key-task.ts';
-import { defaultBudget, type SyncCheckOptions } from './options.ts';
-import { notBegun, Rounds } from './rounds.ts';
-import { analysisOf } from './summary.ts';
 import { partsWithUnreadable } from './interpret-operations.ts';
-import { unlessTimeUp, watchOf } from './watch.ts';
+import { KeyTask, unknown, notStarted, Rounds } from './key-task.ts';
+import { defaultBudget, type SyncCheckOptions } from './options.ts';
+import { buildAnalysis } from './summary.ts';
+import { unlessTimeUp, createWatch } from './watch.ts';
 
 const clock = (): number => performance.now();
 
@@ -24,14 +23,14 @@ export function checkDataType(
   dataType: DataType<unknown>,
   options: Pick<SyncCheckOptions, 'budget' | 'ties' | 'witness'> = {},
 ): Analysis {
-  const begun = clock();
+  const started = clock();
   const { milliseconds, bytes } = { ...defaultBudget, ...options.budget };
-  const limits = { deadline: begun + milliseconds, bytes, clock };
-  const watch = watchOf(() => clock() >= limits.deadline);
+  const limits = { deadline: started + milliseconds, bytes, clock };
+  const watch = createWatch(() => clock() >= limits.deadline);
   const read = unlessTimeUp(() => pairWithTies(history, options.ties ?? 'concurrent', watch));
   if (read === undefined) {
     const summary = 'undecided: stopped while reading the history';
-    return { verdict: unknown('time', summary), keys: [], summary, tied: 0, milliseconds: clock() - begun };
+    return { verdict: unknown('time', summary), keys: [], summary, tied: 0, milliseconds: clock() - started };
   }
   const { operations: all, tied } = read;
   const parts = partsWithUnreadable(dataType, all);
@@ -41,13 +40,13 @@ export function checkDataType(
     number,
     task: new KeyTask(dataType, key, operations, options.witness),
   }));
-  for (const _ of rounds.begin(tasks));
+  for (const _ of rounds.start(tasks));
   for (const _ of rounds.finish());
   const keys = parts.map(({ key, operations }, number) => ({
     key,
     operations: operations.length,
-    verdict: verdicts[number] ?? notBegun('time'),
+    verdict: verdicts[number] ?? notStarted('time'),
     engine: 'search' as const,
   }));
-  return analysisOf(keys, tied, clock() - begun);
+  return buildAnalysis(keys, tied, clock() - started);
 }

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
-import type { TieRule } from '../intake/time-ties.ts';
-import type { HistoryEvent, Operation } from '../history/operation.ts';
+import type { DataTypeName } from '../data-types/catalogue.ts';
 import { HistoryError } from '../history/history-error.ts';
+import type { HistoryEvent, Operation } from '../history/operation.ts';
+import type { TieRule } from '../intake/time-ties.ts';
 import { allPairs } from '../testing/all-pairs.ts';
 import { busyHistory } from '../testing/busy-history.ts';
 import { eventsOf } from '../testing/events-of.ts';
 import { Script } from '../testing/script.ts';
-import { check, checkSync } from './check.ts';
+import { check, checkSync, StreamCheck } from './check.ts';
 
 const model = 'cas-register';
 
@@ -27,7 +28,7 @@ function manyKeys(count: number, operations: number): Operation[] {
 }
 
 /** Makes the last read of the key return a value that was never written. */
-function spoil(history: readonly Operation[], key: number): Operation[] {
+function corrupt(history: readonly Operation[], key: number): Operation[] {
   const last = history.findLast((operation) => operation.key === key && operation.f === 'read');
   return history.map((operation) => (operation === last ? { ...operation, output: 'nothing' } : operation));
 }
@@ -127,7 +128,7 @@ test('a transaction joins its keys, even if it shares its time with another even
 });
 
 test('each key has its own verdict, and the worst one wins', () => {
-  const events = eventsOf(spoil(manyKeys(20, 50), 7));
+  const events = eventsOf(corrupt(manyKeys(20, 50), 7));
 
   const analysis = checkSync(events, { model });
 
@@ -196,7 +197,7 @@ test('the initial value can be set', () => {
 });
 
 test('worker threads return the same verdicts as the calling thread', async () => {
-  const events = eventsOf(spoil(manyKeys(250, 100), 99));
+  const events = eventsOf(corrupt(manyKeys(250, 100), 99));
 
   const threaded = await check(events, { model, workers: 2 });
   const inline = await check(events, { model, workers: 0 });
@@ -227,4 +228,38 @@ test('worker threads respect the budget and aborts, and keep the verdicts that t
   const aborted = await check(events, { model, workers: 2, signal: abort.signal });
 
   expect(aborted.verdict).toMatchObject({ valid: 'unknown', reason: 'aborted' });
+});
+
+/** Returns the verdict, or undefined if more than one operation would have to be materialized. */
+async function judgeFromColumns(script: Script, name: DataTypeName): Promise<unknown> {
+  const stream = new StreamCheck({ model: name });
+  for (const event of script.events) stream.add(event);
+  return (await stream.judgeWithin({ model: name, workers: 0 }, 1))?.verdict.valid;
+}
+
+test('registers with unique values are judged from columns', async () => {
+  const script = new Script(1).does(1, 'write', 1, null).does(1, 'write', 2, null).does(2, 'read', null, 2);
+
+  expect(await judgeFromColumns(script, 'cas-register')).toBe(true);
+});
+
+/** Writes 0, 1 and 2 to a key, one after the other. */
+function writes(name: 'w' | 'append'): Script {
+  const script = new Script(null);
+  for (let value = 0; value < 3; value++) script.does(1, 'txn', [[name, 1, value]], [[name, 1, value]]);
+  return script;
+}
+
+test('transactions are judged from columns', async () => {
+  expect(await judgeFromColumns(writes('w'), 'key-value')).toBe(true);
+  expect(await judgeFromColumns(writes('w').does(1, 'txn', [['r', 1, null]], [['r', 1, 0]]), 'key-value')).toBe(false);
+  expect(await judgeFromColumns(writes('append'), 'list-append')).toBe(true);
+});
+
+test('a history is not judged if too many of its operations would be materialized', async () => {
+  const repeated = writes('w').does(1, 'txn', [['w', 1, 0]], [['w', 1, 0]]);
+  const set = new Script(1).does(1, 'add', 1, null).does(1, 'add', 2, null);
+
+  expect(await judgeFromColumns(repeated, 'key-value')).toBe(undefined);
+  expect(await judgeFromColumns(set, 'set')).toBe(undefined);
 });

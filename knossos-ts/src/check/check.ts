@@ -5,29 +5,25 @@
  */
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import type { DataType } from '../data-types/data-type.ts';
 import { withRecordingHint } from '../explain/recording-mistakes.ts';
-import { count } from '../text/format.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
-import type { DataType } from '../data-types/data-type.ts';
+import { count } from '../text/format.ts';
 import type { Analysis, KeyVerdict, UnknownReason, Verdict } from '../verdict.ts';
-import { workerFile } from './pool-worker.ts';
-import { operationsOf, type KeyHistory } from './key-history.ts';
-import { KeyTask, unknown } from './key-task.ts';
+import { interpretOperations, type Interpretation, WrongType } from './interpret-operations.ts';
+import { withAnomaly } from './judge-register-transactions.ts';
+import { operationsOf, type KeyHistory, type HistoryLoader } from './key-history.ts';
+import { KeyTask, unknown, yieldIntervalMs, notStarted, Rounds, type Limits, type NumberedTask } from './key-task.ts';
 import { defaultBudget, type CheckOptions, type SyncCheckOptions } from './options.ts';
-import { checkInPool } from './pool.ts';
-import type { Reading } from './reading.ts';
-import { withAnomaly } from './register-anomaly.ts';
+import { workerFile, checkInPool } from './pool.ts';
 import { Router, type RouterOptions } from './router.ts';
-import { breath, notBegun, Rounds, type Limits, type NumberedTask } from './rounds.ts';
-import { analysisOf } from './summary.ts';
-import { interpretOperations, type Interpretation } from './interpret-operations.ts';
-import { WrongType } from './wrong-type.ts';
+import { buildAnalysis } from './summary.ts';
 
 /** The minimum number of operations for which starting threads pays off. */
-const threadsPayFrom = 20_000;
+const minOperationsForThreads = 20_000;
 
 const clock = (): number => performance.now();
 
@@ -38,11 +34,13 @@ const clock = (): number => performance.now();
  * the verdict `unknown`.
  */
 export async function check(history: Iterable<HistoryEvent>, options: CheckOptions): Promise<Analysis> {
-  const begun = clock();
-  const limits = limitsOf(options, begun);
+  const started = clock();
+  const limits = toLimits(options, started);
   const router = new Router(history, routerOptions(options));
-  const unfinished = await breathing(router.reading.pieces(), stopOf(options, limits));
-  return unfinished === undefined ? judged(router, options, limits, begun) : unread(router.reading, unfinished, begun);
+  const unfinished = await runYielding(router.reading.pieces(), createStopTest(options, limits));
+  return unfinished === undefined
+    ? runEngines(router, options, limits, started)
+    : incompleteAnalysis(router.reading, unfinished, started);
 }
 
 /** A check whose events are added one by one, at the caller's pace. Events are stored only as columns. */
@@ -64,81 +62,82 @@ export class StreamCheck {
 
   /** Checks the history after its last event was added. The time budget counts from this call. */
   async judge(options: CheckOptions): Promise<Analysis> {
-    const begun = this.#finish();
-    return judged(this.#router, options, limitsOf(options, begun), begun);
+    const started = this.#finish();
+    return runEngines(this.#router, options, toLimits(options, started), started);
   }
 
   /** Like `judge`, but returns undefined if more than `maxObjects` operations would have to be materialized. */
-  async judgeWithin(options: CheckOptions, most: number): Promise<Analysis | undefined> {
-    const begun = this.#finish();
+  async judgeWithin(options: CheckOptions, maxObjects: number): Promise<Analysis | undefined> {
+    const started = this.#finish();
     const router = this.#router;
-    if (router.reading.columns.size > most && router.needsOperations) return undefined;
-    const limits = limitsOf(options, begun);
-    const rest = await structurallyJudged(router, options, limits, most);
-    return rest.operations > most ? undefined : searched(router, rest, options, limits, begun);
+    if (router.reading.columns.size > maxObjects && router.needsOperations) return undefined;
+    const limits = toLimits(options, started);
+    const remaining = await runStructuralEngines(router, options, limits, maxObjects);
+    return remaining.operations > maxObjects ? undefined : runSearch(router, remaining, options, limits, started);
   }
 
   #finish(): number {
-    const begun = clock();
+    const started = clock();
     for (const _ of this.#router.reading.pieces());
-    return begun;
+    return started;
   }
 }
 
-async function judged(router: Router, options: CheckOptions, limits: Limits, begun: number): Promise<Analysis> {
-  return searched(router, await structurallyJudged(router, options, limits), options, limits, begun);
+async function runEngines(router: Router, options: CheckOptions, limits: Limits, started: number): Promise<Analysis> {
+  return runSearch(router, await runStructuralEngines(router, options, limits), options, limits, started);
 }
 
 /** Runs the structural engines, and returns the keys that they leave to the search. */
-const structurallyJudged = async (
+const runStructuralEngines = async (
   router: Router,
   options: CheckOptions,
   limits: Limits,
-  most?: number,
-): Promise<Rest> => restOf(router, await breathing(router.judge(most), stopOf(options, limits)));
+  maxObjects?: number,
+): Promise<Remaining> =>
+  findRemaining(router, await runYielding(router.judge(maxObjects), createStopTest(options, limits)));
 
-async function searched(
+async function runSearch(
   router: Router,
-  rest: Rest,
+  remaining: Remaining,
   options: CheckOptions,
   limits: Limits,
-  begun: number,
+  started: number,
 ): Promise<Analysis> {
-  const workers = Math.min(options.workers ?? availableParallelism(), rest.keys.length);
-  if (workers > 0 && rest.operations >= threadsPayFrom && existsSync(workerFile)) {
-    rest.decide(await checkInPool(rest.keys, options, limits, workers));
+  const workers = Math.min(options.workers ?? availableParallelism(), remaining.keys.length);
+  if (workers > 0 && remaining.operations >= minOperationsForThreads && existsSync(workerFile)) {
+    remaining.decide(await checkInPool(remaining.keys, options, limits, workers));
   } else {
-    const { rounds, pieces, verdicts } = roundsOver(router.dataType, rest.keys, options, limits);
-    await breathing(pieces, () => abortOf(options));
+    const { rounds, pieces, verdicts } = createRounds(router.dataType, remaining.keys, options, limits);
+    await runYielding(pieces, () => abortReason(options));
     rounds.giveUp('aborted');
-    rest.decide(verdicts);
+    remaining.decide(verdicts);
   }
-  return analyse(router, begun);
+  return analyze(router, started);
 }
 
-const abortOf = ({ signal }: CheckOptions): UnknownReason | undefined =>
+const abortReason = ({ signal }: CheckOptions): UnknownReason | undefined =>
   signal?.aborted === true ? 'aborted' : undefined;
 
-const stopOf =
+const createStopTest =
   (options: CheckOptions, limits: Limits): (() => UnknownReason | undefined) =>
   () =>
-    abortOf(options) ?? overdue(limits);
+    abortReason(options) ?? overdue(limits);
 
 /** Like `check`, but without promises and threads. It suits callers that check thousands of small histories. */
 export function checkSync(history: Iterable<HistoryEvent>, options: SyncCheckOptions): Analysis {
-  const begun = clock();
-  const limits = limitsOf(options, begun);
+  const started = clock();
+  const limits = toLimits(options, started);
   const router = new Router(history, routerOptions(options));
   for (const _ of router.reading.pieces()) {
-    if (overdue(limits) !== undefined) return unread(router.reading, 'time', begun);
+    if (overdue(limits) !== undefined) return incompleteAnalysis(router.reading, 'time', started);
   }
   let stopped: UnknownReason | undefined;
   for (const _ of router.judge()) if ((stopped = overdue(limits)) !== undefined) break;
-  const rest = restOf(router, stopped);
-  const { pieces, verdicts } = roundsOver(router.dataType, rest.keys, options, limits);
+  const remaining = findRemaining(router, stopped);
+  const { pieces, verdicts } = createRounds(router.dataType, remaining.keys, options, limits);
   while (pieces.next().done !== true);
-  rest.decide(verdicts);
-  return analyse(router, begun);
+  remaining.decide(verdicts);
+  return analyze(router, started);
 }
 
 const routerOptions = (
@@ -151,7 +150,7 @@ const routerOptions = (
   timing: breaks === undefined ? { ties } : { ties, breaks },
 });
 
-interface Rest {
+interface Remaining {
   /** The keys to search. */
   readonly keys: readonly KeyHistory[];
   /** The total number of operations on these keys. */
@@ -161,11 +160,11 @@ interface Rest {
 }
 
 /** Returns the keys that still need a search. If the check was `stopped`, marks them unknown and returns none. */
-function restOf({ keys, decisions }: Router, stopped: UnknownReason | undefined): Rest {
+function findRemaining({ keys, decisions }: Router, stopped: UnknownReason | undefined): Remaining {
   const open = [...keys.keys()].filter((number) => decisions[number] === undefined);
   const decide = (verdicts: readonly (Verdict | undefined)[]): void => {
-    for (const [place, number] of open.entries()) {
-      const verdict = verdicts[place];
+    for (const [index, number] of open.entries()) {
+      const verdict = verdicts[index];
       if (verdict !== undefined) decisions[number] = { verdict, engine: 'search' };
     }
   };
@@ -173,32 +172,32 @@ function restOf({ keys, decisions }: Router, stopped: UnknownReason | undefined)
     const left = open.map((number) => keys[number] as KeyHistory);
     return { keys: left, operations: left.reduce((sum, { size }) => sum + size, 0), decide };
   }
-  for (const number of open) decisions[number] = { verdict: notBegun(stopped), engine: undefined };
+  for (const number of open) decisions[number] = { verdict: notStarted(stopped), engine: undefined };
   return { keys: [], operations: 0, decide: () => {} };
 }
 
-function limitsOf(options: SyncCheckOptions, begun: number): Limits {
+function toLimits(options: SyncCheckOptions, started: number): Limits {
   const budget = { ...defaultBudget, ...options.budget };
-  return { deadline: begun + budget.milliseconds, bytes: budget.bytes, clock };
+  return { deadline: started + budget.milliseconds, bytes: budget.bytes, clock };
 }
 
 const overdue = (limits: Limits): UnknownReason | undefined => (clock() >= limits.deadline ? 'time' : undefined);
 
 /** Runs a generator to its end, yielding to the event loop regularly. Returns the reason if it stopped early. */
-async function breathing(
+async function runYielding(
   pieces: Generator<void>,
   stop: () => UnknownReason | undefined,
 ): Promise<UnknownReason | undefined> {
-  let rested = clock();
+  let yieldedAt = clock();
   while (pieces.next().done !== true) {
     const reason = stop();
     if (reason !== undefined) {
       pieces.return(undefined);
       return reason;
     }
-    if (clock() - rested < breath) continue;
-    await breathe();
-    rested = clock();
+    if (clock() - yieldedAt < yieldIntervalMs) continue;
+    await yieldToEventLoop();
+    yieldedAt = clock();
   }
   return undefined;
 }
@@ -210,7 +209,7 @@ interface Work {
   readonly verdicts: readonly (Verdict | undefined)[];
 }
 
-function roundsOver(
+function createRounds(
   dataType: DataType<unknown>,
   keys: readonly KeyHistory[],
   { witness }: SyncCheckOptions,
@@ -226,32 +225,32 @@ function roundsOver(
     }
   }
   function* pieces(): Generator<void> {
-    yield* rounds.begin(tasks());
+    yield* rounds.start(tasks());
     yield* rounds.finish();
   }
   return { rounds, pieces: pieces(), verdicts };
 }
 
-function analyse({ keys, decisions, reading, dataType, initial }: Router, begun: number): Analysis {
+function analyze({ keys, decisions, reading, dataType, initial }: Router, started: number): Analysis {
   const wrongType = new WrongType(dataType, keys);
   const all = keys.map((history, number) => {
-    const { verdict, engine } = decisions[number] ?? { verdict: notBegun('aborted'), engine: undefined };
+    const { verdict, engine } = decisions[number] ?? { verdict: notStarted('aborted'), engine: undefined };
     const why = verdict.valid === false ? wrongType.reasonFor(history) : undefined;
     const decided = {
-      verdict: why === undefined ? explained(verdict, dataType, initial, history) : unknown('error', why),
+      verdict: why === undefined ? annotate(verdict, dataType, initial, history) : unknown('error', why),
       ...(engine === undefined ? {} : { engine }),
     };
     return { key: history.key, operations: history.size, ...decided };
   });
-  const keysJudged = reading.columns.hasRealTime ? all : all.map(unproven);
-  return analysisOf(keysJudged, reading.columns.tied, clock() - begun);
+  const keysJudged = reading.columns.hasRealTime ? all : all.map(withoutRealTime);
+  return buildAnalysis(keysJudged, reading.columns.tied, clock() - started);
 }
 
 /** Downgrades a valid key to unknown, because a legal order without real time does not prove linearizability. */
-const unproven = (key: KeyVerdict): KeyVerdict =>
+const withoutRealTime = (key: KeyVerdict): KeyVerdict =>
   key.verdict.valid === true ? { ...key, verdict: unknown('error', needsRealTime) } : key;
 
-function explained(verdict: Verdict, dataType: DataType<unknown>, given: Value, history: KeyHistory): Verdict {
+function annotate(verdict: Verdict, dataType: DataType<unknown>, given: Value, history: KeyHistory): Verdict {
   if (verdict.valid !== false) return verdict;
   let read: Interpretation | undefined;
   const reading = (): Interpretation => (read ??= interpretOperations(dataType, operationsOf(history)));
@@ -268,14 +267,14 @@ function explained(verdict: Verdict, dataType: DataType<unknown>, given: Value, 
 }
 
 /** Returns the analysis of a partially read history, in which every key is unknown. */
-function unread(reading: Reading, reason: UnknownReason, begun: number): Analysis {
-  const keys = reading.keys.map(({ key, size }) => ({ key, operations: size, verdict: notBegun(reason) }));
+function incompleteAnalysis(reading: HistoryLoader, reason: UnknownReason, started: number): Analysis {
+  const keys = reading.keys.map(({ key, size }) => ({ key, operations: size, verdict: notStarted(reason) }));
   const summary = `undecided: stopped while reading the history, after ${count(reading.events)} events`;
   return {
     verdict: unknown(reason, summary),
     keys,
     summary,
     tied: reading.columns.tied,
-    milliseconds: clock() - begun,
+    milliseconds: clock() - started,
   };
 }

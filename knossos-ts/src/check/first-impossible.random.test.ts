@@ -26,11 +26,11 @@ test.each(dataTypeNames)(
       const dataType = dataTypes[model](initial);
       const parts = partition(dataType, pairOperations(events));
       const { keys } = checkSync(events, { model, initial, ties: 'ordered' });
-      for (const [place, { verdict }] of keys.entries()) {
+      for (const [index, { verdict }] of keys.entries()) {
         if (verdict.valid !== false) continue;
         violated++;
         const { impossible, sentence } = verdict.counterexample;
-        const { operations: history = [] } = parts[place] ?? {};
+        const { operations: history = [] } = parts[index] ?? {};
         if (isFirst(dataType, history, impossible)) continue;
         throw new Error(`Seed ${seed + run}: operation ${impossible} is not the first impossible one: ${sentence}`);
       }

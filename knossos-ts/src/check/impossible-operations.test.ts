@@ -27,21 +27,21 @@ test('a legal history has no impossible operations', () => {
 });
 
 /** Builds a history in which `count` reads return the stale value that the first read saw. */
-function stale(count: number): { readonly operations: readonly Operation[]; readonly spoilt: readonly number[] } {
+function stale(count: number): { readonly operations: readonly Operation[]; readonly corrupted: readonly number[] } {
   const history = busyHistory({ operations: 2_000, clients: 6, seed: 5 });
   const reads = history.filter(({ f, output }) => f === 'read' && output !== null);
   const old = reads[0]?.output ?? null;
-  const spoilt = new Set(reads.filter((_, place) => place > 50 && place % 7 === 0).slice(0, count));
+  const corrupted = new Set(reads.filter((_, index) => index > 50 && index % 7 === 0).slice(0, count));
   return {
-    operations: history.map((one) => (spoilt.has(one) ? { ...one, output: old } : one)),
-    spoilt: [...spoilt].toSorted((one, other) => one.returned - other.returned).map(({ id }) => id),
+    operations: history.map((one) => (corrupted.has(one) ? { ...one, output: old } : one)),
+    corrupted: [...corrupted].toSorted((one, other) => one.returned - other.returned).map(({ id }) => id),
   };
 }
 
 test('the earliest impossible operations are returned, up to the limit', () => {
-  const { operations, spoilt } = stale(40);
+  const { operations, corrupted } = stale(40);
 
-  expect(impossibleOperations(operations, { model, milliseconds: 60_000 })).toEqual(spoilt);
-  expect(impossibleOperations(operations, { model, milliseconds: 60_000, most: 5 })).toEqual(spoilt.slice(0, 5));
+  expect(impossibleOperations(operations, { model, milliseconds: 60_000 })).toEqual(corrupted);
+  expect(impossibleOperations(operations, { model, milliseconds: 60_000, most: 5 })).toEqual(corrupted.slice(0, 5));
   expect(impossibleOperations(operations, { model, milliseconds: 0 })).toEqual([]);
 });

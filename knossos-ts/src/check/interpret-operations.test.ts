@@ -8,17 +8,17 @@ import { checkSync } from './check.ts';
 type Call = readonly [f: string, input: Value, output: Value, type?: 'info' | 'fail'];
 
 /** Runs the calls one after the other. */
-function verdictOf(dataType: DataTypeName, calls: readonly Call[]): { valid: boolean | 'unknown'; said: string } {
+function verdictOf(dataType: DataTypeName, calls: readonly Call[]): { valid: boolean | 'unknown'; message: string } {
   const script = new Script();
   for (const [process, [f, input, output, type]] of calls.entries()) {
     if (type === undefined) script.does(process, f, input, output);
     else script.invoke(process, f, input)[type](process, f);
   }
   const { verdict } = checkSync(script.events, { model: dataType });
-  if (verdict.valid === true) return { valid: true, said: '' };
+  if (verdict.valid === true) return { valid: true, message: '' };
   return verdict.valid === false
-    ? { valid: false, said: verdict.counterexample.sentence }
-    : { valid: 'unknown', said: verdict.detail };
+    ? { valid: false, message: verdict.counterexample.sentence }
+    : { valid: 'unknown', message: verdict.detail };
 }
 
 test.each<[DataTypeName, string, readonly Call[]]>([
@@ -121,18 +121,18 @@ test.each<[DataTypeName, string, readonly Call[]]>([
       ['read', null, []],
     ],
   ],
-])('%s: an unknown function makes the verdict unknown (%s)', (dataType, said, calls) => {
-  expect(verdictOf(dataType, calls)).toEqual({ valid: 'unknown', said: expect.stringContaining(said) });
+])('%s: an unknown function makes the verdict unknown (%s)', (dataType, message, calls) => {
+  expect(verdictOf(dataType, calls)).toEqual({ valid: 'unknown', message: expect.stringContaining(message) });
   // An indeterminate call may have taken effect, which could explain the later results.
-  const unsure = calls.map((call, place) => (place === 1 ? ([call[0], call[1], null, 'info'] as const) : call));
-  expect(verdictOf(dataType, unsure).valid).toBe('unknown');
+  const indeterminate = calls.map((call, index) => (index === 1 ? ([call[0], call[1], null, 'info'] as const) : call));
+  expect(verdictOf(dataType, indeterminate).valid).toBe('unknown');
   // It may also have had no effect.
-  expect(verdictOf(dataType, unsure.slice(0, 2)).valid).toBe(true);
+  expect(verdictOf(dataType, indeterminate.slice(0, 2)).valid).toBe(true);
   // A failed operation had no effect.
   expect(
     verdictOf(
       dataType,
-      calls.map((call, place) => (place === 1 ? ([call[0], call[1], null, 'fail'] as const) : call)),
+      calls.map((call, index) => (index === 1 ? ([call[0], call[1], null, 'fail'] as const) : call)),
     ).valid,
   ).toBe(false);
 });
@@ -184,13 +184,13 @@ test.each<[DataTypeName, readonly Call[]]>([
 test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
   // A cas that was refused, and one that swapped.
   ...[false, 'fail', ':fail', ':false', { success: false }, { swapped: false, current: 1 }].flatMap(
-    (said): [boolean, DataTypeName, readonly Call[]][] => [
+    (message): [boolean, DataTypeName, readonly Call[]][] => [
       [
         true,
         'cas-register',
         [
           ['write', 1, null],
-          ['cas', [0, 2], said],
+          ['cas', [0, 2], message],
           ['read', null, 1],
         ],
       ],
@@ -199,7 +199,7 @@ test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
         'cas-register',
         [
           ['write', 1, null],
-          ['cas', [0, 2], said],
+          ['cas', [0, 2], message],
           ['read', null, 2],
         ],
       ],
@@ -208,19 +208,19 @@ test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
         'key-value',
         [
           ['write', 1, null],
-          ['cas', [0, 2], said],
+          ['cas', [0, 2], message],
           ['read', null, 1],
         ],
       ],
     ],
   ),
-  ...[true, 'ok', ':ok', [1, 2], { succeeded: true }].flatMap((said): [boolean, DataTypeName, readonly Call[]][] => [
+  ...[true, 'ok', ':ok', [1, 2], { succeeded: true }].flatMap((message): [boolean, DataTypeName, readonly Call[]][] => [
     [
       true,
       'cas-register',
       [
         ['write', 1, null],
-        ['cas', [1, 2], said],
+        ['cas', [1, 2], message],
         ['read', null, 2],
       ],
     ],
@@ -229,26 +229,26 @@ test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
       'cas-register',
       [
         ['write', 1, null],
-        ['cas', [1, 2], said],
+        ['cas', [1, 2], message],
         ['read', null, 1],
       ],
     ],
   ]),
   // The value may be the one before the operation or the one after it.
-  ...[7, 2, 1, 'maybe', null].map((said): ['unknown', DataTypeName, readonly Call[]] => [
+  ...[7, 2, 1, 'maybe', null].map((message): ['unknown', DataTypeName, readonly Call[]] => [
     'unknown',
     'cas-register',
     [
       ['write', 1, null],
-      ['cas', [1, 2], said],
+      ['cas', [1, 2], message],
       ['read', null, 1],
     ],
   ]),
-  ...[null, 7, true, ':ok'].map((said): [boolean, DataTypeName, readonly Call[]] => [
+  ...[null, 7, true, ':ok'].map((message): [boolean, DataTypeName, readonly Call[]] => [
     true,
     'put-if-absent',
     [
-      ['insert', 7, said],
+      ['insert', 7, message],
       ['read', null, 7],
     ],
   ]),
@@ -389,14 +389,14 @@ test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
   ...(['fifo-queue', 'unordered-queue'] as const).flatMap(
     (model): [boolean | 'unknown', DataTypeName, readonly Call[]][] => [
       ...[null, ':empty', 'empty', ':exhausted', ':none', false, []].flatMap(
-        (said): [boolean, DataTypeName, readonly Call[]][] => [
+        (message): [boolean, DataTypeName, readonly Call[]][] => [
           [
             true,
             model,
             [
               ['enqueue', 1, null],
               ['dequeue', null, 1],
-              ['dequeue', null, said],
+              ['dequeue', null, message],
             ],
           ],
           [
@@ -404,7 +404,7 @@ test.each<[boolean | 'unknown', DataTypeName, readonly Call[]]>([
             model,
             [
               ['enqueue', 1, null],
-              ['dequeue', null, said],
+              ['dequeue', null, message],
             ],
           ],
         ],
@@ -565,7 +565,7 @@ test('a read that shows an element of a set twice is always a violation', () => 
     ]),
   ).toMatchInlineSnapshot(`
     {
-      "said": "Process 2 read [5, 6, 5] on key 17, which shows 5 more than once; a set holds each element once.",
+      "message": "Process 2 read [5, 6, 5] on key 17, which shows 5 more than once; a set holds each element once.",
       "valid": false,
     }
   `);
@@ -598,7 +598,7 @@ test('an inferred initial value causes no violation if the data type cannot read
   const transfer: Call = ['transfer', { from: 0, to: 1, amount: 3 }, null];
   expect(verdictOf('cas-register', [['read', null, accounts], transfer])).toEqual({
     valid: 'unknown',
-    said: expect.stringContaining('operation 2 is transfer'),
+    message: expect.stringContaining('operation 2 is transfer'),
   });
   expect(verdictOf('cas-register', [['read', null, accounts]]).valid).toBe(false);
   expect(verdictOf('cas-register', [['write', 1, null], ['read', null, accounts], transfer]).valid).toBe(false);

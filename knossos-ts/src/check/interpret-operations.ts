@@ -4,10 +4,11 @@
  * because every legal order of the whole history starts with a legal order of that prefix. An uninterpretable operation
  * that is indeterminate may also have had no effect.
  */
-import type { Operation } from '../history/operation.ts';
-import { pending } from '../history/prefix.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, partsOf, type Part } from '../data-types/parts.ts';
+import type { Operation } from '../history/operation.ts';
+import { pending } from '../history/prefix.ts';
+import type { KeyHistory } from './key-history.ts';
 
 export interface Interpretation {
   /** The operations that the data type can interpret, with their results normalized. */
@@ -24,7 +25,7 @@ export interface Doubt {
   /**
    * Whether an uninterpretable operation was acknowledged. If not, the history is legal if it is legal without them.
    */
-  readonly isSure: boolean;
+  readonly isAcknowledged: boolean;
 }
 
 /** `history` must be ordered by invocation. */
@@ -38,9 +39,9 @@ export function interpretOperations(dataType: DataType<unknown>, history: readon
       operations.push(operation.type === 'fail' ? operation : read(operation));
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      const isSure = operation.type === 'ok';
-      doubt = { why: doubt?.why ?? why, since: doubt?.since ?? operation, isSure };
-      if (isSure) break;
+      const isAcknowledged = operation.type === 'ok';
+      doubt = { why: doubt?.why ?? why, since: doubt?.since ?? operation, isAcknowledged };
+      if (isAcknowledged) break;
     }
   }
   return doubt === undefined ? { operations } : { operations, doubt };
@@ -79,12 +80,64 @@ export function unreadableWithoutKey(
 /** Partitions the operations, and adds the uninterpretable keyless operations to every part. */
 export function partsWithUnreadable(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Part[] {
   const parts = partition(dataType, operations);
-  const strangers = parts.length < 2 ? [] : unreadableWithoutKey(dataType, operations);
-  if (strangers.length === 0) return parts;
+  const keyless = parts.length < 2 ? [] : unreadableWithoutKey(dataType, operations);
+  if (keyless.length === 0) return parts;
   return parts.map((part) => {
     const own = new Set(part.operations);
-    const others = strangers.filter((stranger) => !own.has(stranger));
+    const others = keyless.filter((operation) => !own.has(operation));
     const all = [...part.operations, ...others].toSorted((one, other) => one.called - other.called);
     return { key: part.key, operations: all };
   });
+}
+
+/** The number of operations to examine. A mismatched data type shows early in a history. */
+const maxOperations = 100_000;
+
+/**
+ * Detects violations that only result from checking a history against the wrong data type. For example, a set that is
+ * read before its first add looks like a register that returns `[]`, a value that was never written.
+ */
+export class WrongType {
+  readonly #dataType: DataType<unknown>;
+  readonly #keys: readonly KeyHistory[];
+  #reason: { readonly why: string | undefined } | undefined;
+
+  constructor(dataType: DataType<unknown>, keys: readonly KeyHistory[]) {
+    this.#dataType = dataType;
+    this.#keys = keys;
+  }
+
+  /**
+   * Returns a message that names an unsupported operation, if the history has one and the violated key has no supported
+   * update.
+   */
+  reasonFor(violated: KeyHistory): string | undefined {
+    const isUpdate = (one: Operation): boolean =>
+      this.#problemWith(one) === undefined && this.#dataType.readOnly?.(pending(one)) !== true;
+    for (const operation of firstOperations([violated])) if (isUpdate(operation)) return undefined;
+    return (this.#reason ??= { why: this.#firstProblem() }).why;
+  }
+
+  #firstProblem(): string | undefined {
+    for (const operation of firstOperations(this.#keys)) {
+      const problem = this.#problemWith(operation);
+      if (problem !== undefined) return problem;
+    }
+    return undefined;
+  }
+
+  /** Examines only the invocation, so failed operations count as well. */
+  #problemWith(operation: Operation): string | undefined {
+    try {
+      this.#dataType.reader?.([operation])(pending(operation));
+      return undefined;
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error);
+    }
+  }
+}
+
+function* firstOperations(keys: readonly KeyHistory[]): Generator<Operation> {
+  let left = maxOperations;
+  for (const key of keys) for (let at = 0; at < key.size && left > 0; at++, left--) yield* key.slice(at, at + 1);
 }

@@ -2,21 +2,41 @@
  * Checks register transactions with unique values for linearizability, and explains violations. The general search
  * would take too long for them.
  */
+import { readTxn, keysOf } from '../data-types/cells.ts';
 import type { DataType } from '../data-types/data-type.ts';
-import { isPlainWrite } from '../data-types/register.ts';
 import type { Part } from '../data-types/parts.ts';
-import type { Judgement } from '../engines/judgement.ts';
+import { isPlainWrite } from '../data-types/register.ts';
+import type { Judgement, Violation } from '../engines/judgement.ts';
+import { refuteByKey } from '../engines/projection/judge.ts';
+import { narrowedToAll } from '../engines/projection/projections.ts';
+import { explainFirst } from '../explain/explain.ts';
+import { firstImpossible } from '../explain/first-impossible.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { strictestOf } from '../transactions/isolation/judge-levels.ts';
+import { until, knownAt } from '../history/prefix.ts';
+import { valueKey } from '../history/value.ts';
+import type { EventColumns } from '../intake/event-columns.ts';
+import type { Anomaly } from '../transactions/anomalies.ts';
+import { missing } from '../transactions/graph/dependency-graph.ts';
+import { strictestRules } from '../transactions/isolation/judge-levels.ts';
 import { knownHistory } from '../transactions/isolation/known-history.ts';
-import { orderOf } from '../transactions/isolation/legal-order.ts';
-import { isLegalOrder } from '../transactions/isolation/registers/legal-replay.ts';
-import { registersOf, type RegisterHistory } from '../transactions/isolation/registers/register-history.ts';
-import { RegisterOrders } from '../transactions/isolation/registers/register-orders.ts';
-import { smallestContradiction } from '../transactions/isolation/registers/register-shrink.ts';
+import { topologicalOrder } from '../transactions/isolation/legal-order.ts';
+import { registerIsolation } from '../transactions/isolation/registers/check-register-transactions.ts';
+import {
+  isLegalOrder,
+  RegisterOrders,
+  smallestContradiction,
+} from '../transactions/isolation/registers/register-orders.ts';
 import { RegisterSources } from '../transactions/isolation/registers/register-sources.ts';
-import { interpretOperations } from './interpret-operations.ts';
-import { RegisterViolation } from './register-violation.ts';
+import {
+  buildRegisterHistory,
+  type RegisterHistory,
+  streamedRegisters,
+  type RegisterTransactions,
+} from '../transactions/isolation/registers/register-transactions.ts';
+import { splitOrder, groupByKeys, type KeyGroup, Outcome } from '../transactions/isolation/transaction-columns.ts';
+import type { Counterexample } from '../verdict.ts';
+import { toCounterexample } from './anomaly-counterexample.ts';
+import { interpretOperations, type Interpretation } from './interpret-operations.ts';
 
 /** A legal order, or the state of the failed search. In that case, `tried.sources` may also hold direct anomalies. */
 export type Ordered = { readonly order: readonly number[] } | { readonly tried: RegisterOrders };
@@ -25,22 +45,22 @@ export type Ordered = { readonly order: readonly number[] } | { readonly tried: 
  * Searches for a strictly serializable order of the prefix that ends with the return of `last`, or by default of the
  * whole history. Returns undefined if undecided, for example because of duplicate values.
  */
-export function* orderRegisters(history: RegisterHistory, last?: number): Generator<void, Ordered | undefined> {
+function* orderRegisters(history: RegisterHistory, last?: number): Generator<void, Ordered | undefined> {
   const { registers, positions } = history;
-  if (registers.obstacle !== undefined || registers.isIncomplete) return undefined;
+  if (registers.unsupported !== undefined || registers.isIncomplete) return undefined;
   const known = knownHistory(registers.columns, positions, last);
   yield;
   const sources = new RegisterSources(registers, known);
   yield;
-  if (sources.isUnclear.includes(1)) return undefined;
+  if (sources.isAmbiguous.includes(1)) return undefined;
   const orders = new RegisterOrders(sources, known);
   yield;
   if (sources.findings.all.length > 0) return { tried: orders };
-  const verdict = orders.hasOrder(strictestOf(known));
+  const verdict = orders.hasOrder(strictestRules(known));
   yield;
   if (verdict === 'unknown') return undefined;
   if (!verdict) return { tried: orders };
-  const order = orderOf(orders.graph);
+  const order = topologicalOrder(orders.graph);
   return isLegalOrder(history, known, order) ? { order } : undefined;
 }
 
@@ -57,14 +77,14 @@ export function* judgeRegisterTransactions(
   { key, operations: recorded }: Part,
 ): Generator<void, Judgement> {
   const { operations, doubt } = interpretOperations(dataType, recorded);
-  if (doubt !== undefined || !operations.every(isUnderstood) || !isForAllKeys(initial)) return { kind: 'undecided' };
-  const found = yield* orderRegisters(registersOf(operations, initial));
+  if (doubt !== undefined || !operations.every(isSupported) || !isForAllKeys(initial)) return { kind: 'undecided' };
+  const found = yield* orderRegisters(buildRegisterHistory(operations, initial));
   if (found === undefined) return { kind: 'undecided' };
   if ('order' in found) return { kind: 'legal', witness: () => found.order };
   const { tried } = found;
   // Other engines explain the anomalies of a single key better.
   if (tried.sources.findings.all.length > 0) return { kind: 'undecided' };
-  const some = smallestContradiction(tried, tried.contradiction, strictestOf(tried.known));
+  const some = smallestContradiction(tried, tried.contradiction, strictestRules(tried.known));
   const operationsAt = (all: readonly number[]): readonly Operation[] => all.map((one) => operations[one] as Operation);
   const contradiction = operationsAt(some ?? tried.contradiction);
   const until = some === undefined ? operations : operationsAt([...some, ...firstReaders(tried.sources, some)]);
@@ -75,10 +95,266 @@ export function* judgeRegisterTransactions(
  * Whether the register checker supports the operation. A rejected write that reports a value is also a read, and is
  * unsupported.
  */
-export const isUnderstood = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
+const isSupported = (one: Operation): boolean => one.f !== 'write' || one.type === 'fail' || isPlainWrite(one);
 
 /** Returns the first reader of each write by an indeterminate transaction, as evidence that it committed. */
-export const firstReaders = (sources: RegisterSources, transactions: readonly number[]): readonly number[] =>
+const firstReaders = (sources: RegisterSources, transactions: readonly number[]): readonly number[] =>
   transactions.flatMap((one) =>
     sources.isOk(one) ? [] : sources.writesOf(one).flatMap((write) => sources.readersOf(write).slice(0, 1)),
   );
+
+export interface Contradiction {
+  /** Operations that have no legal order. */
+  readonly operations: readonly Operation[];
+  /** The violation is complete once these operations have returned. */
+  readonly until: readonly Operation[];
+}
+
+export class RegisterViolation implements Violation {
+  readonly kind = 'violated';
+  readonly flaw = 'order';
+  readonly #dataType: DataType<unknown>;
+  readonly #part: Part;
+  readonly #contradiction: Contradiction;
+  #found: Counterexample | undefined;
+
+  constructor(dataType: DataType<unknown>, part: Part, contradiction: Contradiction) {
+    this.#dataType = dataType;
+    this.#part = part;
+    this.#contradiction = contradiction;
+  }
+
+  *search(): Generator<void> {
+    const { key, operations } = this.#part;
+    const last = yield* firstImpossible(this.#dataType, operations, { to: lastToReturn(this.#contradiction.until) });
+    if (last !== undefined) this.#found = yield* explainFirst(this.#dataType, key, operations, last);
+  }
+
+  explain(): Counterexample {
+    return this.#found ?? genericCounterexample(this.#part.key, this.#contradiction.operations);
+  }
+}
+
+/** Returns a generic counterexample for operations that have no legal order. */
+function genericCounterexample(key: Value, operations: readonly Operation[]): Counterexample {
+  const { id, process } = lastToReturn(operations);
+  return {
+    key,
+    sentence: `No order of these ${operations.length} transactions, the last of which is process ${process}'s transaction #${id}, explains their reads.`,
+    operations,
+    impossible: id,
+    order: [],
+    rejected: { operation: id, why: 'every version order contradicts a read' },
+    forced: [],
+    alternatives: [],
+    verified: false,
+  };
+}
+
+/** Returns the acknowledged operation that returned last. */
+const lastToReturn = (operations: readonly Operation[]): Operation =>
+  operations.filter(({ type }) => type === 'ok').reduce((last, one) => (one.returned > last.returned ? one : last));
+
+export interface JudgedGroups {
+  /** The groups of transactions that share no key. */
+  readonly parts: readonly KeyGroup[];
+  readonly judgementOf: (part: number) => Judgement;
+}
+
+/**
+ * Checks all register transactions at once, from columns. Returns undefined if undecided, or if one of several groups
+ * is violated.
+ */
+export function* judgeRegisterColumns(input: RegisterInput): Generator<void, JudgedGroups | undefined> {
+  const { registers, columns } = input;
+  const found = yield* orderRegisters(streamedRegisters(registers, columns));
+  if (found === undefined) return undefined;
+  const parts = groupByKeys(registers.columns);
+  if ('order' in found) {
+    let orders: readonly (readonly number[])[] | undefined;
+    const witnessOf = (part: number): readonly number[] => (orders ??= splitOrder(found.order, parts))[part] ?? [];
+    return { parts, judgementOf: (part) => ({ kind: 'legal', witness: () => witnessOf(part) }) };
+  }
+  const violation = parts.length > 1 ? undefined : yield* buildViolation(input, found.tried);
+  return violation && { parts, judgementOf: () => violation };
+}
+
+/** The maximum number of searches for an earlier violation. Each takes as long as the original check. */
+const maxRounds = 4;
+
+export interface RegisterInput {
+  readonly dataType: DataType<unknown>;
+  readonly initial: Value;
+  readonly registers: RegisterTransactions;
+  readonly columns: EventColumns;
+}
+
+/** Evidence that some transactions have no legal order. */
+interface Proof {
+  /** The transactions that contradict each other. */
+  readonly transactions: readonly number[];
+  /** The last to return among these transactions and the readers that show that they committed. */
+  readonly last: number;
+  /** The indices of the keys involved. */
+  readonly keys: ReadonlySet<number>;
+}
+
+/**
+ * Builds the violation for a failed search. Returns undefined if a direct anomaly cannot be reproduced on its key
+ * alone.
+ */
+function* buildViolation(input: RegisterInput, tried: RegisterOrders): Generator<void, Violation | undefined> {
+  const proof = extractProof(input, tried);
+  const found = tried.sources.findings.all.length > 0 ? yield* explainProof(input, proof) : undefined;
+  return found === undefined && tried.sources.findings.all.length > 0
+    ? undefined
+    : new ColumnViolation(input, proof, found);
+}
+
+/**
+ * Checks register transactions directly from columns, without materializing all of them. A legal order of the whole
+ * history is also legal for any subset of its keys, so a violation is explained using only the keys involved.
+ */
+class ColumnViolation implements Violation {
+  readonly kind = 'violated';
+  readonly flaw = 'order';
+  readonly #input: RegisterInput;
+  #proof: Proof;
+  #found: Counterexample | undefined;
+
+  constructor(input: RegisterInput, proof: Proof, found: Counterexample | undefined) {
+    this.#input = input;
+    this.#proof = proof;
+    this.#found = found;
+  }
+
+  /** Looks for earlier violations, maybe on other keys, and explains the first one. */
+  *search(): Generator<void> {
+    const { registers, columns } = this.#input;
+    let isEarlier = false;
+    for (let round = 0; round < maxRounds; round++) {
+      const before = lastBefore(this.#input, this.#proof.last);
+      const earlier = before < 0 ? undefined : yield* orderRegisters(streamedRegisters(registers, columns), before);
+      if (earlier === undefined || 'order' in earlier) break;
+      this.#proof = extractProof(this.#input, earlier.tried);
+      isEarlier = true;
+    }
+    if (this.#found === undefined || isEarlier)
+      this.#found = (yield* explainProof(this.#input, this.#proof)) ?? this.#found;
+  }
+
+  explain(): Counterexample {
+    const { columns } = this.#input;
+    const { transactions, keys } = this.#proof;
+    return (
+      this.#found ??
+      genericCounterexample(
+        nameKeys(this.#input, keys),
+        transactions.map((one) => columns.operation(one)),
+      )
+    );
+  }
+}
+
+/** Explains a proof by checking only its keys, up to the return of its last transaction. */
+function* explainProof(input: RegisterInput, { keys, last }: Proof): Generator<void, Counterexample | undefined> {
+  const { dataType, initial, columns } = input;
+  const { key, operations } = projectOnto(keys, input);
+  const part = { key, operations: until(columns.operation(last), operations) };
+  const refutation = yield* refuteByKey(dataType, initial, part);
+  const violation = refutation ?? (yield* judgeRegisterTransactions(dataType, initial, part));
+  if (violation.kind !== 'violated') return undefined;
+  yield* violation.search();
+  return violation.explain();
+}
+
+function extractProof({ registers, columns }: RegisterInput, tried: RegisterOrders): Proof {
+  const { returned } = columns;
+  const { outcome, firstPart, key } = registers.columns;
+  const lastToReturn = (all: readonly number[]): number =>
+    all
+      .filter((one) => outcome.cells[one] === Outcome.ok)
+      .reduce((last, one) => (returned[one]! > returned[last]! ? one : last));
+  const { findings } = tried.sources;
+  if (findings.all.length > 0) {
+    const ends = findings.all.map(({ transactions }) => lastToReturn(transactions));
+    const first = ends.reduce((best, one, index) => (returned[one]! < returned[ends[best]!]! ? index : best), 0);
+    const { transactions } = findings.all[first]!;
+    return { transactions, last: ends[first]!, keys: new Set([findings.all[first]!.key]) };
+  }
+  const transactions =
+    smallestContradiction(tried, tried.contradiction, strictestRules(tried.known)) ?? tried.contradiction;
+  const keys = new Set<number>();
+  for (const one of transactions)
+    for (let part = firstPart.cells[one]!; part < registers.columns.endOf(one); part++) keys.add(key.cells[part]!);
+  return { transactions, last: lastToReturn([...transactions, ...firstReaders(tried.sources, transactions)]), keys };
+}
+
+const nameKeys = ({ registers }: RegisterInput, keys: ReadonlySet<number>): Value => {
+  const values = Array.from(keys, (number) => registers.columns.keys[number] as Value);
+  return values.length === 1 ? (values[0] as Value) : values;
+};
+
+/** Returns the transactions on these keys, without their parts on other keys. */
+function projectOnto(keys: ReadonlySet<number>, input: RegisterInput): Part {
+  const { registers, columns } = input;
+  const { key, owner, keys: names } = registers.columns;
+  const transactions = new Set<number>();
+  for (let part = 0; part < key.length; part++) if (keys.has(key.cells[part]!)) transactions.add(owner.cells[part]!);
+  const wanted = new Set(Array.from(keys, (number) => valueKey(names[number] as Value)));
+  return {
+    key: nameKeys(input, keys),
+    operations: Array.from(transactions, (one) => narrowedToAll(wanted, readTxn(columns.operation(one)))),
+  };
+}
+
+/** Returns the acknowledged transaction that returned last before `end`, or `missing`. */
+function lastBefore({ registers, columns }: RegisterInput, end: number): number {
+  const { returned, size } = columns;
+  const { outcome } = registers.columns;
+  const isBefore = (one: number, other: number): boolean =>
+    returned[one]! < returned[other]! || (returned[one] === returned[other] && one < other);
+  let last = missing;
+  for (let one = 0; one < size; one++)
+    if (outcome.cells[one] === Outcome.ok && isBefore(one, end) && (last < 0 || isBefore(last, one))) last = one;
+  return last;
+}
+
+/** A size limit instead of a time limit, so that the result is deterministic. */
+const maxOperations = 20_000;
+
+/**
+ * Anomalies that a single-key explanation misses, because it sees neither the parts of a transaction nor failed ones.
+ */
+const missedBySingleKey: ReadonlySet<Anomaly> = new Set(['G1a', 'G1b', 'internal', 'future-read']);
+
+/**
+ * Adds the anomaly to a counterexample by checking its keys up to the return of the offending operation. An anomaly on
+ * a subset of the keys is also an anomaly of the whole history. `on` must return at least all operations on the given
+ * keys.
+ */
+export function withAnomaly(
+  found: Counterexample,
+  initial: Value,
+  on: (keys: readonly Value[]) => Interpretation,
+): Counterexample {
+  if (!found.operations.some(({ f }) => f === 'txn') || !isForAllKeys(initial)) return found;
+  const keys = found.operations.flatMap((one) => keysOf(one));
+  const wanted = new Set(keys.map((key) => valueKey(key)));
+  const { operations: read, doubt } = on(keys);
+  const related = read.filter((one) => keysOf(one).some((key) => wanted.has(valueKey(key))));
+  const last = related.find(({ id }) => id === found.impossible);
+  if (last === undefined || doubt !== undefined || related.length > maxOperations) return found;
+  const operations = knownAt(last, related).map((one) => narrowedToAll(wanted, one));
+  const narrowed = buildRegisterHistory(operations, initial);
+  if (narrowed.registers.unsupported !== undefined || !related.every(isSupported)) return found;
+  const { anomalies } = registerIsolation(narrowed, initial, (one) => operations[one] as Operation).isolation;
+  const [anomaly] = anomalies;
+  if (anomaly === undefined) return found;
+  const isClearer = wanted.size > 1 || missedBySingleKey.has(anomaly.anomaly);
+  if (!isClearer || !anomaly.verified || !anomaly.operations.some(({ id }) => id === last.id))
+    return { ...found, anomaly: { name: anomaly.anomaly, level: anomaly.level } };
+  const recorded = new Map(related.map((one) => [one.id, one]));
+  const shown = anomaly.operations.map((one) => narrowedToAll(wanted, recorded.get(one.id) ?? one));
+  return toCounterexample(found.key, { ...anomaly, operations: shown }, last.id);
+}

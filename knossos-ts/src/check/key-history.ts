@@ -2,11 +2,11 @@
  * Access to the operations of each key. They are materialized on demand, since most keys are checked from columns
  * alone.
  */
-import type { Operation, Value } from '../history/operation.ts';
+import type { Operation, Value, HistoryEvent } from '../history/operation.ts';
 import { valueKey } from '../history/value.ts';
-import type { EventColumns } from '../intake/event-columns.ts';
-import type { TransactionColumns } from '../transactions/isolation/transaction-columns.ts';
-import type { TransactionPart } from '../transactions/isolation/transaction-parts.ts';
+import { EventColumns, type OperationReader, type Timing } from '../intake/event-columns.ts';
+import type { Partition } from '../intake/key-column.ts';
+import type { TransactionColumns, KeyGroup } from '../transactions/isolation/transaction-columns.ts';
 
 export interface KeyHistory {
   readonly key: Value;
@@ -23,17 +23,17 @@ export interface KeyHistory {
 
 export const operationsOf = (history: KeyHistory): readonly Operation[] => history.slice(0, history.size);
 
-export const ready = (key: Value, operations: readonly Operation[]): KeyHistory => ({
+export const keyHistoryFromArray = (key: Value, operations: readonly Operation[]): KeyHistory => ({
   key,
   size: operations.length,
   slice: (from, to) => operations.slice(from, to),
 });
 
 /** Returns the history of a group of keys. `columns` and `parts` cover the whole history. */
-export const inColumns = (
+export const keyHistoryFromColumns = (
   columns: EventColumns,
   parts: TransactionColumns,
-  { key, transactions }: TransactionPart,
+  { key, transactions }: KeyGroup,
 ): KeyHistory => ({
   key,
   size: transactions.length,
@@ -44,3 +44,69 @@ export const inColumns = (
     return parts.touching(numbers).map((number) => columns.operation(number));
   },
 });
+
+/** The number of events read per step, which takes well under a millisecond. */
+const eventsPerStep = 2_000;
+
+/** Reads a history in small steps. It pairs the events into operations, stores them in columns and groups them by key. */
+export class HistoryLoader {
+  readonly columns: EventColumns;
+  /** Undefined if the history is an array. */
+  readonly #stream: Iterable<HistoryEvent> | undefined;
+  #partition: Partition | undefined;
+  #keys: readonly KeyHistory[] | undefined;
+
+  /**
+   * `history` is undefined if the caller adds events to the columns itself. `reader` sees each operation as it is read.
+   */
+  constructor(history: Iterable<HistoryEvent> | undefined, timing: Timing, reader?: OperationReader) {
+    const events = Array.isArray(history) ? (history as readonly HistoryEvent[]) : undefined;
+    this.#stream = events === undefined ? history : undefined;
+    this.columns = new EventColumns(events, timing, reader);
+  }
+
+  /**
+   * Reads the history, and yields after each step.
+   * @throws HistoryError as `pairOperations` does.
+   */
+  *pieces(): Generator<void> {
+    const { columns } = this;
+    while (columns.hasMore) {
+      columns.advance(eventsPerStep);
+      yield;
+    }
+    for (const event of this.#stream ?? []) {
+      columns.add(event);
+      if (columns.read % eventsPerStep === 0) yield;
+    }
+    this.#partition = columns.keys.partition();
+    yield;
+  }
+
+  /** The positions of each key's operations. Also available when only part of the history was read. */
+  get partition(): Partition {
+    this.#partition ??= this.columns.keys.partition();
+    return this.#partition;
+  }
+
+  /** The history of each key, ordered by first invocation. */
+  get keys(): readonly KeyHistory[] {
+    this.#keys ??= this.columns.keys.keys.map((key, number) => {
+      const { starts, members } = this.partition;
+      const [start, end] = [starts[number] as number, starts[number + 1] as number];
+      const slice: KeyHistory['slice'] = (from, to) => {
+        const operations: Operation[] = [];
+        for (let index = start + from; index < Math.min(start + to, end); index++) {
+          operations.push(this.columns.operation(members === undefined ? index : (members[index] as number)));
+        }
+        return operations;
+      };
+      return { key, size: end - start, slice };
+    });
+    return this.#keys;
+  }
+
+  get events(): number {
+    return this.columns.read;
+  }
+}

@@ -17,10 +17,10 @@ import { before, interpretOperations, type Doubt } from './interpret-operations.
 export type Clock = () => number;
 
 /** The work between two clock checks. It takes a few tenths of a millisecond, however concurrent the key is. */
-const workPerLook = 4_000;
+const workPerStep = 4_000;
 
 /** The work limit for recovering a partial order after the deadline. Without an order the explanation is shorter. */
-const workOfOrder = 100_000;
+const maxOrderWork = 100_000;
 
 export class KeyTask {
   readonly #dataType: DataType<unknown>;
@@ -34,11 +34,11 @@ export class KeyTask {
   #doubt: Doubt | undefined;
   #search: Search | undefined;
   /** The history is known to be violated when this operation has returned. */
-  #at: Operation | undefined;
+  #violatedAt: Operation | undefined;
   /** A violation that was found without a search. */
-  #flaw: DirectViolation | undefined;
+  #violation: DirectViolation | undefined;
   /** The operations that remain while the counterexample is being reduced. */
-  #fewer: readonly Operation[] | undefined;
+  #reduced: readonly Operation[] | undefined;
   #explanation: Generator<void, Counterexample> | undefined;
   #spent = 0;
 
@@ -56,23 +56,23 @@ export class KeyTask {
 
   /** Works until the clock reaches `until`, in milliseconds. Returns undefined if the key is still undecided. */
   advance(until: number, clock: Clock): Verdict | undefined {
-    const begun = clock();
+    const started = clock();
     try {
       do {
-        const verdict = this.#look();
+        const verdict = this.#step();
         if (verdict !== undefined) return verdict;
       } while (clock() < until);
       return undefined;
     } catch (thrown) {
       return this.#failed(thrown);
     } finally {
-      this.#spent += clock() - begun;
+      this.#spent += clock() - started;
     }
   }
 
   /** Ends the check early. A key that is known to be violated stays violated, with a less readable explanation. */
   giveUp(reason: UnknownReason): Verdict {
-    if (this.#explanation !== undefined) return { valid: false, counterexample: this.#known() };
+    if (this.#explanation !== undefined) return { valid: false, counterexample: this.#bestCounterexample() };
     if (this.#search === undefined) return unknown(reason, 'not started');
     const spent = duration(this.#spent * 1e6);
     const { reached } = this.#search;
@@ -86,9 +86,9 @@ export class KeyTask {
   }
 
   /** Determines which operations can be judged, and by which data type. */
-  #read(): Steps {
+  #interpret(): Steps {
     const { operations, doubt } = interpretOperations(this.#dataType, this.#operations);
-    this.#operations = doubt?.isSure === true ? before(doubt.since, operations) : operations;
+    this.#operations = doubt?.isAcknowledged === true ? before(doubt.since, operations) : operations;
     this.#doubt = doubt;
     return inSteps(this.#dataType, this.#operations);
   }
@@ -97,74 +97,74 @@ export class KeyTask {
    * Handles a violation that an uninterpretable, indeterminate operation might explain, by restarting on the prefix
    * before that operation. Returns false if there is no such operation.
    */
-  #retreats(): boolean {
-    if (this.#doubt === undefined || this.#doubt.isSure) return false;
-    this.#doubt = { ...this.#doubt, isSure: true };
+  #retryOnPrefix(): boolean {
+    if (this.#doubt === undefined || this.#doubt.isAcknowledged) return false;
+    this.#doubt = { ...this.#doubt, isAcknowledged: true };
     this.#operations = before(this.#doubt.since, this.#operations);
     this.#steps = inSteps(this.#dataType, this.#operations);
     this.#search = undefined;
     return true;
   }
 
-  #look(): Verdict | undefined {
-    this.#steps ??= this.#read();
+  #step(): Verdict | undefined {
+    this.#steps ??= this.#interpret();
     if (this.#explanation !== undefined) {
       const step = this.#explanation.next();
       return step.done === true ? { valid: false, counterexample: step.value } : undefined;
     }
     if (this.#search === undefined) {
-      const flaw = findDirectViolation(this.#dataType, this.#steps.operations);
-      if (flaw !== undefined) {
-        if (this.#retreats()) return undefined;
-        this.#flaw = flaw;
-        this.#explanation = this.#accuse({ violation: flaw });
+      const violation = findDirectViolation(this.#dataType, this.#steps.operations);
+      if (violation !== undefined) {
+        if (this.#retryOnPrefix()) return undefined;
+        this.#violation = violation;
+        this.#explanation = this.#explain({ violation: violation });
         return undefined;
       }
       this.#search = searchFor(this.#steps.dataType, this.#steps.operations);
     }
-    const result = this.#search.advance(workPerLook);
+    const result = this.#search.advance(workPerStep);
     if (result === undefined) return undefined;
     if (result.legal) return this.#valid(this.#search);
-    if (this.#retreats()) return undefined;
-    this.#at = result.at;
-    this.#explanation = this.#accuse({ from: this.#search.reached?.next, to: result.at });
+    if (this.#retryOnPrefix()) return undefined;
+    this.#violatedAt = result.at;
+    this.#explanation = this.#explain({ from: this.#search.reached?.next, to: result.at });
     return undefined;
   }
 
-  #accuse(bounds: Bounds): Generator<void, Counterexample> {
+  #explain(bounds: Bounds): Generator<void, Counterexample> {
     return explainViolation(this.#dataType, this.#key, this.#operations, bounds, {
-      onCloser: (last) => (this.#at = last),
-      onSmaller: (fewer) => (this.#fewer = fewer),
+      onCloser: (last) => (this.#violatedAt = last),
+      onSmaller: (fewer) => (this.#reduced = fewer),
     });
   }
 
   #valid(search: Search): Verdict {
-    if (this.#doubt?.isSure === true) return unknown('error', this.#doubt.why);
+    if (this.#doubt?.isAcknowledged === true) return unknown('error', this.#doubt.why);
     if (!this.#wantsWitness) return { valid: true };
     const order = search.order();
     return order === undefined ? { valid: true } : { valid: true, witness: order.map(({ id }) => id) };
   }
 
   #failed(thrown: unknown): Verdict {
-    if (this.#explanation !== undefined) return { valid: false, counterexample: this.#known() };
+    if (this.#explanation !== undefined) return { valid: false, counterexample: this.#bestCounterexample() };
     const detail = thrown instanceof Error ? thrown.message : String(thrown);
     return unknown(thrown instanceof TooLarge ? 'memory' : 'error', detail);
   }
 
   /** Returns the best counterexample found so far. */
-  #known(): Counterexample {
+  #bestCounterexample(): Counterexample {
     const { dataType, operations } = this.#steps as Steps;
-    const last = this.#at;
+    const last = this.#violatedAt;
     const at = last && operations.findLast(({ id }) => id === last.id || Math.floor(id) === last.id);
     if (at === undefined)
-      return explainDirectViolation(this.#dataType, this.#key, this.#flaw as DirectViolation, operations);
-    if (this.#fewer !== undefined) {
-      const needed = new Set(this.#fewer.map(({ id }) => id));
+      return explainDirectViolation(this.#dataType, this.#key, this.#violation as DirectViolation, operations);
+    if (this.#reduced !== undefined) {
+      const needed = new Set(this.#reduced.map(({ id }) => id));
       const some = operations.filter(({ id }) => needed.has(id));
       return bareCounterexample(dataType, this.#key, some, at, undefined);
     }
     try {
-      return bareCounterexample(dataType, this.#key, operations, at, this.#search?.order(workOfOrder));
+      return bareCounterexample(dataType, this.#key, operations, at, this.#search?.order(maxOrderWork));
     } catch {
       // The data type may have thrown on one of the states in that order.
       return bareCounterexample(dataType, this.#key, operations, at, undefined);
@@ -181,3 +181,87 @@ const advice: { readonly [name in UnknownReason]: string } = {
 };
 
 export const unknown = (reason: UnknownReason, detail: string): Verdict => ({ valid: 'unknown', reason, detail });
+
+export interface Limits {
+  /** The deadline on `clock`, in milliseconds. */
+  readonly deadline: number;
+  readonly bytes: number;
+  readonly clock: Clock;
+}
+
+export interface NumberedTask {
+  readonly number: number;
+  readonly task: KeyTask;
+}
+
+const firstSliceMs = 100;
+/** How often the caller regains control, in milliseconds. */
+export const yieldIntervalMs = 10;
+
+/**
+ * Divides one budget among keys. Every key first gets a short time slice, so that a hard key does not starve the easy
+ * keys behind it. The hard keys then take turns with growing slices until the deadline.
+ */
+export class Rounds {
+  readonly #limits: Limits;
+  readonly #decided: (number: number, verdict: Verdict) => void;
+  readonly #open: NumberedTask[] = [];
+  /** The memory held by waiting tasks, in bytes. */
+  #held = 0;
+  #slice = firstSliceMs;
+
+  constructor(limits: Limits, decided: (number: number, verdict: Verdict) => void) {
+    this.#limits = limits;
+    this.#decided = decided;
+  }
+
+  /** Runs the first slice of each task. */
+  *start(tasks: Iterable<NumberedTask>): Generator<void> {
+    for (const task of tasks) {
+      yield* this.#turn(task);
+      yield;
+    }
+  }
+
+  /** Runs further slices until all tasks are decided. */
+  *finish(): Generator<void> {
+    while (this.#open.length > 0) {
+      this.#slice *= 4;
+      for (let left = this.#open.length; left > 0; left--) {
+        const next = this.#open.shift();
+        if (next === undefined) continue;
+        this.#held -= next.task.bytes;
+        yield* this.#turn(next);
+      }
+    }
+  }
+
+  /** Abandons all tasks that were started but not finished. */
+  giveUp(reason: UnknownReason): void {
+    for (const { number, task } of this.#open.splice(0)) this.#decided(number, task.giveUp(reason));
+  }
+
+  *#turn(numbered: NumberedTask): Generator<void> {
+    const { clock, deadline, bytes } = this.#limits;
+    const { number, task } = numbered;
+    const until = Math.min(clock() + this.#slice, deadline);
+    // A task stays in the list during its turn, because the caller may give up between two steps.
+    this.#open.push(numbered);
+    for (;;) {
+      const verdict =
+        clock() >= deadline ? task.giveUp('time') : task.advance(Math.min(clock() + yieldIntervalMs, until), clock);
+      const full = verdict === undefined && this.#held + task.bytes > bytes;
+      if (verdict !== undefined || full) {
+        this.#open.pop();
+        this.#decided(number, verdict ?? task.giveUp('memory'));
+        return;
+      }
+      yield;
+      if (clock() < until) continue;
+      this.#held += task.bytes;
+      return;
+    }
+  }
+}
+
+export const notStarted = (reason: UnknownReason): Verdict => unknown(reason, 'not started');

@@ -4,33 +4,40 @@
  * leave undecided because values are not unique or because an operation only observed that a value was absent. The
  * structural engines run in the calling thread, since sending the data to a worker would cost more than the check.
  */
-import { grouped } from '../engines/chain-zone/grouped.ts';
-import { RegisterJudge } from '../engines/chain-zone/judge.ts';
-import { RegisterColumns, registerFunctions } from '../engines/chain-zone/register-columns.ts';
-import type { Judgement, Violation } from '../engines/judgement.ts';
-import { refuteByKey, type Refutation } from '../engines/projection/judge.ts';
-import { judgeListAppend } from '../engines/list-append/judge.ts';
-import { ListColumns } from '../engines/list-append/list-columns.ts';
-import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
-import { isList } from '../history/value.ts';
-import type { Timing } from '../intake/event-columns.ts';
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, type Part } from '../data-types/parts.ts';
-import { listsOf, streamedLists } from '../transactions/isolation/list-history.ts';
-import { ListTransactions } from '../transactions/isolation/list-transactions.ts';
+import { grouped, type Grouped } from '../engines/chain-zone/grouped.ts';
+import { RegisterJudge } from '../engines/chain-zone/judge.ts';
+import type { Place } from '../engines/chain-zone/place.ts';
+import { RegisterColumns, registerFunctions } from '../engines/chain-zone/register-columns.ts';
+import type { Judgement, Violation } from '../engines/judgement.ts';
+import { judgeListAppend } from '../engines/list-append/judge.ts';
+import { ListColumns } from '../engines/list-append/list-columns.ts';
+import { refuteByKey, type Refutation } from '../engines/projection/judge.ts';
+import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
+import { isList } from '../history/value.ts';
+import type { Timing, OperationReader, EventColumns } from '../intake/event-columns.ts';
+import type { OperationValues } from '../intake/packed-operations.ts';
+import {
+  buildListHistory,
+  streamedLists,
+  ListTransactions,
+} from '../transactions/isolation/lists/list-transactions.ts';
 import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
-import { partsOfTransactions } from '../transactions/isolation/transaction-parts.ts';
+import { groupByKeys } from '../transactions/isolation/transaction-columns.ts';
+import type { TransactionReader } from '../transactions/isolation/transaction-reader.ts';
 import type { EngineName, Verdict } from '../verdict.ts';
-import { judgeListPart, judgeListTransactions } from './judge-list-transactions.ts';
-import { judgeMaps } from './judge-maps.ts';
-import { isForAllKeys, judgeRegisterTransactions } from './judge-register-transactions.ts';
-import { finished } from './finished.ts';
-import { inColumns, operationsOf, ready, type KeyHistory } from './key-history.ts';
-import { Reading } from './reading.ts';
-import { registerPlace } from './register-place.ts';
-import { TransactionIntake } from './transaction-intake.ts';
 import { interpretOperations, partsWithUnreadable, unreadableWithoutKey } from './interpret-operations.ts';
+import { judgeListGroup, judgeListTransactions } from './judge-list-transactions.ts';
+import { judgeRegisterColumns, isForAllKeys, judgeRegisterTransactions } from './judge-register-transactions.ts';
+import {
+  keyHistoryFromColumns,
+  operationsOf,
+  keyHistoryFromArray,
+  type KeyHistory,
+  HistoryLoader,
+} from './key-history.ts';
 
 export interface Decision {
   readonly verdict: Verdict;
@@ -52,13 +59,13 @@ export const hasColumns = (model: DataTypeName): boolean =>
   model === 'list-append' || registerFunctions[model] !== undefined;
 
 /** A key with at most this many operations takes under a millisecond, and is checked without yielding. */
-const smallKey = 500;
+const maxSmallKey = 500;
 /** The fixed overhead per key, and the work between two yields, both measured in operations. */
 const workPerKey = 50;
 const workPerYield = 2_000;
 
 export class Router {
-  readonly reading: Reading;
+  readonly reading: HistoryLoader;
   readonly dataType: DataType<unknown>;
   /** The decision for each key. Undefined if the key still needs a search or was not reached. */
   readonly decisions: (Decision | undefined)[] = [];
@@ -66,11 +73,11 @@ export class Router {
   readonly #registers: RegisterColumns | undefined;
   /** The readers of the data types that support transactions. */
   readonly #lists: TransactionIntake<ListColumns, ListTransactions> | undefined;
-  readonly #maps: TransactionIntake<RegisterColumns, RegisterTransactions> | undefined;
+  readonly #registerIntake: TransactionIntake<RegisterColumns, RegisterTransactions> | undefined;
   #keys: readonly KeyHistory[] | undefined;
-  #most = Infinity;
+  #maxObjects = Infinity;
   /** The work on small keys since the last yield, in operations. */
-  #unseen = 0;
+  #workSinceYield = 0;
 
   /** @throws Error when the initial value does not fit the data type. */
   constructor(history: Iterable<HistoryEvent> | undefined, options: RouterOptions) {
@@ -80,10 +87,10 @@ export class Router {
     const expected = Array.isArray(history) ? history.length / 2 : undefined;
     if (functions !== undefined) this.#registers = new RegisterColumns(functions, expected);
     if (this.#registers !== undefined && this.dataType.partsOf !== undefined)
-      this.#maps = new TransactionIntake(this.#registers, () => new RegisterTransactions(options.initial));
+      this.#registerIntake = new TransactionIntake(this.#registers, () => new RegisterTransactions(options.initial));
     if (options.model === 'list-append')
       this.#lists = new TransactionIntake(new ListColumns(expected), () => new ListTransactions());
-    this.reading = new Reading(history, options.timing, this.#lists ?? this.#maps ?? this.#registers);
+    this.reading = new HistoryLoader(history, options.timing, this.#lists ?? this.#registerIntake ?? this.#registers);
   }
 
   /** The units that are judged separately: single keys, or groups of keys joined by transactions. */
@@ -100,7 +107,7 @@ export class Router {
     const { keys } = this.reading;
     const hasKeyless = keys.length > 1 && keys.some(({ key }) => key === null);
     const isSingle = this.dataType.partsOf === undefined || !this.#hasTransactions();
-    const columns = isSingle ? (this.#registers ?? this.#lists) : (this.#lists ?? this.#maps)?.transactions;
+    const columns = isSingle ? (this.#registers ?? this.#lists) : (this.#lists ?? this.#registerIntake)?.transactions;
     return hasKeyless || columns === undefined;
   }
 
@@ -108,26 +115,28 @@ export class Router {
    * Runs the structural engines after the history was read, yielding regularly. `maxObjects` limits how many operations
    * may be materialized.
    */
-  *judge(most: number = Infinity): Generator<void> {
-    this.#most = most;
-    if (yield* this.#hasStrangers()) return;
+  *judge(maxObjects: number = Infinity): Generator<void> {
+    this.#maxObjects = maxObjects;
+    if (yield* this.#hasUninterpretableKeyless()) return;
     if (this.dataType.partsOf !== undefined && this.#hasTransactions()) {
       const isJudged =
-        this.#lists === undefined ? yield* this.#judgeMaps() : yield* this.#judgeTransactions(this.#lists);
-      if (!isJudged && this.reading.columns.size <= most) yield* this.#tie();
+        this.#lists === undefined
+          ? yield* this.#judgeRegisterTransactions()
+          : yield* this.#judgeListTransactions(this.#lists);
+      if (!isJudged && this.reading.columns.size <= maxObjects) yield* this.#judgeKeyGroups();
     } else if (this.#registers !== undefined) yield* this.#judgeRegisters(this.#registers);
     else if (this.#lists !== undefined) yield* this.#judgeLists(this.#lists.single);
   }
 
   /** Whether an uninterpretable keyless operation may have changed any key. If so, all keys are left to the search. */
-  *#hasStrangers(): Generator<void, boolean> {
+  *#hasUninterpretableKeyless(): Generator<void, boolean> {
     const { keys, columns } = this.reading;
     const keyless = keys.length < 2 ? undefined : keys.find(({ key }) => key === null);
     if (keyless === undefined || unreadableWithoutKey(this.dataType, operationsOf(keyless)).length === 0) return false;
     yield;
     const operations = Array.from({ length: columns.size }, (_, number) => columns.operation(number));
     const parts = partsWithUnreadable(this.dataType, operations);
-    this.#keys = parts.map((part) => ready(part.key, part.operations));
+    this.#keys = parts.map((part) => keyHistoryFromArray(part.key, part.operations));
     return true;
   }
 
@@ -139,38 +148,40 @@ export class Router {
    * Checks list-append transactions, first all at once. Returns false if the history has unsupported operations. A
    * group that remains undecided may still be refuted on a single key, and is searched otherwise.
    */
-  *#judgeTransactions({ transactions }: TransactionIntake<ListColumns, ListTransactions>): Generator<void, boolean> {
+  *#judgeListTransactions({
+    transactions,
+  }: TransactionIntake<ListColumns, ListTransactions>): Generator<void, boolean> {
     const { initial, wantsWitness } = this.#options;
     if (isList(initial) && initial.length > 0) return false;
     const { columns } = this.reading;
     const history =
-      transactions === undefined ? listsOf(yield* this.#operations()) : streamedLists(transactions, columns);
-    if (history.lists.obstacle !== undefined) return false;
-    const parts = partsOfTransactions(history.lists.columns);
+      transactions === undefined ? buildListHistory(yield* this.#operations()) : streamedLists(transactions, columns);
+    if (history.lists.unsupported !== undefined) return false;
+    const parts = groupByKeys(history.lists.columns);
     const [only] = parts;
-    const largest = parts.reduce((most, { transactions: { length } }) => Math.max(most, length), 0);
+    const largest = parts.reduce((max, { transactions: { length } }) => Math.max(max, length), 0);
     // Checking the whole history first pays off only if it can save much work on small groups.
     const isApart = parts.length > 1 && largest > 0.99 * columns.size;
     const whole = isApart ? undefined : yield* judgeListTransactions(this.dataType, only?.key ?? null, history);
-    this.#keys = parts.map((part) => inColumns(columns, history.lists.columns, part));
+    this.#keys = parts.map((part) => keyHistoryFromColumns(columns, history.lists.columns, part));
     const shared = parts.length === 1 || (whole?.kind === 'legal' && !wantsWitness) ? whole : undefined;
     for (const [number, part] of parts.entries()) {
-      yield* this.#decide(number, 'list-append', shared ?? judgeListPart(this.dataType, part, history));
-      if (this.decisions[number] === undefined && part.transactions.length <= this.#most)
+      yield* this.#decide(number, 'list-append', shared ?? judgeListGroup(this.dataType, part, history));
+      if (this.decisions[number] === undefined && part.transactions.length <= this.#maxObjects)
         yield* this.#refutePart(number, { key: part.key, operations: operationsOf(this.#keys[number] as KeyHistory) });
     }
     return true;
   }
 
   /** Checks all register transactions at once. Returns false if that does not decide them. */
-  *#judgeMaps(): Generator<void, boolean> {
+  *#judgeRegisterTransactions(): Generator<void, boolean> {
     const { columns } = this.reading;
     const { initial } = this.#options;
-    const { transactions: registers, isMixed = true } = this.#maps ?? {};
+    const { transactions: registers, isMixed = true } = this.#registerIntake ?? {};
     if (registers === undefined || isMixed || !isForAllKeys(initial)) return false;
-    const judged = yield* judgeMaps({ dataType: this.dataType, initial, registers, columns });
+    const judged = yield* judgeRegisterColumns({ dataType: this.dataType, initial, registers, columns });
     if (judged === undefined) return false;
-    this.#keys = judged.parts.map((part) => inColumns(columns, registers.columns, part));
+    this.#keys = judged.parts.map((part) => keyHistoryFromColumns(columns, registers.columns, part));
     for (const number of judged.parts.keys()) yield* this.#decide(number, 'chain-zone', judged.judgementOf(number));
     return true;
   }
@@ -179,9 +190,9 @@ export class Router {
    * Checks each group of keys that transactions connect. A group that cannot be decided or refuted on one key is
    * searched.
    */
-  *#tie(): Generator<void> {
+  *#judgeKeyGroups(): Generator<void> {
     const parts = partition(this.dataType, yield* this.#operations());
-    this.#keys = parts.map((part) => ready(part.key, part.operations));
+    this.#keys = parts.map((part) => keyHistoryFromArray(part.key, part.operations));
     for (const [number, part] of parts.entries()) {
       const judgement = yield* this.#judgeRegisterPart(part);
       if (judgement.kind === 'legal') yield* this.#decide(number, 'chain-zone', judgement);
@@ -269,15 +280,16 @@ export class Router {
   *#decide(number: number, engine: EngineName, judgement: Judgement | Generator<void, Judgement>): Generator<void> {
     const { size } = this.keys[number] as KeyHistory;
     try {
-      const found = 'kind' in judgement ? judgement : size <= smallKey ? finished(judgement) : yield* judgement;
+      const found =
+        'kind' in judgement ? judgement : size <= maxSmallKey ? runToCompletion(judgement) : yield* judgement;
       if (found.kind === 'violated') yield* this.#explain(number, engine, found);
       else if (found.kind === 'legal') this.decisions[number] = { verdict: this.#legal(found), engine };
     } catch {
       // The search takes over, and reports malformed operations.
     }
-    this.#unseen += size + workPerKey;
-    if (this.#unseen < workPerYield) return;
-    this.#unseen = 0;
+    this.#workSinceYield += size + workPerKey;
+    if (this.#workSinceYield < workPerYield) return;
+    this.#workSinceYield = 0;
     yield;
   }
 
@@ -298,5 +310,82 @@ export class Router {
     if (!this.#options.wantsWitness) return { valid: true };
     const { columns } = this.reading;
     return { valid: true, witness: witness().map((number) => columns.idOf(number)) };
+  }
+}
+
+/** Reads a history into transaction columns if it starts with a transaction, and into simpler columns otherwise. */
+export class TransactionIntake<
+  Single extends OperationReader,
+  Transactions extends TransactionReader,
+> implements OperationReader {
+  readonly single: Single;
+  /** Undefined unless the first operation was a transaction. */
+  transactions: Transactions | undefined;
+  /** Whether single operations follow a transaction. */
+  isMixed = false;
+  readonly #createReader: () => Transactions;
+  #isEmpty = true;
+
+  constructor(single: Single, createReader: () => Transactions) {
+    this.single = single;
+    this.#createReader = createReader;
+  }
+
+  invoked(f: string, input: Value, event: HistoryEvent): void {
+    if (this.#isEmpty && f === 'txn') this.transactions = this.#createReader();
+    this.#isEmpty = false;
+    if (this.transactions === undefined) this.single.invoked(f, input, event);
+    else {
+      this.isMixed ||= f !== 'txn';
+      this.transactions.invoked(f, input, event);
+    }
+  }
+
+  completed(operation: number, f: string, type: Operation['type'], output: Value): void {
+    (this.transactions ?? this.single).completed(operation, f, type, output);
+  }
+
+  holds(f: string): boolean {
+    return this.transactions?.holds(f) === true;
+  }
+
+  valuesOf(operation: number): OperationValues | undefined {
+    return this.transactions?.valuesOf(operation);
+  }
+}
+
+export interface RegisterKey {
+  readonly key: Value;
+  /** The index of the key's first operation among the grouped operations. */
+  readonly from: number;
+  readonly size: number;
+}
+
+/** Gives the chain-zone engine access to the operations of one key. Returns undefined if the key is not a register. */
+function registerPlace(
+  ofHistory: DataType<unknown>,
+  events: EventColumns,
+  { codes }: RegisterColumns,
+  operations: Grouped,
+  { from, size, key }: RegisterKey,
+): Place | undefined {
+  const first = operations.source?.[from] ?? from;
+  const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
+  if (dataType?.isRegister !== true) return undefined;
+  // The functions that the engine supports can be interpreted without the rest of the history.
+  const read = dataType.reader?.([]);
+  const operation = (number: number): Operation => {
+    const recorded = events.operation(number);
+    return recorded.type === 'fail' ? recorded : (read?.(recorded) ?? recorded);
+  };
+  const codeOf = (value: Value): number => codes.codeOf(value);
+  return { dataType: dataType as DataType<Value>, key, operations, from, to: from + size, operation, codeOf };
+}
+
+/** Runs a generator to completion, and returns its result. */
+function runToCompletion<T>(pieces: Generator<void, T>): T {
+  for (;;) {
+    const step = pieces.next();
+    if (step.done === true) return step.value;
   }
 }

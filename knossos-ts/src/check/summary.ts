@@ -5,8 +5,8 @@ import type { Operation } from '../history/operation.ts';
 import type { Analysis, Counterexample, KeyVerdict, Verdict } from '../verdict.ts';
 
 /** Merges the key verdicts into an analysis. `tied` is the number of events that share their time with another. */
-export const analysisOf = (keys: readonly KeyVerdict[], tied: number, milliseconds: number): Analysis => {
-  const summary = summaryOf(keys);
+export const buildAnalysis = (keys: readonly KeyVerdict[], tied: number, milliseconds: number): Analysis => {
+  const summary = summarize(keys);
   return { verdict: merge(keys, summary), keys, summary, tied, milliseconds };
 };
 
@@ -34,15 +34,15 @@ function merge(keys: readonly KeyVerdict[], summary: string): Verdict {
  */
 function earlier(one: Counterexample | undefined, other: Counterexample): Counterexample {
   if (one === undefined) return other;
-  const [mine, its] = [accusedIn(one), accusedIn(other)];
-  if (mine === undefined || its === undefined) return mine === undefined ? other : one;
-  return (its.completedAt - mine.completedAt || its.returned - mine.returned) < 0 ? other : one;
+  const [first, second] = [findOffender(one), findOffender(other)];
+  if (first === undefined || second === undefined) return first === undefined ? other : one;
+  return (second.completedAt - first.completedAt || second.returned - first.returned) < 0 ? other : one;
 }
 
-const accusedIn = ({ operations, impossible }: Counterexample): Operation | undefined =>
+const findOffender = ({ operations, impossible }: Counterexample): Operation | undefined =>
   operations.find(({ id }) => id === impossible);
 
-function summaryOf(keys: readonly KeyVerdict[]): string {
+function summarize(keys: readonly KeyVerdict[]): string {
   if (keys.length === 0) return 'no operations';
   const named = (valid: Verdict['valid']): string[] =>
     keys.filter(({ verdict }) => verdict.valid === valid).map(({ key }) => showKey(key));
@@ -54,10 +54,10 @@ function summaryOf(keys: readonly KeyVerdict[]): string {
   const passed = keys.length - violated.length - undecided.length;
   return [
     `${count(passed)} of ${counted(keys.length, 'key')} passed`,
-    ...(violated.length > 0 ? [`violated on ${some(violated)}`] : []),
-    ...(undecided.length > 0 ? [`undecided on ${some(undecided)}`] : []),
+    ...(violated.length > 0 ? [`violated on ${formatKeys(violated)}`] : []),
+    ...(undecided.length > 0 ? [`undecided on ${formatKeys(undecided)}`] : []),
   ].join('; ');
 }
 
-const some = (keys: readonly string[]): string =>
+const formatKeys = (keys: readonly string[]): string =>
   keys.length > 3 ? `${count(keys.length)} keys` : `${keys.length === 1 ? 'key' : 'keys'} ${listed(keys)}`;

@@ -13,7 +13,7 @@ export class TimeUp extends Error {
 /** Throws `TimeUp` once the deadline has passed. */
 export type Watch = () => void;
 
-export const watchOf =
+export const createWatch =
   (isLate: () => boolean): Watch =>
   () => {
     if (isLate()) throw new TimeUp();

@@ -1,9 +1,8 @@
 /** Entry point of a worker thread. It exits once it has received `finish` and decided all of its keys. */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { Operation, Value } from '../history/operation.ts';
 import { dataTypeNamed } from '../data-types/catalogue.ts';
-import { KeyTask } from './key-task.ts';
-import { Rounds } from './rounds.ts';
+import type { Operation, Value } from '../history/operation.ts';
+import { KeyTask, Rounds } from './key-task.ts';
 import {
   sharedClock as clock,
   type FromWorker,
@@ -15,17 +14,17 @@ import {
 const { model: name, initial, deadline, bytes, witness } = workerData as WorkerSetup;
 const dataType = dataTypeNamed(name, initial);
 // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-const say = (message: FromWorker): void => parentPort?.postMessage(message);
+const send = (message: FromWorker): void => parentPort?.postMessage(message);
 
-const rounds = new Rounds({ deadline, bytes, clock }, (number, verdict) => say({ kind: 'decided', number, verdict }));
+const rounds = new Rounds({ deadline, bytes, clock }, (number, verdict) => send({ kind: 'decided', number, verdict }));
 
 /** The keys of the current batch, by their number. */
 const batch = new Map<number, { readonly key: Value; readonly operations: Operation[] }>();
 
 function receive({ number, key, operations }: NumberedPart): void {
-  const begun = batch.get(number);
-  if (begun === undefined) batch.set(number, { key, operations: [...operations] });
-  else for (const operation of operations) begun.operations.push(operation);
+  const entry = batch.get(number);
+  if (entry === undefined) batch.set(number, { key, operations: [...operations] });
+  else for (const operation of operations) entry.operations.push(operation);
 }
 
 parentPort?.on('message', (message: ToWorker) => {
@@ -43,6 +42,6 @@ parentPort?.on('message', (message: ToWorker) => {
     task: new KeyTask(dataType, key, operations, witness),
   }));
   batch.clear();
-  for (const _ of rounds.begin(tasks));
-  say({ kind: 'ready' });
+  for (const _ of rounds.start(tasks));
+  send({ kind: 'ready' });
 });

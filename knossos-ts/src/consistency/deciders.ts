@@ -17,7 +17,7 @@ import {
 } from './sessions/lists.ts';
 import { checkPramOfRegisters } from './sessions/pram.ts';
 import { checkMonotonicReads, checkReadYourWrites } from './sessions/registers.ts';
-import { watchOf, type Watch } from '../check/watch.ts';
+import { createWatch, type Watch } from '../check/watch.ts';
 import { checkWritesFollowReadsOfLists } from './sessions/writes-follow-reads.ts';
 
 export interface DecidersOptions {
@@ -41,7 +41,7 @@ export class Deciders {
     this.#index = index;
     this.#history = history;
     this.#options = options;
-    this.#watch = watchOf(options.isLate);
+    this.#watch = createWatch(options.isLate);
   }
 
   /** Whether the first attempt found an order of all operations, which proves every model. @throws TimeUp */

@@ -1,7 +1,7 @@
 /** Finds the first operation that violates a consistency model. */
 import { firstRefuted, type Refuted } from '../explain/first-violated.ts';
 import type { Operation, Value } from '../history/operation.ts';
-import { watchOf } from '../check/watch.ts';
+import { createWatch } from '../check/watch.ts';
 import { Deciders } from './deciders.ts';
 import { counterexampleOf, impossibleIn } from './evidence/counterexample.ts';
 import type { ModelCounterexample } from './evidence/edges.ts';
@@ -61,7 +61,7 @@ function refute(
   { initial, isLate, bytes }: Means,
 ): Refuted<ModelCounterexample> | undefined {
   try {
-    const built = buildIndex(history, initial, watchOf(isLate));
+    const built = buildIndex(history, initial, createWatch(isLate));
     if (built.kind === 'ambiguous') return undefined;
     if (built.kind === 'impossible') {
       const { operation, others } = built.impossible;

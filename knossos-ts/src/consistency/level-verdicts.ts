@@ -4,8 +4,8 @@
  */
 import { needsRealTime } from '../history/markers.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
-import { withLevels } from '../transactions/isolation/isolation-analysis.ts';
 import {
+  withLevels,
   impliesLevel,
   isolationLevels,
   levelOf,

@@ -5,14 +5,14 @@
  * proves all of them.
  */
 import { defaultBudget, type Budget, type SyncCheckOptions } from '../check/options.ts';
-import { unlessTimeUp, watchOf } from '../check/watch.ts';
+import { unlessTimeUp, createWatch } from '../check/watch.ts';
 import type { HistoryEvent, Operation } from '../history/operation.ts';
 import { hasOverlappingCalls } from '../history/markers.ts';
 import { pairWithTies } from '../history/pair-operations.ts';
 import { isList } from '../history/value.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
-import { peek } from '../transactions/kind-of-history.ts';
+import { peek } from '../transactions/history-kind.ts';
 import type { Analysis } from '../verdict.ts';
 import { Deciders } from './deciders.ts';
 import { counterexampleOf, impossibleIn } from './evidence/counterexample.ts';
@@ -107,7 +107,7 @@ export class Run {
 
   /** False if the time was up, because the unread part of the history may contain anything. */
   #reads(history: Iterable<HistoryEvent>): boolean {
-    const read = unlessTimeUp(() => pairWithTies(history, 'ordered', watchOf(this.#time.isLate)));
+    const read = unlessTimeUp(() => pairWithTies(history, 'ordered', createWatch(this.#time.isLate)));
     if (read === undefined) {
       for (const model of this.#wanted)
         this.#verdicts.set(model, this.#time.late('stopped while the history was read'));
@@ -123,7 +123,7 @@ export class Run {
   #index(): Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } {
     try {
       this.#operations = recorded(this.#operations);
-      return buildIndex(this.#operations, this.#options.initial ?? null, watchOf(this.#time.isLate));
+      return buildIndex(this.#operations, this.#options.initial ?? null, createWatch(this.#time.isLate));
     } catch (error) {
       return { kind: 'none', verdict: this.#time.undecided(error) };
     }

@@ -8,11 +8,11 @@ import type { HistoryEvent } from '../history/operation.ts';
 import { marksOverlap } from '../history/markers.ts';
 import { EventColumns } from '../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
-import { checkListColumns } from '../transactions/isolation/check-list-transactions.ts';
-import { ListTransactions } from '../transactions/isolation/list-transactions.ts';
+import { checkListColumns } from '../transactions/isolation/lists/check-lists.ts';
+import { ListTransactions } from '../transactions/isolation/lists/list-transactions.ts';
 import { checkRegisterColumns } from '../transactions/isolation/registers/check-register-transactions.ts';
 import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
-import type { Peeked } from '../transactions/kind-of-history.ts';
+import type { Peeked } from '../transactions/history-kind.ts';
 import { levelsSummary } from './level-verdicts.ts';
 import { consistencyModels } from './models.ts';
 import { levelsWantedBy, wantedBy, wantsRealTime, type ModelsOptions } from './options.ts';
@@ -43,7 +43,7 @@ export class TransactionStream {
   }
 
   add(event: HistoryEvent): void {
-    this.#isJudgeable &&= !marksOverlap(event) && this.#reader.obstacle === undefined;
+    this.#isJudgeable &&= !marksOverlap(event) && this.#reader.unsupported === undefined;
     if (!this.#isJudgeable) return;
     try {
       this.#columns.add(event);

@@ -8,7 +8,7 @@ import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
 import { checkTransactions } from '../transactions/check-transactions.ts';
 import { checkRegisterTransactions } from '../transactions/isolation/registers/check-register-transactions.ts';
-import { doesCompare, peek } from '../transactions/kind-of-history.ts';
+import { hasCompare, peek } from '../transactions/history-kind.ts';
 import type { ConsistencyModel } from './models.ts';
 import { levelsWantedBy, wantedBy, type ModelsOptions } from './options.ts';
 import type { ModelVerdict } from './verdict.ts';
@@ -27,7 +27,7 @@ export function judgeTransactional(
   options: TransactionOptions,
 ): TransactionAnalysis | undefined {
   try {
-    const isKnown = peek(events).kind === 'lists' || events.some(doesCompare);
+    const isKnown = peek(events).kind === 'lists' || events.some(hasCompare);
     return isKnown ? checkTransactions(events, options) : checkRegisterTransactions(events, options);
   } catch (error) {
     if (error instanceof HistoryError) return undefined;

@@ -1,7 +1,6 @@
 /** The results of checking consistency models. */
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
-import type { IsolationAnomaly } from '../transactions/isolation/isolation-analysis.ts';
-import type { IsolationLevel } from '../transactions/isolation/levels.ts';
+import type { IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
 import type { ModelCounterexample } from './evidence/edges.ts';
 import type { ConsistencyModel } from './models.ts';

@@ -4,7 +4,7 @@ import { Script } from '../testing/script.ts';
 import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
 import { Deciders } from './deciders.ts';
 import { buildIndex } from './index/build-index.ts';
-import { unlessTimeUp, watchOf } from '../check/watch.ts';
+import { unlessTimeUp, createWatch } from '../check/watch.ts';
 
 /** Two processes that alternately write and read one key, `rounds` times. */
 function turns(mutator: 'write' | 'append', rounds: number): Script {
@@ -56,7 +56,7 @@ describe.each([
 
   test('the index is built with an eye on the clock', () => {
     const operations = pairOperations(script.events);
-    const act = (isLate: () => boolean) => buildIndex(operations, null, watchOf(isLate));
+    const act = (isLate: () => boolean) => buildIndex(operations, null, createWatch(isLate));
     // In each pass over the operations.
     expect(asked(act, false)).toBeGreaterThanOrEqual(3 * operations.length);
     expect(asked(act, true)).toBe('late');
@@ -68,7 +68,7 @@ describe('with an eye on the clock, a thousand times less often,', () => {
 
   test('events are gathered and joined', () => {
     for (const history of [events, new Set(events)]) {
-      const act = (isLate: () => boolean) => pairWithTies(history, 'ordered', watchOf(isLate));
+      const act = (isLate: () => boolean) => pairWithTies(history, 'ordered', createWatch(isLate));
       expect(asked(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
       expect(asked(act, true)).toBe('late');
     }

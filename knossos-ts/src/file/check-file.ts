@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { StreamCheck } from '../check/check.ts';
 import { hasColumns } from '../check/router.ts';
-import { analysisOf } from '../check/summary.ts';
+import { buildAnalysis } from '../check/summary.ts';
 import { renamer } from '../data-types/function-names.ts';
 import { count } from '../text/format.ts';
 import { HistoryError } from '../history/history-error.ts';
@@ -173,7 +173,7 @@ async function checkPartitioned(open: () => Reading, task: LargeTask): Promise<J
   if (counts.stopped !== undefined)
     return withFileFacts(unreadAnalysis(counts, counts.stopped), reading, counts, { startedAt, read, parts: 0 });
   const keys = await checkParts(sorted, { options, pace, limit });
-  const analysis = analysisOf(keys, sorted.tied, 0);
+  const analysis = buildAnalysis(keys, sorted.tied, 0);
   const times = { startedAt, read, parts: sorted.parts.length };
   return { ...withFileFacts(analysis, reading, counts, times), ...sorted.seen.summary() };
 }

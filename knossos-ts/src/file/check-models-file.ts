@@ -10,7 +10,7 @@ import { renamer, vocabularies } from '../data-types/function-names.ts';
 import { count } from '../text/format.ts';
 import type { ReadOptions } from '../formats/read-history.ts';
 import type { HistoryEvent } from '../history/operation.ts';
-import { doesCompare, doesWrite, kindOf } from '../transactions/kind-of-history.ts';
+import { hasCompare, hasWrite, inferKindFromWrite } from '../transactions/history-kind.ts';
 import type { UnknownReason } from '../verdict.ts';
 import {
   confirmModels,
@@ -108,10 +108,10 @@ async function readAndCheck(
     initial.add(event);
     if (stream !== undefined) return stream.add(event);
     events.push(event);
-    if (!isBeforeWrites || !doesWrite(event)) return;
+    if (!isBeforeWrites || !hasWrite(event)) return;
     isBeforeWrites = false;
-    if (event.f !== 'txn' || doesCompare(event)) return;
-    stream = new TransactionStream(kindOf(event), options);
+    if (event.f !== 'txn' || hasCompare(event)) return;
+    stream = new TransactionStream(inferKindFromWrite(event), options);
     for (const earlier of events.splice(0)) stream.add(earlier);
   });
   const description = describeFile(reading, counts, performance.now() - startedAt);

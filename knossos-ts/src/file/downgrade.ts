@@ -2,13 +2,13 @@
  * Downgrades verdicts to `unknown` if the file does not justify them: the order of its events is uncertain, or the
  * history tests nothing.
  */
-import { analysisOf } from '../check/summary.ts';
+import { buildAnalysis } from '../check/summary.ts';
 import { maximal, type ConsistencyModel } from '../consistency/models.ts';
 import type { ModelsAnalysis, ModelVerdict, IsolationVerdict } from '../consistency/verdict.ts';
 import type { Value } from '../history/operation.ts';
 import { isList, valueKey, type ValueKey } from '../history/value.ts';
-import { withLevels } from '../transactions/isolation/isolation-analysis.ts';
 import {
+  withLevels,
   isolationLevels,
   levelAt,
   levelOf,
@@ -18,8 +18,8 @@ import {
   type LevelVerdict,
 } from '../transactions/isolation/levels.ts';
 import type { Analysis, KeyVerdict, Verdict } from '../verdict.ts';
-import type { FileAnalysis } from './file-options.ts';
 import type { Doubt } from './check-in-order.ts';
+import type { FileAnalysis } from './file-options.ts';
 
 /**
  * Combines the analyses of the same events in two different orders. A violation becomes `unknown` unless `other`
@@ -34,7 +34,7 @@ export function confirmAnalysis(analysis: Analysis, other: Analysis, { detail, h
     const isCertain = valid === 'unknown' || (valid ? holds === 'believed' : isViolated(one.key));
     return isCertain ? one : { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
-  return analysisOf(keys, analysis.tied, analysis.milliseconds);
+  return buildAnalysis(keys, analysis.tied, analysis.milliseconds);
 }
 
 /**

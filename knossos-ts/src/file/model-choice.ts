@@ -3,7 +3,7 @@
  * check. The check starts with a guess and restarts when an operation rules that guess out, usually within the first
  * few events.
  */
-import { analysisOf } from '../check/summary.ts';
+import { buildAnalysis } from '../check/summary.ts';
 import { partFunction } from '../data-types/cells.ts';
 import { renamer, canonicalName } from '../data-types/function-names.ts';
 import { partsIn } from '../history/results.ts';
@@ -98,7 +98,7 @@ function downgradeViolations(analysis: Judged, doubt: (found: Counterexample) =>
     const detail = `${one.verdict.counterexample.sentence} ${why}`;
     return { ...one, verdict: { valid: 'unknown', reason: 'error', detail } };
   });
-  return { ...analysis, ...analysisOf(keys, analysis.tied, analysis.milliseconds) };
+  return { ...analysis, ...buildAnalysis(keys, analysis.tied, analysis.milliseconds) };
 }
 
 /** Kinds of values, as bits of a set. */

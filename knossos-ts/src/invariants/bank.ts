@@ -46,10 +46,10 @@ class Bank implements KeyChecker {
     this.#allowsNegative = allowNegativeBalances;
     this.#total = wholeNumber(initial);
     if (initial === null || this.#total !== undefined) return;
-    const balances = balancesIn(initial);
+    const balances = parseBalances(initial);
     if (balances === undefined)
       throw new Error(`The initial value of a bank must be its total or its balances; got ${showValue(initial)}`);
-    this.#total = totalOf(balances);
+    this.#total = sumBalances(balances);
     this.#accounts = new Set(balances.map(([account]) => account));
   }
 
@@ -60,7 +60,7 @@ class Bank implements KeyChecker {
       if (!reportsNoEffect(output)) this.#firstTransferCalled = Math.min(this.#firstTransferCalled, called);
       return;
     }
-    const balances = balancesIn(output ?? []);
+    const balances = parseBalances(output ?? []);
     if (balances === undefined)
       throw malformed(operation, 'the result of a read', 'a map or a list of whole numbers', output);
     // The accounts may not have been created yet.
@@ -71,7 +71,7 @@ class Bank implements KeyChecker {
     this.#hasBalances ||= balances.length > 0;
     const what = this.#badBalance === undefined ? this.#problemIn(balances) : undefined;
     if (what !== undefined) this.#badBalance = { read: operation, what };
-    const total = totalOf(balances);
+    const total = sumBalances(balances);
     if (this.#total === undefined) [this.#total, this.#firstRead] = [total, operation];
     if (total === this.#total) return;
     this.#wrongReads++;
@@ -91,7 +91,7 @@ class Bank implements KeyChecker {
   verdict(): Verdict {
     const [bad, wrong] = [this.#badBalance, this.#wrong];
     if (bad !== undefined && (wrong === undefined || bad.read.returned <= wrong.read.returned))
-      return violation(`${shown(bad.read)}, in which ${bad.what}.`, bad.read);
+      return violation(`${describeRead(bad.read)}, in which ${bad.what}.`, bad.read);
     if (wrong !== undefined) return this.#wrongTotal(wrong);
     if (!this.#hasBalances) return undecided('no read returned a balance, so no total was checked');
     if (this.#firstTransferCalled === Infinity)
@@ -112,21 +112,21 @@ class Bank implements KeyChecker {
         : `process ${first.process}'s first read showed a total of ${this.#total}`;
     const others =
       this.#wrongReads > 1 ? ` ${count(this.#wrongReads)} of ${count(this.#reads)} reads show a different total.` : '';
-    const sentence = `${shown(read)}, a total of ${total}, but ${instead}, and transfers do not change the total.${others}`;
+    const sentence = `${describeRead(read)}, a total of ${total}, but ${instead}, and transfers do not change the total.${others}`;
     return violation(sentence, read, first === undefined ? [] : [first]);
   }
 }
 
 const namesAccounts = ({ input, output }: Operation): boolean => isList(input) && !sameValue(input, output);
 
-const shown = (read: Operation): string =>
+const describeRead = (read: Operation): string =>
   `Process ${read.process} read ${showValue(read.output)}${describeLocation(read)}`;
 
 /**
  * Parses a map by account, a list of `[account, balance]` pairs or a list of balances. Returns undefined for other
  * values.
  */
-function balancesIn(value: Value): Balances | undefined {
+function parseBalances(value: Value): Balances | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const balances: [string, Count | null][] = [];
   for (const [name, entry] of Object.entries(value)) {
@@ -139,4 +139,4 @@ function balancesIn(value: Value): Balances | undefined {
   return balances;
 }
 
-const totalOf = (balances: Balances): Count => balances.reduce<Count>((total, [, one]) => sum(total, one ?? 0), 0);
+const sumBalances = (balances: Balances): Count => balances.reduce<Count>((total, [, one]) => sum(total, one ?? 0), 0);

@@ -66,17 +66,17 @@ class EventualSet implements KeyChecker {
     if (bare !== undefined && readNull === undefined) return undecided(missingElement(bare).message);
     const elements = [...this.#elements.values()];
     const invented = elements.find((element) => this.#isInvented(element));
-    if (invented !== undefined) return inventedText(invented, this.#precedes);
+    if (invented !== undefined) return reportInvented(invented, this.#precedes);
 
     const members = new Set(membersSeen(last).map((value) => valueKey(value)));
-    const due = elements.filter((one) => this.#initial.has(valueKey(one.value)) || this.#proof(one, last));
+    const due = elements.filter((one) => this.#initial.has(valueKey(one.value)) || this.#evidence(one, last));
     const missing = due.filter(({ value }) => !members.has(valueKey(value)));
     const [lost] = missing;
     if (lost === undefined) {
-      const isTested = due.some((element) => this.#proof(element, last));
+      const isTested = due.some((element) => this.#evidence(element, last));
       return isTested ? { valid: true } : undecided('no read succeeded after an add was acknowledged');
     }
-    if (last.called > this.#lastAddCalled) return lostText(lost, last, this.#proof(lost, last), missing.length);
+    if (last.called > this.#lastAddCalled) return reportLost(lost, last, this.#evidence(lost, last), missing.length);
     return undecided(
       `the last read misses ${counted(missing.length, 'element')}, which may be delayed or lost; end the history with a read after all adds`,
     );
@@ -88,7 +88,7 @@ class EventualSet implements KeyChecker {
   }
 
   /** Returns an operation that shows that the element was in the set before `read` started. */
-  #proof({ adds, firstRead }: Element, read: Operation): Operation | undefined {
+  #evidence({ adds, firstRead }: Element, read: Operation): Operation | undefined {
     const acknowledged = adds.find(
       (add) => add.type === 'ok' && !reportsNoEffect(add.output) && this.#precedes(add, read),
     );
@@ -96,7 +96,7 @@ class EventualSet implements KeyChecker {
   }
 }
 
-function inventedText({ value, adds, firstRead }: Element, precedes: InvariantOptions['precedes']): Verdict {
+function reportInvented({ value, adds, firstRead }: Element, precedes: InvariantOptions['precedes']): Verdict {
   const read = firstRead as Operation;
   const failed = adds.find((add) => !precedes(read, add));
   const start = `Process ${read.process} read a set with ${showValue(value)}${describeLocation(read)}, but`;
@@ -105,14 +105,14 @@ function inventedText({ value, adds, firstRead }: Element, precedes: InvariantOp
   return violation(`${start} no add of it ${adds.length === 0 ? 'was ever invoked' : 'had been invoked yet'}.`, read);
 }
 
-function lostText({ value }: Element, last: Operation, proof: Operation | undefined, lost: number): Verdict {
+function reportLost({ value }: Element, last: Operation, evidence: Operation | undefined, lost: number): Verdict {
   const known =
-    proof === undefined
+    evidence === undefined
       ? 'the set started with it'
-      : proof.f === 'add'
-        ? `process ${proof.process}'s add of it had been acknowledged`
-        : `process ${proof.process} had read it`;
+      : evidence.f === 'add'
+        ? `process ${evidence.process}'s add of it had been acknowledged`
+        : `process ${evidence.process} had read it`;
   const total = lost > 1 ? ` In all, ${counted(lost, 'element')} were lost.` : '';
   const sentence = `Element ${showValue(value)} was lost: ${known}, but process ${last.process}'s final read${describeLocation(last)} misses it.${total}`;
-  return violation(sentence, last, proof === undefined ? [] : [proof]);
+  return violation(sentence, last, evidence === undefined ? [] : [evidence]);
 }

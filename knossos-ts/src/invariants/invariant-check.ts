@@ -1,5 +1,5 @@
 /** Checks an invariant on events that arrive one by one. Each key has its own checker. */
-import { analysisOf } from '../check/summary.ts';
+import { buildAnalysis } from '../check/summary.ts';
 import { unknownFunction } from '../data-types/malformed.ts';
 import { renamer } from '../data-types/function-names.ts';
 import { listed } from '../text/format.ts';
@@ -49,26 +49,26 @@ export class InvariantCheck {
       else known.operations++;
       return;
     }
-    const begun = this.#open.get(process);
+    const open = this.#open.get(process);
     this.#open.delete(process);
-    if (begun !== undefined)
-      this.#take(createOperation(begun.invocation, event, { called: begun.called, returned: position }));
+    if (open !== undefined)
+      this.#dispatch(createOperation(open.invocation, event, { called: open.called, returned: position }));
   }
 
   /** Returns the analysis. Call it after the last event. */
   judge(): Analysis {
     for (const { invocation, called } of this.#open.values())
-      this.#take(createOperation(invocation, undefined, { called, returned: Infinity }));
+      this.#dispatch(createOperation(invocation, undefined, { called, returned: Infinity }));
     this.#open.clear();
     const keys = [...this.#keys.values()].map(({ key, operations, checker }) => ({
       key,
       operations,
       verdict: this.#problem === undefined ? (checker as KeyChecker).verdict() : undecided(this.#problem),
     }));
-    return analysisOf(keys, 0, 0);
+    return buildAnalysis(keys, 0, 0);
   }
 
-  #take(operation: Operation): void {
+  #dispatch(operation: Operation): void {
     const state = this.#keys.get(valueKey(operation.key));
     if (state === undefined || this.#problem !== undefined) return;
     const { vocabulary, checker } = invariants[this.#name];

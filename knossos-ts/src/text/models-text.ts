@@ -5,13 +5,12 @@
 import type { Edge, ModelCounterexample } from '../consistency/evidence/edges.ts';
 import { notForTransactions } from '../consistency/transactional.ts';
 import type { ModelVerdict, IsolationVerdict, LevelCounterexample } from '../consistency/verdict.ts';
-import { counted, listed } from './format.ts';
 import type { ModelsFileAnalysis } from '../file/check-models-file.ts';
 import { printable } from '../history/printable.ts';
 import type { TransactionEdge } from '../transactions/anomalies.ts';
-import type { IsolationAnalysis, IsolationAnomaly } from '../transactions/isolation/isolation-analysis.ts';
-import type { IsolationLevel } from '../transactions/isolation/levels.ts';
+import type { IsolationAnalysis, IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
 import { formatElapsed } from './analysis-text.ts';
+import { counted, listed } from './format.ts';
 
 const maxEdges = 12;
 

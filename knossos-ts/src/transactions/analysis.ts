@@ -1,9 +1,9 @@
 /** Options and results of a transaction check. */
+import { needsRealTime } from '../history/markers.ts';
 import type { Value } from '../history/operation.ts';
 import type { TieRule } from '../intake/time-ties.ts';
 import type { TransactionCounterexample } from './anomalies.ts';
-import type { IsolationAnalysis } from './isolation/isolation-analysis.ts';
-import type { IsolationLevel } from './isolation/levels.ts';
+import { type IsolationAnalysis, withLevels, type IsolationLevel, usesRealTime } from './isolation/levels.ts';
 import type { TransactionModel } from './models.ts';
 
 export interface TransactionOptions {
@@ -44,4 +44,18 @@ export function offenderSearchTimeout(started: number, deadline: number): () => 
   const now = performance.now();
   const until = Math.min(deadline, now + Math.max(now - started, minOffenderSearchMs));
   return () => performance.now() > until;
+}
+
+/**
+ * Adjusts an analysis for a history without real time. Its transactions were checked as if they all overlapped, so
+ * violations stand, but the levels that depend on real time become `unknown` instead of valid.
+ */
+export function withoutRealTime(analysis: TransactionAnalysis): TransactionAnalysis {
+  const verdicts = new Map(analysis.verdicts);
+  if (verdicts.get('strict-serializable')?.valid !== false)
+    verdicts.set('strict-serializable', { valid: 'unknown', reason: 'ambiguous', detail: needsRealTime });
+  if (analysis.isolation === undefined) return { ...analysis, verdicts, realTime: false };
+  const levels = new Map(analysis.isolation.levels);
+  for (const [level, valid] of levels) if (valid === true && usesRealTime(level)) levels.set(level, 'unknown');
+  return { ...analysis, verdicts, realTime: false, isolation: withLevels(levels, analysis.isolation.anomalies) };
 }

@@ -1,10 +1,10 @@
 /** Entry point for transaction checks. Selects the checker for lists, plain registers or versioned registers. */
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions } from './analysis.ts';
-import { checkVersioned } from './check-versioned.ts';
-import { checkListTransactions } from './isolation/check-list-transactions.ts';
+import { checkVersioned } from './versioned/check-versioned.ts';
+import { checkListTransactions } from './isolation/lists/check-lists.ts';
 import { checkRegisterTransactions } from './isolation/registers/check-register-transactions.ts';
-import { peek } from './kind-of-history.ts';
+import { peek } from './history-kind.ts';
 
 /**
  * Checks a history of transactions for serializability and, where possible, all isolation levels.

@@ -10,7 +10,7 @@ import { clocksOf } from '../causal/clocks.ts';
 import type { ModelCounterexample } from '../evidence/edges.ts';
 import { buildIndex } from '../index/build-index.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
-import { TimeUp, watchOf } from '../../check/watch.ts';
+import { TimeUp, createWatch } from '../../check/watch.ts';
 import { saturate } from './saturation.ts';
 import { schedule } from './schedule.ts';
 import { isSearchedInVain } from './vain.ts';
@@ -86,7 +86,7 @@ function isWithoutOrder(operations: readonly Operation[], initial: Value, isLate
   const built = buildIndex(operations, initial);
   if (built.kind !== 'indexed') return false;
   try {
-    const watch = watchOf(isLate);
+    const watch = createWatch(isLate);
     const clocked = clocksOf(built.index, undefined, watch);
     if (clocked.kind !== 'clocks') return false;
     const { successors, state } = saturate(built.index, clocked.clocks, watch);

@@ -19,7 +19,7 @@ import { checkListOrders } from './lists.ts';
 import { explains } from './order.ts';
 import { saturate } from './saturation.ts';
 import { schedule } from './schedule.ts';
-import { watchOf } from '../../check/watch.ts';
+import { createWatch } from '../../check/watch.ts';
 
 /**
  * The stages after the first attempt. `history`: all operations, including those that the index omits. `clocks`: only
@@ -33,7 +33,7 @@ export function checkSequential(
   clocks: () => Clocked,
 ): Outcome {
   if (index.kind === 'list') {
-    const decided = checkListOrders(index, watchOf(isLate));
+    const decided = checkListOrders(index, createWatch(isLate));
     return decided.order === undefined ? decided.outcome : verified(index, history, decided.order);
   }
   const clocked = clocks();
@@ -41,7 +41,7 @@ export function checkSequential(
   if (clocked.kind === 'memory') {
     return unknown('memory', 'the clocks of this many sessions need more than the memory budget');
   }
-  const { edges, successors, state } = saturate(index, clocked.clocks, watchOf(isLate));
+  const { edges, successors, state } = saturate(index, clocked.clocks, createWatch(isLate));
   if (state === 'cyclic') return { valid: false, cycle: cycleIn(index, successors, edges) };
   if (isLate()) return unknown('time', 'no contradiction was found before the time was up');
   const scheduled = schedule(index, successors, isLate);

@@ -2,23 +2,19 @@
  * Decides which isolation levels a version graph satisfies. For a correct history, one topological pass confirms all
  * levels. Otherwise each level is tested separately, on only the transactions that may lie on a cycle.
  */
-import { closestCycle, type Step } from './closest-cycle.ts';
-import { contestedCycle } from './contested-cycle.ts';
+import { findShortestCycle, type Step, findSuspects, isAcyclic, type Rules, type Selection } from '../graph/cycles.ts';
+import { dataDependencies, Dependency } from '../graph/dependency-graph.ts';
 import type { FindingName } from './findings.ts';
 import type { KnownHistory } from './known-history.ts';
 import { isolationLevels, levelAt, rankOf, type IsolationLevel, type LevelVerdict } from './levels.ts';
-import { suspects } from './suspects.ts';
-import { isAcyclic, type Rules, type Selection } from './topological-pass.ts';
-import { hasUnreadOrder } from './unread-orders.ts';
-import { data, Dependency } from './dependency-graph.ts';
-import { type VersionGraph } from './version-graph.ts';
+import type { VersionGraph } from './version-graph.ts';
 
 export interface LevelCycle {
   /** The weakest level that the cycle rules out. */
   readonly level: IsolationLevel;
   readonly steps: readonly Step[];
   /** The conflicting writers, if the cycle comes from `findWriteConflictCycle`. */
-  readonly rivals?: readonly [number, number];
+  readonly conflictingWriters?: readonly [number, number];
 }
 
 export interface JudgedLevels {
@@ -31,12 +27,12 @@ export interface JudgedLevels {
 const bases: readonly Rules[] = [
   { kinds: Dependency.ww, isSnapshot: false },
   { kinds: Dependency.ww | Dependency.wr, isSnapshot: false },
-  { kinds: data, isSnapshot: true },
-  { kinds: data, isSnapshot: false },
+  { kinds: dataDependencies, isSnapshot: true },
+  { kinds: dataDependencies, isSnapshot: false },
 ];
 
 /** Returns the kinds of `Dependency` that each form of a level adds, weakest first. */
-export const formsOf = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
+export const formDependencies = ({ strong }: KnownHistory): readonly number[] => [0, Dependency.process, strong];
 
 /** The weakest level that each direct anomaly rules out, as an index into the base levels. */
 export const weakestRuledOut: { readonly [name in FindingName]: number } = {
@@ -51,7 +47,10 @@ export const weakestRuledOut: { readonly [name in FindingName]: number } = {
   'lost-update': 2,
 };
 
-export const strictestOf = ({ strong }: KnownHistory): Rules => ({ kinds: data | strong, isSnapshot: false });
+export const strictestRules = ({ strong }: KnownHistory): Rules => ({
+  kinds: dataDependencies | strong,
+  isSnapshot: false,
+});
 
 /** `floor` is the weakest base level that direct anomalies rule out. `isLate` is polled between passes. */
 export function judgeLevels(
@@ -60,18 +59,18 @@ export function judgeLevels(
   floor: number,
   isLate: () => boolean,
 ): JudgedLevels {
-  if (isAcyclic(graph, strictestOf(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
+  if (isAcyclic(graph, strictestRules(known))) return { levels: levelsBy(({ base }) => base < floor), cycles: [] };
   const verdicts: LevelVerdict[][] = [];
   const cycles: LevelCycle[] = [];
   // Only this search visits all transactions. Its result includes the suspects of every form.
   let widest: readonly number[] | undefined;
   const suspectsIn = (order: number): Selection =>
-    suspects(
+    findSuspects(
       graph,
-      data | order,
-      (widest ??= suspects(graph, data | Dependency.process | Dependency.realtime).vertices),
+      dataDependencies | order,
+      (widest ??= findSuspects(graph, dataDependencies | Dependency.process | Dependency.realtime).vertices),
     );
-  for (const [form, order] of formsOf(known).entries()) {
+  for (const [form, order] of formDependencies(known).entries()) {
     const weaker = verdicts.at(-1);
     const among = isLate() ? undefined : suspectsIn(order);
     const own: LevelVerdict[] = [];
@@ -89,13 +88,15 @@ export function judgeLevels(
       const isWeakest = own[base] === false && weaker?.[base] !== false && own[base - 1] !== false;
       if (!isWeakest || among === undefined || isLate()) continue;
       const rules = { kinds: kinds | order, isSnapshot };
-      const steps = closestCycle(graph, rules, among);
-      const found = steps === undefined ? contestedCycle(graph, rules, among) : { steps };
+      const steps = findShortestCycle(graph, rules, among);
+      const found = steps === undefined ? findWriteConflictCycle(graph, rules, among) : { steps };
       if (found !== undefined) cycles.push({ level: levelAt({ form, base }), ...found });
       // Ruling out snapshot isolation may take the version orders of several keys. Report the cycle that violates
       // serializability instead.
       const skew =
-        found === undefined && isSnapshot ? closestCycle(graph, { ...rules, isSnapshot: false }, among) : undefined;
+        found === undefined && isSnapshot
+          ? findShortestCycle(graph, { ...rules, isSnapshot: false }, among)
+          : undefined;
       if (skew !== undefined) cycles.push({ level: levelAt({ form, base: base + 1 }), steps: skew });
     }
   }
@@ -105,11 +106,107 @@ export function judgeLevels(
 function judge(graph: VersionGraph, rules: Rules, among: Selection): LevelVerdict {
   if (among.vertices.length === 0) return true;
   if (!isAcyclic(graph, rules, among)) return false;
-  return rules.isSnapshot ? hasUnreadOrder(graph, rules, among) : true;
+  return rules.isSnapshot ? canOrderUnreadWrites(graph, rules, among) : true;
 }
 
 function levelsBy(
   verdictOf: (rank: { readonly form: number; readonly base: number }) => LevelVerdict,
 ): ReadonlyMap<IsolationLevel, LevelVerdict> {
   return new Map(isolationLevels.map((level) => [level, verdictOf(rankOf.get(level)!)]));
+}
+
+export interface WriteConflictCycle {
+  readonly steps: readonly Step[];
+  /** The two transactions that wrote the same key. */
+  readonly conflictingWriters: readonly [number, number];
+}
+
+/** The maximum number of writer pairs to try. */
+const maxPairs = 100;
+
+/** The search budget for each order of a pair, in edges visited. */
+const maxEdgesPerOrder = 300_000;
+
+/**
+ * Finds a cycle that rules out snapshot isolation because of a write conflict. Two writers of the same key cannot
+ * overlap, so one precedes the other even if their writes were never read. If both orders lead to a cycle, the two
+ * cycles without the assumed edges join into one cycle of known dependencies.
+ */
+function findWriteConflictCycle(graph: VersionGraph, rules: Rules, among: Selection): WriteConflictCycle | undefined {
+  const pairs = graph.versions.groups.flatMap((group) => {
+    const members = group.filter((member) => among.isInside[member] === 1);
+    return members.flatMap((one, index) => members.slice(index + 1).map((other) => [one, other] as const));
+  });
+  for (const conflictingWriters of pairs.slice(0, maxPairs)) {
+    const [one, other] = conflictingWriters;
+    const there = pathBetween(graph, rules, among, [one, other]);
+    const back = there === undefined ? undefined : pathBetween(graph, rules, among, [other, one]);
+    if (there !== undefined && back !== undefined) return { steps: [...there, ...back], conflictingWriters };
+  }
+  return undefined;
+}
+
+/** Returns the shortest path from `from` to `to` that would close a cycle if `to` wrote first. */
+function pathBetween(
+  graph: VersionGraph,
+  rules: Rules,
+  among: Selection,
+  [from, to]: readonly [number, number],
+): readonly Step[] | undefined {
+  graph.extra = new Map([[to, [from]]]);
+  try {
+    const cycle = findShortestCycle(graph, rules, among, maxEdgesPerOrder);
+    const assumed = cycle?.findIndex(
+      (step) => step.from === to && step.to === from && step.kind === Dependency.ww && step.version < 0,
+    );
+    if (cycle === undefined || assumed === undefined || assumed < 0) return undefined;
+    return [...cycle.slice(assumed + 1), ...cycle.slice(0, assumed)];
+  } finally {
+    graph.extra = undefined;
+  }
+}
+
+const maxTries = 1_000;
+
+/**
+ * Whether some order of the unread appends is acyclic. Snapshot isolation depends on this order although no read
+ * reveals it, so the possible orders among the suspects are enumerated.
+ */
+function canOrderUnreadWrites(graph: VersionGraph, rules: Rules, within: Selection): LevelVerdict {
+  const groups = graph.versions.groups
+    .map((members) => members.filter((member) => within.isInside[member] === 1))
+    .filter((members) => members.length > 1);
+  if (groups.length === 0) return true;
+  let tries = 0;
+  try {
+    for (const orders of choices(groups)) {
+      if (++tries > maxTries) return 'unknown';
+      graph.extra = toEdges(orders);
+      if (isAcyclic(graph, rules, within)) return true;
+    }
+    return false;
+  } finally {
+    graph.extra = undefined;
+  }
+}
+
+function* choices(groups: readonly (readonly number[])[]): Generator<readonly (readonly number[])[]> {
+  const [first, ...others] = groups;
+  if (first === undefined) yield [];
+  else for (const order of permutations(first)) for (const rest of choices(others)) yield [order, ...rest];
+}
+
+function* permutations(members: readonly number[]): Generator<readonly number[]> {
+  if (members.length < 2) yield members;
+  else
+    for (const first of members)
+      for (const rest of permutations(members.filter((one) => one !== first))) yield [first, ...rest];
+}
+
+function toEdges(orders: readonly (readonly number[])[]): ReadonlyMap<number, readonly number[]> {
+  const edges = new Map<number, number[]>();
+  for (const order of orders)
+    for (const [index, one] of order.slice(0, -1).entries())
+      edges.set(one, [...(edges.get(one) ?? []), order[index + 1]!]);
+  return edges;
 }

@@ -4,10 +4,10 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { EventColumns } from '../../intake/event-columns.ts';
-import { missing } from './dependency-graph.ts';
+import { missing } from '../graph/dependency-graph.ts';
 import { Outcome, type TransactionColumns } from './transaction-columns.ts';
 import type { TransactionReader } from './transaction-reader.ts';
-import { Dependency, never } from './dependency-graph.ts';
+import { Dependency, never } from '../graph/dependency-graph.ts';
 
 /** The event positions of each transaction's invocation and return. `returned` is -1 if it never returned. */
 export interface Positions {
@@ -62,13 +62,13 @@ export function knownHistory(
     const at = returned[one]!;
     if (at > end || (at === end && one > last)) continue;
     isOk[one] = 1;
-    until[one] = invokedBy(called, at, one);
+    until[one] = countInvokedBy(called, at, one);
   }
   return { isOk, until, strong: Dependency.realtime | (addsProcessOrder ? Dependency.process : 0) };
 }
 
 /** Counts the transactions invoked up to `position`, which must not precede the invocation of transaction `from`. */
-export function invokedBy(called: Int32Array, position: number, from: number): number {
+export function countInvokedBy(called: Int32Array, position: number, from: number): number {
   let step = 1;
   while (from + step < called.length && called[from + step]! <= position) step *= 2;
   let [low, high] = [from + (step >> 1), Math.min(from + step, called.length)];
@@ -81,7 +81,11 @@ export function invokedBy(called: Int32Array, position: number, from: number): n
 }
 
 /** Returns the next committed transaction of each transaction's process. A pending transaction has no successor. */
-export function successors({ previous }: TransactionColumns, { isOk }: KnownHistory, happened: Uint8Array): Int32Array {
+export function processSuccessors(
+  { previous }: TransactionColumns,
+  { isOk }: KnownHistory,
+  happened: Uint8Array,
+): Int32Array {
   const next = new Int32Array(happened.length).fill(missing);
   for (let one = 0; one < happened.length; one++) {
     if (happened[one] === 0) continue;

@@ -4,6 +4,8 @@
  * ones. The strong form of serializable is strict serializability.
  */
 
+import type { Operation } from '../../history/operation.ts';
+import type { Anomaly, TransactionEdge } from '../anomalies.ts';
 import type { TransactionModel } from '../models.ts';
 
 /** The base levels, weakest first. */
@@ -58,7 +60,7 @@ export const levelOf: { readonly [model in TransactionModel]: IsolationLevel } =
 export type LevelVerdict = boolean | 'unknown';
 
 /** Returns the strongest levels that hold if `verdict` is true, or the weakest violated levels if it is false. */
-export function extremes(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verdict: boolean): IsolationLevel[] {
+function boundaryLevels(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verdict: boolean): IsolationLevel[] {
   const all = isolationLevels.filter((level) => levels.get(level) === verdict);
   const isCovered = (one: IsolationLevel, other: IsolationLevel): boolean =>
     one !== other && (verdict ? impliesLevel(other, one) : impliesLevel(one, other));
@@ -69,3 +71,47 @@ export function extremes(levels: ReadonlyMap<IsolationLevel, LevelVerdict>, verd
 export const isSerializable = (level: IsolationLevel): boolean => impliesLevel(level, 'serializable');
 
 export const usesRealTime = (level: IsolationLevel): boolean => rankOf.get(level)?.form === 2;
+
+/** The result of checking all isolation levels. */
+export interface IsolationAnalysis {
+  /** The verdict of each level, strongest first. */
+  readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
+  /** The strongest levels that hold. */
+  readonly holds: readonly IsolationLevel[];
+  /** The weakest levels that are ruled out. */
+  readonly breaks: readonly IsolationLevel[];
+  /** The levels that could not be decided, strongest first. Absent if all were decided. */
+  readonly undecided?: readonly IsolationLevel[];
+  /** The anomalies found, most severe first. */
+  readonly anomalies: readonly IsolationAnomaly[];
+}
+
+export function withLevels(
+  levels: ReadonlyMap<IsolationLevel, LevelVerdict>,
+  anomalies: readonly IsolationAnomaly[],
+): IsolationAnalysis {
+  const undecided = [...levels.keys()].filter((level) => levels.get(level) === 'unknown');
+  const open = undecided.length === 0 ? {} : { undecided };
+  return { levels, holds: boundaryLevels(levels, true), breaks: boundaryLevels(levels, false), ...open, anomalies };
+}
+
+export interface IsolationAnomaly {
+  readonly anomaly: Anomaly;
+  /** The weakest level that the anomaly rules out. */
+  readonly level: IsolationLevel;
+  /** One English sentence. */
+  readonly sentence: string;
+  /** The operations involved, ordered by invocation. */
+  readonly operations: readonly Operation[];
+  /**
+   * The shortest cycle, in which each edge starts where the previous one ends. Empty for an anomaly without a cycle.
+   */
+  readonly cycle: readonly TransactionEdge[];
+  /**
+   * If `cycle` assumes which of two transactions wrote a key first, this is the cycle for the opposite order. The edges
+   * state the assumption.
+   */
+  readonly otherwise?: readonly TransactionEdge[];
+  /** Whether an independent verifier confirmed the anomaly from the operations alone. */
+  readonly verified: boolean;
+}

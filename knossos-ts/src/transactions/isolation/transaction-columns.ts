@@ -6,8 +6,7 @@ import type { Value } from '../../history/operation.ts';
 import { ByteColumn, IntColumn } from '../../intake/columns.ts';
 import { IntTable } from '../../intake/int-table.ts';
 import { ValueCodes } from '../../intake/value-codes.ts';
-import { missing } from './dependency-graph.ts';
-import { NamedValues } from './named-values.ts';
+import { missing } from '../graph/dependency-graph.ts';
 
 export const Outcome = {
   /** The transaction never completed, or its result is indeterminate. */
@@ -19,7 +18,7 @@ export const Outcome = {
 
 export class TransactionColumns {
   /** The first part of each transaction. */
-  readonly begin: IntColumn = new IntColumn();
+  readonly firstPart: IntColumn = new IntColumn();
   readonly outcome: ByteColumn = new ByteColumn();
   /** For each transaction, the previous transaction of its process. */
   readonly previous: IntColumn = new IntColumn();
@@ -39,20 +38,20 @@ export class TransactionColumns {
   readonly keys: Value[] = [];
   /** The last write to each key. */
   readonly lastWrite: number[] = [];
-  readonly values: NamedValues = new NamedValues();
+  readonly values: ValueDictionary = new ValueDictionary();
   readonly #keyCodes = new ValueCodes();
   readonly #keyNumbers = new IntTable();
   readonly #lastOf = new Map<number, number>();
 
   /** Number of transactions. */
   get size(): number {
-    return this.begin.length;
+    return this.firstPart.length;
   }
 
   /** Adds a transaction without parts. */
   start(process: number): void {
-    const transaction = this.begin.length;
-    this.begin.push(this.key.length);
+    const transaction = this.firstPart.length;
+    this.firstPart.push(this.key.length);
     this.outcome.push(Outcome.unknown);
     this.previous.push(this.#lastOf.get(process) ?? missing);
     this.#lastOf.set(process, transaction);
@@ -71,7 +70,7 @@ export class TransactionColumns {
     this.lastWrite[number] = part;
     this.#addPart(number, 1, this.values.codeOf(value));
     this.earlier.cells[part] = earlier;
-    if (earlier >= (this.begin.cells[this.size - 1] as number)) this.later.cells[earlier] = part;
+    if (earlier >= (this.firstPart.cells[this.size - 1] as number)) this.later.cells[earlier] = part;
   }
 
   #addPart(key: number, isWrite: 0 | 1, value: number): void {
@@ -85,7 +84,7 @@ export class TransactionColumns {
 
   /** Returns the index just past the last part of a transaction. */
   endOf(transaction: number): number {
-    return transaction + 1 < this.size ? (this.begin.cells[transaction + 1] as number) : this.key.length;
+    return transaction + 1 < this.size ? (this.firstPart.cells[transaction + 1] as number) : this.key.length;
   }
 
   /** Returns the transactions that access any of the given key indices, in ascending order. */
@@ -100,7 +99,7 @@ export class TransactionColumns {
 
   /** Returns the key index of each part of a transaction. */
   keysOf(transaction: number): readonly number[] {
-    return [...this.key.cells.subarray(this.begin.cells[transaction], this.endOf(transaction))];
+    return [...this.key.cells.subarray(this.firstPart.cells[transaction], this.endOf(transaction))];
   }
 
   #numberOf(key: Value): number {
@@ -111,4 +110,117 @@ export class TransactionColumns {
     }
     return number;
   }
+}
+
+/** Encodes values as 32-bit codes, and decodes them again. */
+export class ValueDictionary {
+  readonly #codes = new ValueCodes();
+  /** The value of each code, except for integers that are their own code. */
+  readonly #values = new Map<number, Value>();
+
+  /** Returns the code of a value. Only equal values share a code. */
+  codeOf(value: Value): number {
+    const code = this.#codes.codeOf(value);
+    const isItsCode = (typeof value === 'number' || typeof value === 'bigint') && Number(value) === code;
+    if (!isItsCode && !this.#values.has(code)) this.#values.set(code, value);
+    return code;
+  }
+
+  /** Returns the first value that was given this code. */
+  valueOf(code: number): Value {
+    const value = this.#values.get(code);
+    return value === undefined ? code : value;
+  }
+}
+
+/** The widest range of codes that uses the array. */
+const maxDenseRange = 2 ** 16;
+
+/** Maps value codes to their writes, for one key at a time. A narrow range of codes uses an array instead of a hash map. */
+export class WriteTable {
+  #dense = new Int32Array(64).fill(missing);
+  #sparse: Map<number, number> | undefined;
+  #lowest = 0;
+
+  /** Prepares the table for a key whose codes lie in the given range. */
+  reset(lowest: number, highest: number): void {
+    this.#lowest = lowest;
+    const span = highest - lowest + 1;
+    this.#sparse = span > maxDenseRange ? new Map() : undefined;
+    if (span <= maxDenseRange && span > this.#dense.length) this.#dense = new Int32Array(2 * span).fill(missing);
+  }
+
+  get(code: number): number {
+    if (this.#sparse !== undefined) return this.#sparse.get(code) ?? missing;
+    const index = code - this.#lowest;
+    return index >= 0 && index < this.#dense.length ? (this.#dense[index] as number) : missing;
+  }
+
+  /** Sets the write of a code. Every entry must be reset to `missing` before the next key. */
+  set(code: number, write: number): void {
+    if (this.#sparse === undefined) this.#dense[code - this.#lowest] = write;
+    else this.#sparse.set(code, write);
+  }
+}
+
+export interface KeyGroup {
+  /** The group's key, or a list of its keys in order of first use. */
+  readonly key: Value;
+  /** The transaction numbers, in ascending order. */
+  readonly transactions: Int32Array;
+}
+
+/**
+ * Splits transactions into groups that share no key, and can therefore be checked separately.
+ *
+ * Returns the groups, ordered by their first transaction.
+ */
+export function groupByKeys(columns: TransactionColumns): readonly KeyGroup[] {
+  const { size, firstPart, key, keys } = columns;
+  // The extra slot serves histories without keys.
+  const parents = new Int32Array(keys.length + 1).map((_, number) => number);
+  for (let one = 0; one < size; one++) {
+    const first = firstPart.cells[one]!;
+    const end = columns.endOf(one);
+    for (let part = first + 1; part < end; part++)
+      parents[findRoot(parents, key.cells[part]!)] = findRoot(parents, key.cells[first]!);
+  }
+  // An empty transaction can join any group.
+  const root = (one: number): number =>
+    findRoot(parents, firstPart.cells[one]! < columns.endOf(one) ? key.cells[firstPart.cells[one]!]! : 0);
+  // The 1-based group number of each root.
+  const numbers = new Int32Array(keys.length + 1);
+  const partOf = new Int32Array(size);
+  const counts: number[] = [];
+  for (let one = 0; one < size; one++) {
+    const part = (numbers[root(one)] ||= counts.push(0)) - 1;
+    partOf[one] = part;
+    counts[part]!++;
+  }
+  const drafts = counts.map((count) => ({ keys: [] as Value[], transactions: new Int32Array(count), filled: 0 }));
+  for (const [number, value] of keys.entries()) drafts[numbers[findRoot(parents, number)]! - 1]?.keys.push(value);
+  for (let one = 0; one < size; one++) {
+    const draft = drafts[partOf[one]!]!;
+    draft.transactions[draft.filled++] = one;
+  }
+  return drafts.map((draft) => ({
+    key: draft.keys.length === 1 ? draft.keys[0]! : draft.keys,
+    transactions: draft.transactions,
+  }));
+}
+
+/** Union-find (Tarjan 1975), with path halving. */
+function findRoot(parents: Int32Array, key: number): number {
+  let one = key;
+  while (parents[one] !== one) one = parents[one] = parents[parents[one]!]!;
+  return one;
+}
+
+/** Splits an order of all transactions into one order per group. */
+export function splitOrder(order: readonly number[], parts: readonly KeyGroup[]): readonly (readonly number[])[] {
+  const partOf = new Map<number, number>();
+  for (const [part, { transactions }] of parts.entries()) for (const one of transactions) partOf.set(one, part);
+  const found = parts.map((): number[] => []);
+  for (const one of order) found[partOf.get(one)!]!.push(one);
+  return found;
 }

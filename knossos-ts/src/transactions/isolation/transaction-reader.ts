@@ -2,12 +2,11 @@
  * Reads transactions into columns as their events arrive. Subclasses interpret the read results for lists and
  * registers. A single operation counts as a transaction with one part.
  */
-import { partsIn, reportsNoEffect } from '../../history/results.ts';
+import { partsIn, reportsNoEffect, tookEffect } from '../../history/results.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
-import { isList, showValue } from '../../history/value.ts';
+import { isList, showValue, sameValue } from '../../history/value.ts';
 import type { OperationReader } from '../../intake/event-columns.ts';
 import type { OperationValues } from '../../intake/packed-operations.ts';
-import { isPart, isReadName, isRefusal, isSameKey, type Part } from './parts.ts';
 import { Outcome, TransactionColumns } from './transaction-columns.ts';
 
 /** The function name of a write, within a transaction and as a single operation. */
@@ -19,7 +18,7 @@ export interface WriteNames {
 export abstract class TransactionReader implements OperationReader {
   readonly columns: TransactionColumns = new TransactionColumns();
   /** The first input that this reader does not support. If it is set, the columns cannot be checked. */
-  obstacle: { readonly transaction: number; readonly what: string } | undefined;
+  unsupported: { readonly transaction: number; readonly what: string } | undefined;
   readonly #names: WriteNames;
   /** Inputs and outputs that cannot be restored from the columns, by transaction. */
   readonly #inputs = new Map<number, Value>();
@@ -32,7 +31,7 @@ export abstract class TransactionReader implements OperationReader {
   /**
    * Called for each read of an acknowledged transaction, in order. Returns whether `valueOf` can restore the result.
    */
-  protected abstract read(transaction: number, part: number, said: Value | undefined): boolean;
+  protected abstract read(transaction: number, part: number, result: Value | undefined): boolean;
   /** Called for each write of an acknowledged transaction, in order. */
   protected abstract wrote(transaction: number, part: number): void;
   /** Restores the result of a read. */
@@ -47,7 +46,7 @@ export abstract class TransactionReader implements OperationReader {
       if (isPlain) return;
     } else if (f === this.#names.single) columns.addWrite(key, input);
     else if (f === 'read') columns.addRead(key);
-    else this.refuse(columns.size - 1, `${f} of ${showValue(input)}`);
+    else this.markUnsupported(columns.size - 1, `${f} of ${showValue(input)}`);
     if (f === 'txn') this.#inputs.set(columns.size - 1, input);
   }
 
@@ -67,9 +66,9 @@ export abstract class TransactionReader implements OperationReader {
   }
 
   #restored(transaction: number, valueOf: (read: number) => Value): Value {
-    const { begin, isWrite, key, keys, value, values } = this.columns;
+    const { firstPart, isWrite, key, keys, value, values } = this.columns;
     const parts: Value[] = [];
-    for (let part = begin.cells[transaction] as number; part < this.columns.endOf(transaction); part++) {
+    for (let part = firstPart.cells[transaction] as number; part < this.columns.endOf(transaction); part++) {
       const of = keys[key.cells[part] as number] as Value;
       const what = isWrite.cells[part] === 1 ? values.valueOf(value.cells[part] as number) : valueOf(part);
       parts.push([isWrite.cells[part] === 1 ? this.#names.part : 'r', of, what]);
@@ -87,67 +86,82 @@ export abstract class TransactionReader implements OperationReader {
       this.columns.addWrite(part[1], part[2]);
       return part[0] === this.#names.part;
     }
-    this.refuse(this.columns.size - 1, showValue(part));
+    this.markUnsupported(this.columns.size - 1, showValue(part));
     return false;
   }
 
   completed(transaction: number, f: string, type: Operation['type'], output: Value): void {
-    const { outcome, begin } = this.columns;
+    const { outcome, firstPart } = this.columns;
     if (type === 'info') return;
-    const isUndone = f === this.#names.single ? reportsNoEffect(output) : f === 'txn' && isRefusal(output);
+    const isUndone = f === this.#names.single ? reportsNoEffect(output) : f === 'txn' && isRejection(output);
     outcome.cells[transaction] = type === 'fail' || isUndone ? Outcome.failed : Outcome.ok;
     const isRestored = outcome.cells[transaction] === Outcome.ok && this.#complete(transaction, f, output);
     if (f === 'txn' && type === 'ok' && !isRestored) this.#outputs.set(transaction, output);
     else if (f === 'read' && outcome.cells[transaction] === Outcome.ok)
-      this.read(transaction, begin.cells[transaction] as number, output);
+      this.read(transaction, firstPart.cells[transaction] as number, output);
   }
 
   /** Returns whether the columns can restore the output. */
   #complete(transaction: number, f: string, output: Value): boolean {
     if (f !== 'txn') return true;
-    const { begin } = this.columns;
-    const first = begin.cells[transaction] as number;
+    const { firstPart } = this.columns;
+    const first = firstPart.cells[transaction] as number;
     const count = this.columns.endOf(transaction) - first;
     const parts = partsIn(output);
     if (parts !== undefined && parts.length !== count) {
-      this.refuse(transaction, `a result with ${parts.length} parts for a transaction with ${count}`);
+      this.markUnsupported(transaction, `a result with ${parts.length} parts for a transaction with ${count}`);
       return false;
     }
     let isPlain = parts === output;
     for (let part = first; part < first + count; part++) {
-      const said = parts?.[part - first];
+      const result = parts?.[part - first];
       // A transaction that only writes needs no result.
-      if (parts !== undefined && !(isPart(said) && this.#isFor(part, said))) {
-        this.refuse(transaction, showValue(said ?? null));
+      if (parts !== undefined && !(isPart(result) && this.#matchesPart(part, result))) {
+        this.markUnsupported(transaction, showValue(result ?? null));
         return false;
       }
-      isPlain = this.#completePart(transaction, part, said as Part | undefined) && isPlain;
+      isPlain = this.#completePart(transaction, part, result as Part | undefined) && isPlain;
     }
     return isPlain;
   }
 
   /** Whether a result has the same function and key as the part. */
-  #isFor(part: number, said: Part): boolean {
+  #matchesPart(part: number, result: Part): boolean {
     const { isWrite, key, keys } = this.columns;
     return (
-      isReadName(said[0]) === (isWrite.cells[part] === 0) &&
-      isSameKey(said[1], keys[key.cells[part] as number] as Value)
+      isReadName(result[0]) === (isWrite.cells[part] === 0) &&
+      isSameKey(result[1], keys[key.cells[part] as number] as Value)
     );
   }
 
-  #completePart(transaction: number, part: number, said: Part | undefined): boolean {
+  #completePart(transaction: number, part: number, result: Part | undefined): boolean {
     const { isWrite, value, values } = this.columns;
-    if (isWrite.cells[part] === 0) return this.read(transaction, part, said?.[2]) && said?.[0] === 'r';
-    if (said === undefined || values.codeOf(said[2]) === value.cells[part]) this.wrote(transaction, part);
-    else this.refuse(transaction, `a write whose result is ${showValue(said[2])}`);
-    return said?.[0] === this.#names.part;
+    if (isWrite.cells[part] === 0) return this.read(transaction, part, result?.[2]) && result?.[0] === 'r';
+    if (result === undefined || values.codeOf(result[2]) === value.cells[part]) this.wrote(transaction, part);
+    else this.markUnsupported(transaction, `a write whose result is ${showValue(result[2])}`);
+    return result?.[0] === this.#names.part;
   }
 
-  protected refuse(transaction: number, what: string): void {
-    this.obstacle ??= { transaction, what };
+  protected markUnsupported(transaction: number, what: string): void {
+    this.unsupported ??= { transaction, what };
   }
 
   #isWriteName(name: Value): boolean {
     return name === this.#names.part || name === this.#names.single || name === `:${this.#names.part}`;
   }
 }
+
+/** A read or write within a transaction, in Elle's notation: `["r", key, value]` or `["append", key, value]`. */
+export type Part = readonly [f: Value, key: Value, value: Value];
+
+const isPart = (part: Value | undefined): part is Part =>
+  part !== undefined && isList(part) && part.length === 3 && typeof part[0] === 'string';
+
+/** Whether the name denotes a read, as a plain string or an EDN keyword. */
+const isReadName = (name: Value): boolean => name === 'r' || name === 'read' || name === ':r' || name === ':read';
+
+/** Whether two keys are equal. The fast path covers the usual case of identical objects or numbers. */
+const isSameKey = (one: Value, other: Value): boolean => one === other || sameValue(one, other);
+
+/** Whether the result of an `ok` transaction reports that it did not commit. */
+const isRejection = (output: Value): boolean => !isList(output) && tookEffect(output, 'committed') === false;

@@ -2,7 +2,7 @@
  * A dependency graph over a known version order. The versions of all keys share one array, with the writer and the
  * readers of each. Edges are derived from positions in that array instead of being stored.
  */
-import { Dependency, missing, type DependencyGraph } from './dependency-graph.ts';
+import { Dependency, missing, type DependencyGraph } from '../graph/dependency-graph.ts';
 export interface Versions {
   /** 1 for each committed transaction. */
   readonly happened: Uint8Array;
@@ -11,7 +11,7 @@ export interface Versions {
   /** See `DependencyGraph.next`. */
   readonly next: Int32Array;
   /** The first part of each transaction, plus a final entry for the total number of parts. */
-  readonly begin: Int32Array;
+  readonly firstPart: Int32Array;
   readonly isWrite: Uint8Array;
   /** The version that each part wrote or read, or `missing`. */
   readonly version: Int32Array;
@@ -50,7 +50,7 @@ export class VersionGraph implements DependencyGraph {
     this.versions = versions;
     this.until = versions.until;
     this.next = versions.next;
-    this.size = versions.begin.length - 1;
+    this.size = versions.firstPart.length - 1;
     this.vertices = this.size + versions.groups.length;
     this.#first = new Int32Array(versions.writer.length + 1);
     this.#readers = this.#index();
@@ -58,16 +58,16 @@ export class VersionGraph implements DependencyGraph {
 
   /** Sorts all reads by version, with a counting sort. */
   #index(): Int32Array {
-    const { version, isWrite, begin } = this.versions;
+    const { version, isWrite, firstPart } = this.versions;
     const first = this.#first;
-    const end = begin[this.size]!;
+    const end = firstPart[this.size]!;
     for (let part = 0; part < end; part++) if (isWrite[part] === 0 && version[part]! >= 0) first[version[part]! + 1]!++;
     for (let one = 1; one < first.length; one++) first[one]! += first[one - 1]!;
-    const place = first.slice();
+    const index = first.slice();
     const readers = new Int32Array(first[first.length - 1]!);
     for (let transaction = 0; transaction < this.size; transaction++)
-      for (let part = begin[transaction]!; part < begin[transaction + 1]!; part++)
-        if (isWrite[part] === 0 && version[part]! >= 0) readers[place[version[part]!]!++] = transaction;
+      for (let part = firstPart[transaction]!; part < firstPart[transaction + 1]!; part++)
+        if (isWrite[part] === 0 && version[part]! >= 0) readers[index[version[part]!]!++] = transaction;
     return readers;
   }
 
@@ -77,13 +77,13 @@ export class VersionGraph implements DependencyGraph {
 
   edgesFrom(vertex: number, kinds: number): number {
     this.#count = 0;
-    const { groups, begin, isWrite, version, writer } = this.versions;
+    const { groups, firstPart, isWrite, version, writer } = this.versions;
     if (vertex >= this.size) {
       for (const member of groups[vertex - this.size]!) this.#add(vertex, member, 0, missing);
       return this.#count;
     }
-    const end = begin[vertex + 1]!;
-    for (let part = begin[vertex]!; part < end; part++) {
+    const end = firstPart[vertex + 1]!;
+    for (let part = firstPart[vertex]!; part < end; part++) {
       const one = version[part]!;
       if (one < 0) continue;
       if (isWrite[part] === 0) {
@@ -94,8 +94,8 @@ export class VersionGraph implements DependencyGraph {
       if ((kinds & Dependency.ww) !== 0 && writer[one + 1]! >= 0) this.#addReplaced(vertex, one, kinds);
       if ((kinds & Dependency.wr) === 0) continue;
       const last = this.#first[one + 1]!;
-      for (let place = this.#first[one]!; place < last; place++)
-        this.#add(vertex, this.#readers[place]!, Dependency.wr, one);
+      for (let index = this.#first[one]!; index < last; index++)
+        this.#add(vertex, this.#readers[index]!, Dependency.wr, one);
     }
     if (this.extra !== undefined)
       for (const other of this.extra.get(vertex) ?? []) this.#add(vertex, other, Dependency.ww, missing);
@@ -119,9 +119,9 @@ export class VersionGraph implements DependencyGraph {
 
   #add(from: number, to: number, kind: number, version: number): void {
     if (to === from) return;
-    const place = this.#count++;
-    this.to[place] = to;
-    this.kind[place] = kind;
-    this.over[place] = version;
+    const index = this.#count++;
+    this.to[index] = to;
+    this.kind[index] = kind;
+    this.over[index] = version;
   }
 }

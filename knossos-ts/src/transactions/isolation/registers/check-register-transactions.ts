@@ -5,29 +5,38 @@
 import type { HistoryEvent, Operation, Value } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
 import { EventColumns } from '../../../intake/event-columns.ts';
-import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../../analysis.ts';
+import {
+  type TransactionAnalysis,
+  type TransactionOptions,
+  type TransactionVerdict,
+  withoutRealTime,
+} from '../../analysis.ts';
 import { transactionModels, type TransactionModel } from '../../models.ts';
-import { withoutRealTime } from '../../without-real-time.ts';
-import { withLevels, type IsolationAnalysis } from '../isolation-analysis.ts';
 import { knownHistory, levelPositions } from '../known-history.ts';
-import { impliesLevel, isolationLevels, levelOf, type IsolationLevel } from '../levels.ts';
+import {
+  withLevels,
+  type IsolationAnalysis,
+  impliesLevel,
+  isolationLevels,
+  levelOf,
+  type IsolationLevel,
+} from '../levels.ts';
 import { judgeRegisters } from './judge-registers.ts';
 import { RegisterAnomalies } from './register-anomalies.ts';
-import type { RegisterHistory } from './register-history.ts';
 import { RegisterOrders } from './register-orders.ts';
 import { RegisterSources } from './register-sources.ts';
-import { RegisterTransactions } from './register-transactions.ts';
+import { type RegisterHistory, RegisterTransactions } from './register-transactions.ts';
 
 /** Returns undefined if the history has no transactions, or has operations that this checker does not support. */
 export function checkRegisterTransactions(
   events: readonly HistoryEvent[],
   options: TransactionOptions,
 ): TransactionAnalysis | undefined {
-  const begun = performance.now();
+  const started = performance.now();
   const registers = new RegisterTransactions(options.initial ?? null);
   const columns = new EventColumns(events, { ties: options.ties ?? 'concurrent' }, registers);
   columns.advance(Infinity);
-  return checkRegisterColumns(registers, columns, options, begun);
+  return checkRegisterColumns(registers, columns, options, started);
 }
 
 /**
@@ -37,22 +46,22 @@ export function checkRegisterColumns(
   registers: RegisterTransactions,
   columns: EventColumns,
   { initial = null, milliseconds = 60_000, levels = isolationLevels }: TransactionOptions,
-  begun: number,
+  started: number,
 ): TransactionAnalysis | undefined {
   // An object specifies initial values per key, which this checker does not support.
   if (typeof initial === 'object' && initial !== null && !isList(initial)) return undefined;
-  if (registers.obstacle !== undefined || !columns.has('txn')) return undefined;
+  if (registers.unsupported !== undefined || !columns.has('txn')) return undefined;
   const { isolation, sources } = registerIsolation(
     { registers, positions: levelPositions(columns) },
     initial,
     (one) => columns.operation(one),
-    { deadline: begun + milliseconds, levels },
+    { deadline: started + milliseconds, levels },
   );
-  const isUnclear = sources.isUnclear.includes(1);
+  const isAmbiguous = sources.isAmbiguous.includes(1);
   const analysis = {
-    verdicts: new Map(transactionModels.map((model) => [model, verdictOf(model, isolation, isUnclear)])),
+    verdicts: new Map(transactionModels.map((model) => [model, registerVerdict(model, isolation, isAmbiguous)])),
     transactions: sources.happened.reduce((sum, one) => sum + one, 0),
-    milliseconds: performance.now() - begun,
+    milliseconds: performance.now() - started,
     isolation,
   };
   return columns.hasRealTime ? analysis : withoutRealTime(analysis);
@@ -75,23 +84,23 @@ export function registerIsolation(
   return { isolation: withLevels(levels, anomalies), sources };
 }
 
-const detail = {
+const unknownDetails = {
   time: 'too many version orders are possible, or the time limit was reached',
   ambiguous: 'a value was written twice to the same key, so its writer is ambiguous',
 } as const;
 
-function verdictOf(
+function registerVerdict(
   model: TransactionModel,
   { levels, anomalies }: IsolationAnalysis,
-  isUnclear: boolean,
+  isAmbiguous: boolean,
 ): TransactionVerdict {
   const level = levelOf[model];
   const verdict = levels.get(level);
   if (verdict === true) return { valid: true };
   const against = verdict === false ? anomalies.filter((one) => impliesLevel(level, one.level)) : [];
   const [found] = against.toSorted((one, other) => one.operations.length - other.operations.length);
-  const reason = isUnclear ? 'ambiguous' : 'time';
-  if (found === undefined) return { valid: 'unknown', reason, detail: detail[reason] };
+  const reason = isAmbiguous ? 'ambiguous' : 'time';
+  if (found === undefined) return { valid: 'unknown', reason, detail: unknownDetails[reason] };
   const { anomaly, sentence, operations, cycle, verified } = found;
   return { valid: false, counterexample: { model, anomaly, sentence, operations, cycle, verified } };
 }

@@ -1,6 +1,8 @@
-import { closestCycle, type Step } from '../closest-cycle.ts';
+/** Decides the isolation levels of register transactions, and finds the transactions that rule out each level. */
+import { findShortestCycle, type Step, findSuspects } from '../../graph/cycles.ts';
+import { dataDependencies, Dependency } from '../../graph/dependency-graph.ts';
 import type { FindingName } from '../findings.ts';
-import { formsOf, strictestOf } from '../judge-levels.ts';
+import { formDependencies, strictestRules } from '../judge-levels.ts';
 import {
   impliesLevel,
   isolationLevels,
@@ -9,10 +11,7 @@ import {
   type LevelVerdict,
   type Rank,
 } from '../levels.ts';
-import { suspects } from '../suspects.ts';
-import { data, Dependency } from '../dependency-graph.ts';
-import type { RegisterOrders } from './register-orders.ts';
-import { smallestContradiction } from './register-shrink.ts';
+import { type RegisterOrders, smallestContradiction } from './register-orders.ts';
 
 export interface RegisterProof {
   /** The weakest level that the proof rules out. */
@@ -42,9 +41,9 @@ const ruledOutBy: readonly (readonly [IsolationLevel, readonly FindingName[]])[]
  * implied.
  */
 export const judgeRegisters = (orders: RegisterOrders, wanted: readonly IsolationLevel[]): JudgedRegisters =>
-  new Judging(orders).run(wanted);
+  new LevelJudge(orders).run(wanted);
 
-class Judging {
+class LevelJudge {
   readonly #orders: RegisterOrders;
   readonly #forms: readonly number[];
   readonly #verdicts = new Map<IsolationLevel, boolean>();
@@ -52,21 +51,21 @@ class Judging {
 
   constructor(orders: RegisterOrders) {
     this.#orders = orders;
-    this.#forms = formsOf(orders.known);
+    this.#forms = formDependencies(orders.known);
   }
 
   run(wanted: readonly IsolationLevel[]): JudgedRegisters {
-    const { findings, isUnclear } = this.#orders.sources;
+    const { findings, isAmbiguous } = this.#orders.sources;
     for (const [level, names] of ruledOutBy) if (names.some((name) => findings.has(name))) this.#set(level, false);
     if (!findings.has('garbage')) this.#set('strong-read-uncommitted', true);
-    const culprits = this.#search({ form: 2, base: 3 });
-    if (culprits !== undefined) freeCulprits(this.#orders, culprits);
+    const offenders = this.#search({ form: 2, base: 3 });
+    if (offenders !== undefined) guessWithoutOffenders(this.#orders, offenders);
     for (const form of this.#forms.keys()) this.#judgeCommitted(form);
     for (const form of this.#forms.keys())
       for (const base of form === 2 ? [2] : [3, 2])
         if (wanted.includes(levelAt({ form, base }))) this.#search({ form, base });
     // Keys with duplicate values were skipped, so no level can be confirmed.
-    const canHold = !isUnclear.includes(1);
+    const canHold = !isAmbiguous.includes(1);
     const verdictOf = (level: IsolationLevel): LevelVerdict => {
       const verdict = this.#verdicts.get(level);
       return verdict === undefined || (verdict && !canHold) ? 'unknown' : verdict;
@@ -89,7 +88,7 @@ class Judging {
     this.#set(level, holds);
     if (holds) return;
     const { graph } = this.#orders;
-    const steps = closestCycle(graph, rules, suspects(graph, rules.kinds));
+    const steps = findShortestCycle(graph, rules, findSuspects(graph, rules.kinds));
     if (steps !== undefined) this.#proofs.push({ level, transactions: steps.map(({ from }) => from), steps });
   }
 
@@ -97,7 +96,7 @@ class Judging {
   #search({ form, base }: Rank): readonly number[] | undefined {
     if (this.#verdicts.has(levelAt({ form, base }))) return undefined;
     const orders = this.#orders;
-    const rules = { kinds: data | this.#forms[form]!, isSnapshot: base === 2 };
+    const rules = { kinds: dataDependencies | this.#forms[form]!, isSnapshot: base === 2 };
     const verdict = orders.hasOrder(rules);
     if (verdict === true) this.#set(levelAt({ form, base }), true);
     if (verdict !== false) return undefined;
@@ -115,14 +114,15 @@ class Judging {
  * Guesses the version order again for the weaker levels, ignoring the times of the transactions that violate real time.
  * Their times would otherwise distort the windows of their neighbors.
  */
-function freeCulprits(orders: RegisterOrders, first: readonly number[]): void {
-  const strictest = strictestOf(orders.known);
+function guessWithoutOffenders(orders: RegisterOrders, first: readonly number[]): void {
+  const strictest = strictestRules(orders.known);
   const free = new Set<number>();
-  let culprits: readonly number[] | undefined = first;
-  for (let guess = 0; guess < maxGuesses && culprits !== undefined; guess++) {
-    for (const one of culprits) free.add(one);
+  let offenders: readonly number[] | undefined = first;
+  for (let guess = 0; guess < maxGuesses && offenders !== undefined; guess++) {
+    for (const one of offenders) free.add(one);
     orders.guessWithout(free);
-    if (orders.isAcyclic({ kinds: data, isSnapshot: false }) || orders.hasOrder(strictest) !== false) return;
-    culprits = smallestContradiction(orders, orders.contradiction, strictest);
+    if (orders.isAcyclic({ kinds: dataDependencies, isSnapshot: false }) || orders.hasOrder(strictest) !== false)
+      return;
+    offenders = smallestContradiction(orders, orders.contradiction, strictest);
   }
 }

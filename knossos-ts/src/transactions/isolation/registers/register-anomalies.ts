@@ -2,27 +2,32 @@
 import { describeTransaction } from '../../../data-types/cells.ts';
 import type { Operation, Value } from '../../../history/operation.ts';
 import { showKey, showValue } from '../../../history/value.ts';
-import { isCycle, nameOfCycle } from '../../cycle-name.ts';
-import type { IsolationAnomaly } from '../isolation-analysis.ts';
-import { formsOf, weakestRuledOut } from '../judge-levels.ts';
+import { isCycle, nameCycle, type TransactionEdge, type TransactionEdgeRule, classifyCycle } from '../../anomalies.ts';
+import { formatTransaction, sentence, describeSteps, describeOrderEdge } from '../../graph/describe.ts';
+import { Dependency } from '../../graph/dependency-graph.ts';
+import { describeRegisterFinding } from '../findings.ts';
+import { formDependencies, weakestRuledOut } from '../judge-levels.ts';
 import type { KnownHistory } from '../known-history.ts';
-import { impliesLevel, levelAt, rankOf } from '../levels.ts';
-import { formatTransaction, sentence, stepsSentence } from '../cycle-sentence.ts';
-import { Dependency } from '../dependency-graph.ts';
+import {
+  type IsolationAnomaly,
+  impliesLevel,
+  levelAt,
+  rankOf,
+  isSerializable,
+  type IsolationLevel,
+} from '../levels.ts';
 import type { RegisterProof } from './judge-registers.ts';
-import { RegisterCycles, rulesOf, type Precedence, type RegisterCycle } from './register-cycle.ts';
-import { hasNoOrder, isDependency, isShown, partsOf, type Precedes } from './register-evidence.ts';
-import { sentenceOf } from './register-findings.ts';
-import type { RegisterSources } from './register-sources.ts';
+import { hasNoOrder, isDependency, isShown, parseParts, type Precedes } from './verify-registers.ts';
+import { type RegisterSources, initialValue } from './register-sources.ts';
 
-const inProcess: Precedence = {
+const processOrder: Precedence = {
   kind: Dependency.process,
   precedes: (one, other) => one.process === other.process && one.type === 'ok' && one.called < other.called,
 };
-const inTime: Precedence = { kind: Dependency.realtime, precedes: (one, other) => one.returned < other.called };
+const realTimeOrder: Precedence = { kind: Dependency.realtime, precedes: (one, other) => one.returned < other.called };
 
 /** The maximum number of transactions to search for a cycle. */
-const longest = 50;
+const maxCycleCandidates = 50;
 
 /** The extra ordering rule of each form of a level, and its wording. */
 const forms = [
@@ -52,12 +57,12 @@ export class RegisterAnomalies {
   /** Returns the anomalies, most severe first. A proof is omitted if another anomaly already rules out its level. */
   all(proofs: readonly RegisterProof[]): readonly IsolationAnomaly[] {
     const found = this.#findings();
-    const isCovered = ({ level }: RegisterProof, place: number): boolean =>
+    const isCovered = ({ level }: RegisterProof, index: number): boolean =>
       found.some((one) => impliesLevel(level, one.level)) ||
       proofs.some(
-        (one, other) => other !== place && impliesLevel(level, one.level) && (one.level !== level || other < place),
+        (one, other) => other !== index && impliesLevel(level, one.level) && (one.level !== level || other < index),
       );
-    return [...found, ...proofs.filter((one, place) => !isCovered(one, place)).map((one) => this.#explained(one))];
+    return [...found, ...proofs.filter((one, index) => !isCovered(one, index)).map((one) => this.#explain(one))];
   }
 
   #findings(): readonly IsolationAnomaly[] {
@@ -68,7 +73,7 @@ export class RegisterAnomalies {
       return {
         anomaly,
         level: levelAt({ form: 0, base: weakestRuledOut[anomaly] }),
-        sentence: sentence(sentenceOf(finding, columns, this.#operation)),
+        sentence: sentence(describeRegisterFinding(finding, columns, this.#operation)),
         operations: operations.toSorted((one, other) => one.called - other.called),
         cycle: [],
         verified: isShown(finding, columns.keys[key]!, operations, this.#everything()),
@@ -80,24 +85,26 @@ export class RegisterAnomalies {
     for (let one = 0; one < this.#sources.registers.columns.size; one++) yield this.#operation(one);
   }
 
-  #explained({ level, transactions, steps }: RegisterProof): IsolationAnomaly {
+  #explain({ level, transactions, steps }: RegisterProof): IsolationAnomaly {
     const sorted = transactions.toSorted((one, other) => one - other);
     const operations = sorted.map((one) => this.#operation(one));
     const { form } = rankOf.get(level)!;
     const { premises, why } = forms[form]!;
-    const orders = [inTime, inProcess].filter(({ kind }) => (formsOf(this.#known)[form]! & kind) !== 0);
+    const orders = [realTimeOrder, processOrder].filter(
+      ({ kind }) => (formDependencies(this.#known)[form]! & kind) !== 0,
+    );
     const precedes: Precedes = (one, other) => orders.some((order) => order.precedes(one, other));
     // Include the writers of the values read: they committed, and their position decides whether each read is legal.
     const related = this.#sources.withWriters(transactions).map((one) => this.#operation(one));
     const verified = [operations, related].some((some) => hasNoOrder(this.#initial, some, precedes));
     const cycles = new RegisterCycles(this.#sources, orders, this.#operation);
-    const candidates = sorted.length > longest ? [] : sorted;
+    const candidates = sorted.length > maxCycleCandidates ? [] : sorted;
     const certain =
       steps === undefined ? cycles.shortest(candidates, level) : cycles.through(steps.map(({ from }) => from));
     const cases = certain === undefined ? cycles.byFirstWriter(candidates, level) : [certain];
     const [first, second] = cases;
     if (first === undefined) {
-      const text = `no order of these ${operations.length} transactions explains their reads${why}: ${operations.map(told).join('; ')}`;
+      const text = `no order of these ${operations.length} transactions explains their reads${why}: ${operations.map(describeParts).join('; ')}`;
       return { anomaly: 'no-order', level, sentence: sentence(text), operations, cycle: [], verified };
     }
     const isConfirmed = ({ edges, assumed }: RegisterCycle): boolean => {
@@ -106,7 +113,7 @@ export class RegisterAnomalies {
       return isCycle(edges) && edges.every((edge) => isDependency(edge, this.#initial, related, isBefore));
     };
     return {
-      anomaly: nameOfCycle(rulesOf(first), premises),
+      anomaly: nameCycle(cycleRules(first), premises),
       level,
       sentence: sentence(this.#sentence(first, second)),
       operations,
@@ -117,14 +124,167 @@ export class RegisterAnomalies {
   }
 
   #sentence(first: RegisterCycle, second: RegisterCycle | undefined): string {
-    const said = ({ edges, steps }: RegisterCycle): string => stepsSentence(edges, steps, this.#operation);
-    return `dependency cycle: ${said(first)}${second === undefined ? '' : `; if the two writers are ordered the other way, ${said(second)}`}`;
+    const describe = ({ edges, steps }: RegisterCycle): string => describeSteps(edges, steps, this.#operation);
+    return `dependency cycle: ${describe(first)}${second === undefined ? '' : `; if the two writers are ordered the other way, ${describe(second)}`}`;
   }
 }
 
 /** Formats a transaction as `process 3's transaction #12 read 3 from x and wrote 4 to y`. */
-function told(operation: Operation): string {
-  const [part] = partsOf(operation);
+function describeParts(operation: Operation): string {
+  const [part] = parseParts(operation);
   if (operation.f === 'txn') return `${formatTransaction(operation)} ${describeTransaction(operation)}`;
   return `${formatTransaction(operation)} ${part?.f === 'r' ? 'read' : 'wrote'} ${showValue(part?.value ?? null)} (${showKey(operation.key)})`;
+}
+
+/** An order that a form of a level adds to the data dependencies. */
+export interface Precedence {
+  readonly precedes: Precedes;
+  /** One bit of `Dependency`. */
+  readonly kind: number;
+}
+
+/** The assumption that `first` wrote a key before `second`. */
+interface Assumption {
+  readonly first: Operation;
+  readonly second: Operation;
+  /** The formatted key. */
+  readonly key: string;
+}
+
+export interface RegisterCycle {
+  /** The numbers of the transactions at the ends of each edge. */
+  readonly steps: readonly { readonly from: number; readonly to: number }[];
+  readonly edges: readonly TransactionEdge[];
+  readonly assumed: Assumption | undefined;
+}
+
+const cycleRules = ({ edges }: RegisterCycle): readonly TransactionEdgeRule[] => edges.map(({ rule }) => rule);
+
+/** The maximum number of transactions for which both orders of each pair of writers are tried. */
+const maxForCases = 12;
+
+/** The kinds of cycle, most severe first. */
+const severities = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
+const mildness = (cycle: RegisterCycle): number => severities.indexOf(classifyCycle(cycleRules(cycle)));
+
+/**
+ * Finds the shortest cycle through a few register transactions that holds in every version order. As in Elle, a write
+ * is known to overwrite a value if that is the initial value, or if its writer precedes the write. If no cycle is
+ * certain, each order of two writers may have its own cycle, as in a read skew.
+ */
+export class RegisterCycles {
+  readonly #sources: RegisterSources;
+  readonly #orders: readonly Precedence[];
+  readonly #operation: (transaction: number) => Operation;
+
+  constructor(sources: RegisterSources, orders: readonly Precedence[], operation: (transaction: number) => Operation) {
+    this.#sources = sources;
+    this.#orders = orders;
+    this.#operation = operation;
+  }
+
+  /** Returns a short cycle that the level forbids, if there is one. Takes cubic time. */
+  shortest(transactions: readonly number[], level: IsolationLevel, assumed?: Assumption): RegisterCycle | undefined {
+    const after = new Map(
+      transactions.map((one) => [one, transactions.filter((other) => this.#edge(one, other, assumed) !== undefined)]),
+    );
+    const cycles = transactions.flatMap((first) => {
+      const paths = new Map<number, readonly number[]>([[first, [first]]]);
+      for (const [last, path] of paths)
+        for (const next of after.get(last) ?? []) {
+          if (next === first) return [this.through(path, assumed)];
+          if (!paths.has(next)) paths.set(next, [...path, next]);
+        }
+      return [];
+    });
+    return cycles
+      .filter((cycle) => isSerializable(level) || classifyCycle(cycleRules(cycle)) !== 'G2-item')
+      .toSorted((one, other) => one.edges.length - other.edges.length)[0];
+  }
+
+  /**
+   * Returns a cycle for each order of two writers of one key, or an empty list. The milder cycle comes first, because
+   * the history proves nothing worse. On a tie, the cycle with the writers in invocation order comes first.
+   */
+  byFirstWriter(transactions: readonly number[], level: IsolationLevel): readonly RegisterCycle[] {
+    if (transactions.length > maxForCases) return [];
+    const { key, keys } = this.#sources.registers.columns;
+    const written = (one: number): readonly number[] => this.#sources.writesOf(one).map((write) => key.cells[write]!);
+    for (const [index, one] of transactions.entries())
+      for (const other of transactions.slice(index + 1)) {
+        const shared = written(one).find((number) => written(other).includes(number));
+        if (shared === undefined) continue;
+        const [first, second, name] = [this.#operation(one), this.#operation(other), showKey(keys[shared]!)];
+        const forward = this.shortest(transactions, level, { first, second, key: name });
+        const backward = forward && this.shortest(transactions, level, { first: second, second: first, key: name });
+        if (forward !== undefined && backward !== undefined)
+          return mildness(backward) > mildness(forward) ? [backward, forward] : [forward, backward];
+      }
+    return [];
+  }
+
+  /** Returns the cycle through these transactions, in the given order. */
+  through(members: readonly number[], assumed?: Assumption): RegisterCycle {
+    const steps = members.map((from, index) => ({ from, to: members[(index + 1) % members.length]! }));
+    return { steps, edges: steps.flatMap(({ from, to }) => this.#edge(from, to, assumed) ?? []), assumed };
+  }
+
+  /** Returns an edge between two transactions, or undefined if their order is not certain. */
+  #edge(from: number, to: number, assumed: Assumption | undefined): TransactionEdge | undefined {
+    return from === to ? undefined : (this.#direct(from, to, assumed) ?? this.#missed(from, to, assumed));
+  }
+
+  #direct(from: number, to: number, assumed: Assumption | undefined): TransactionEdge | undefined {
+    const { owner } = this.#sources.registers.columns;
+    const [first, second] = [this.#operation(from), this.#operation(to)];
+    const ends = { from: first.id, to: second.id };
+    const read = this.#reads(to).find(({ source }) => source >= 0 && owner.cells[source] === from);
+    if (read !== undefined)
+      return { ...ends, rule: 'wr', why: `the second read ${this.#seen(read.part)}, which the first wrote` };
+    const order = this.#orders.find(({ precedes }) => precedes(first, second));
+    if (order !== undefined) return describeOrderEdge(order.kind, first, second);
+    if (assumed?.first.id !== first.id || assumed.second.id !== second.id) return undefined;
+    return {
+      ...ends,
+      rule: 'ww',
+      why: `both wrote ${assumed.key}, assuming that #${first.id} wrote before #${second.id}`,
+    };
+  }
+
+  #missed(from: number, to: number, assumed: Assumption | undefined): TransactionEdge | undefined {
+    const { key, owner, value, values } = this.#sources.registers.columns;
+    for (const { source, part } of this.#reads(from)) {
+      const write = this.#sources.writesOf(to).find((one) => key.cells[one] === key.cells[part]);
+      if (write === undefined || write === source) continue;
+      const origin = source === initialValue ? 'its initial value' : this.#older(owner.cells[source]!, to, assumed);
+      if (origin === undefined) continue;
+      const written = showValue(values.valueOf(value.cells[write]!));
+      const why = `the first read ${this.#seen(part)}, ${origin}, and missed the second's write of ${written}`;
+      return { from: this.#operation(from).id, to: this.#operation(to).id, rule: 'rw', why };
+    }
+    return undefined;
+  }
+
+  /** Explains why the version of `writer` precedes that of `other`. Returns undefined if that is not certain. */
+  #older(writer: number, other: number, assumed: Assumption | undefined): string | undefined {
+    const edge = writer === other ? undefined : this.#direct(writer, other, assumed);
+    if (edge === undefined) return undefined;
+    const { rule, from, to } = edge;
+    const name = formatTransaction(this.#operation(writer));
+    if (rule === 'ww') return `written by ${name} (assuming that #${from} wrote before #${to})`;
+    const when = rule === 'wr' ? 'read from it' : rule === 'process' ? 'followed in the same process' : 'started';
+    return `written by ${name} before the second ${when}`;
+  }
+
+  #reads(transaction: number): readonly { readonly source: number; readonly part: number }[] {
+    const reads: { source: number; part: number }[] = [];
+    this.#sources.eachRead(transaction, (_key, source, part) => reads.push({ source, part }));
+    return reads;
+  }
+
+  /** Formats a read as `3 from x`. */
+  #seen(read: number): string {
+    const { key, keys, value, values } = this.#sources.registers.columns;
+    return `${showValue(values.valueOf(value.cells[read]!))} from ${showKey(keys[key.cells[read]!]!)}`;
+  }
 }

@@ -4,7 +4,7 @@
  * writers and readers.
  */
 import { IntColumn } from '../../../intake/columns.ts';
-import { missing } from '../dependency-graph.ts';
+import { missing } from '../../graph/dependency-graph.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
 export class RegisterBlocks {
@@ -78,7 +78,7 @@ export class RegisterBlocks {
   #writeOf(transaction: number, key: number): number {
     const { columns } = this.#sources.registers;
     const end = columns.endOf(transaction);
-    for (let part = columns.begin.cells[transaction]!; part < end; part++)
+    for (let part = columns.firstPart.cells[transaction]!; part < end; part++)
       if (columns.key.cells[part] === key && this.#sources.isLastWrite(part)) return part;
     return missing;
   }
@@ -101,16 +101,16 @@ export class RegisterBlocks {
 
   #numberBlocks(): void {
     const { key } = this.#sources.registers.columns;
-    const place = this.first.slice();
+    const index = this.first.slice();
     for (const [number, readers] of this.initialReads.entries()) {
       if (readers === 0) continue;
-      const block = place[number]!++;
+      const block = index[number]!++;
       this.isFirst[block] = 1;
       this.write[block] = this.#onInitial[number]!;
     }
     for (let part = 0; part < key.length; part++) {
       if (!this.#isStart(part)) continue;
-      const block = place[key.cells[part]!]!++;
+      const block = index[key.cells[part]!]!++;
       this.write[block] = part;
       this.startedBy[part] = block;
     }
@@ -130,7 +130,7 @@ export class RegisterBlocks {
             members.push(initialReaders[initial]!);
         for (let write = this.write[block]!; write >= 0; write = this.next[write]!) {
           members.push(owner.cells[write]!);
-          for (let place = firstReader[write]!; place < firstReader[write + 1]!; place++) members.push(readers[place]!);
+          for (let index = firstReader[write]!; index < firstReader[write + 1]!; index++) members.push(readers[index]!);
         }
         this.start[block + 1] = members.length;
       }
@@ -141,12 +141,12 @@ export class RegisterBlocks {
   #initialReaders(): Int32Array {
     const { from, registers } = this.#sources;
     const { key, owner } = registers.columns;
-    const place = new Int32Array(this.initialReads.length + 1);
-    for (const [number, readers] of this.initialReads.entries()) place[number + 1] = place[number]! + readers;
-    const found = new Int32Array(place[this.initialReads.length]!);
+    const index = new Int32Array(this.initialReads.length + 1);
+    for (const [number, readers] of this.initialReads.entries()) index[number + 1] = index[number]! + readers;
+    const found = new Int32Array(index[this.initialReads.length]!);
     for (let part = 0; part < from.length; part++)
       if (from[part] === initialValue && this.#isContradiction[part] === 0)
-        found[place[key.cells[part]!]!++] = owner.cells[part]!;
+        found[index[key.cells[part]!]!++] = owner.cells[part]!;
     return found;
   }
 }

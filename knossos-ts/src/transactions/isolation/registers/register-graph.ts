@@ -1,7 +1,7 @@
 /** The dependency graph of register transactions under a candidate version order, which can be changed in place. */
-import type { DependencyGraph } from '../dependency-graph.ts';
-import { missing } from '../dependency-graph.ts';
-import { Dependency } from '../dependency-graph.ts';
+import type { DependencyGraph } from '../../graph/dependency-graph.ts';
+import { missing } from '../../graph/dependency-graph.ts';
+import { Dependency } from '../../graph/dependency-graph.ts';
 import type { WriteOrder } from './register-guess.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
 
@@ -20,7 +20,7 @@ export class RegisterGraph implements DependencyGraph {
   readonly over: number[] = [];
   readonly order: WriteOrder;
   /** The position of each write in its key's version order. */
-  readonly place: Int32Array;
+  readonly position: Int32Array;
   readonly #sources: RegisterSources;
   /** The next writer after each write, or `missing`, and the first writer of each key. */
   readonly #replacedBy: Int32Array;
@@ -35,7 +35,7 @@ export class RegisterGraph implements DependencyGraph {
     this.next = next;
     this.order = order;
     this.#sources = sources;
-    this.place = new Int32Array(key.length).fill(missing);
+    this.position = new Int32Array(key.length).fill(missing);
     this.#replacedBy = new Int32Array(key.length).fill(missing);
     this.#firstOn = new Int32Array(order.length).fill(missing);
     for (const [number, writes] of order.entries()) this.moved(number, 0, writes.length);
@@ -45,11 +45,11 @@ export class RegisterGraph implements DependencyGraph {
   moved(key: number, from: number, to: number): void {
     const { owner } = this.#sources.registers.columns;
     const writes = this.order[key]!;
-    for (let place = from; place < to; place++) {
-      const write = writes[place]!;
-      this.place[write] = place;
-      if (place === 0) this.#firstOn[key] = owner.cells[write]!;
-      else this.#replacedBy[writes[place - 1]!] = owner.cells[write]!;
+    for (let position = from; position < to; position++) {
+      const write = writes[position]!;
+      this.position[write] = position;
+      if (position === 0) this.#firstOn[key] = owner.cells[write]!;
+      else this.#replacedBy[writes[position - 1]!] = owner.cells[write]!;
     }
     if (to > from) this.#replacedBy[writes[to - 1]!] = to < writes.length ? owner.cells[writes[to]!]! : missing;
   }
@@ -60,22 +60,22 @@ export class RegisterGraph implements DependencyGraph {
 
   edgesFrom(vertex: number, kinds: number): number {
     const { from, readers, firstReader, registers } = this.#sources;
-    const { begin, key } = registers.columns;
+    const { firstPart, key } = registers.columns;
     const end = registers.columns.endOf(vertex);
     this.#count = 0;
-    for (let part = begin.cells[vertex]!; part < end; part++) {
+    for (let part = firstPart.cells[vertex]!; part < end; part++) {
       const source = from[part]!;
       if (source !== nothing) {
         if ((kinds & Dependency.rw) === 0) continue;
         const other = source === initialValue ? this.#firstOn[key.cells[part]!]! : this.#replacedBy[source]!;
         if (other >= 0) this.#add(vertex, other, Dependency.rw, source);
-      } else if (this.place[part]! >= 0) {
+      } else if (this.position[part]! >= 0) {
         if ((kinds & Dependency.ww) !== 0 && this.#replacedBy[part]! >= 0)
           this.#add(vertex, this.#replacedBy[part]!, Dependency.ww, part);
         if ((kinds & Dependency.wr) === 0) continue;
         const last = firstReader[part + 1]!;
-        for (let place = firstReader[part]!; place < last; place++)
-          this.#add(vertex, readers[place]!, Dependency.wr, part);
+        for (let position = firstReader[part]!; position < last; position++)
+          this.#add(vertex, readers[position]!, Dependency.wr, part);
       }
     }
     if ((kinds & Dependency.process) !== 0 && this.next[vertex]! >= 0)
@@ -85,9 +85,9 @@ export class RegisterGraph implements DependencyGraph {
 
   #add(from: number, to: number, kind: number, write: number): void {
     if (to === from) return;
-    const place = this.#count++;
-    this.to[place] = to;
-    this.kind[place] = kind;
-    this.over[place] = write;
+    const position = this.#count++;
+    this.to[position] = to;
+    this.kind[position] = kind;
+    this.over[position] = write;
   }
 }

@@ -3,10 +3,9 @@
  * overwrite a version that still has pending readers, or overtake a block that must come first. If all transactions
  * would wait, the most urgent one runs anyway and the order is repaired later.
  */
+import { never } from '../../graph/dependency-graph.ts';
 import type { RegisterBlocks } from './register-blocks.ts';
 import { initialValue, nothing, type RegisterSources } from './register-sources.ts';
-import type { BlockTimes, Windows } from './register-windows.ts';
-import { sorted } from './sort-by-rank.ts';
 
 /** The version order of each key, as a list of the final writes of its transactions. */
 export type WriteOrder = readonly number[][];
@@ -26,11 +25,11 @@ class Guess {
   readonly #order: WriteOrder;
   /** The current version of each key, and the number of pending readers of each write and each initial value. */
   readonly #current: Int32Array;
-  readonly #left: Int32Array;
-  readonly #leftOfInitial: Int32Array;
+  readonly #pendingReads: Int32Array;
+  readonly #pendingInitialReads: Int32Array;
   readonly #isDone: Uint8Array;
   /** For each key, the index in `byEarly` of its first block that has not started. */
-  readonly #begun: Int32Array;
+  readonly #firstUnstarted: Int32Array;
   /** The transactions that may run next, ordered by the end of their windows. */
   readonly #active: number[] = [];
 
@@ -43,20 +42,20 @@ class Guess {
     this.#times = times;
     this.#order = columns.keys.map(() => []);
     this.#current = new Int32Array(columns.keys.length).fill(initialValue);
-    this.#left = new Int32Array(columns.key.length);
-    for (let write = 0; write < this.#left.length; write++)
-      this.#left[write] = firstReader[write + 1]! - firstReader[write]!;
-    this.#leftOfInitial = blocks.initialReads.slice();
+    this.#pendingReads = new Int32Array(columns.key.length);
+    for (let write = 0; write < this.#pendingReads.length; write++)
+      this.#pendingReads[write] = firstReader[write + 1]! - firstReader[write]!;
+    this.#pendingInitialReads = blocks.initialReads.slice();
     this.#isDone = new Uint8Array(columns.size);
-    this.#begun = blocks.first.slice();
+    this.#firstUnstarted = blocks.first.slice();
   }
 
   run(): WriteOrder {
     const { from, to } = this.#windows;
     const { happened } = this.#sources;
     const all = Int32Array.from(happened.keys()).filter((one) => happened[one] === 1);
-    const byStart = sorted(all, from, happened.length);
-    const byEnd = sorted(byStart, to, happened.length + 1);
+    const byStart = countingSort(all, from, happened.length);
+    const byEnd = countingSort(byStart, to, happened.length + 1);
     let [started, ended] = [0, 0];
     for (;;) {
       while (ended < byEnd.length && this.#isDone[byEnd[ended]!] === 1) ended++;
@@ -72,11 +71,11 @@ class Guess {
   /** Removes and returns the first active transaction that can run, or the first one if none can. */
   #next(): number {
     const active = this.#active;
-    let place = 0;
-    while (place < active.length && !this.#fits(active[place]!)) place++;
-    if (place === active.length) place = 0;
-    const next = active[place]!;
-    for (; place + 1 < active.length; place++) active[place] = active[place + 1]!;
+    let index = 0;
+    while (index < active.length && !this.#canRun(active[index]!)) index++;
+    if (index === active.length) index = 0;
+    const next = active[index]!;
+    for (; index + 1 < active.length; index++) active[index] = active[index + 1]!;
     active.pop();
     return next;
   }
@@ -84,21 +83,21 @@ class Guess {
   #activate(transaction: number): void {
     const { to } = this.#windows;
     const active = this.#active;
-    let place = active.push(transaction) - 1;
-    for (; place > 0 && to[active[place - 1]!]! > to[transaction]!; place--) active[place] = active[place - 1]!;
-    active[place] = transaction;
+    let index = active.push(transaction) - 1;
+    for (; index > 0 && to[active[index - 1]!]! > to[transaction]!; index--) active[index] = active[index - 1]!;
+    active[index] = transaction;
   }
 
   #execute(transaction: number): void {
     const { registers, from } = this.#sources;
-    const { key, begin } = registers.columns;
+    const { key, firstPart } = registers.columns;
     this.#isDone[transaction] = 1;
     const end = registers.columns.endOf(transaction);
-    for (let part = begin.cells[transaction]!; part < end; part++) {
+    for (let part = firstPart.cells[transaction]!; part < end; part++) {
       const source = from[part]!;
       const of = key.cells[part]!;
-      if (source === initialValue) this.#leftOfInitial[of]!--;
-      else if (source !== nothing) this.#left[source]!--;
+      if (source === initialValue) this.#pendingInitialReads[of]!--;
+      else if (source !== nothing) this.#pendingReads[source]!--;
       else if (this.#sources.isLastWrite(part)) {
         this.#current[of] = part;
         this.#order[of]!.push(part);
@@ -106,10 +105,10 @@ class Guess {
     }
   }
 
-  #fits(transaction: number): boolean {
+  #canRun(transaction: number): boolean {
     const { registers, from } = this.#sources;
-    const { key, begin } = registers.columns;
-    const [first, end] = [begin.cells[transaction]!, registers.columns.endOf(transaction)];
+    const { key, firstPart } = registers.columns;
+    const [first, end] = [firstPart.cells[transaction]!, registers.columns.endOf(transaction)];
     for (let part = first; part < end; part++)
       if (from[part] !== nothing && this.#current[key.cells[part]!] !== from[part]) return false;
     for (let part = first; part < end; part++)
@@ -123,7 +122,7 @@ class Guess {
     const { cells } = registers.columns.key;
     const key = cells[write]!;
     const current = this.#current[key]!;
-    let waiting = current === initialValue ? this.#leftOfInitial[key]! : this.#left[current]!;
+    let waiting = current === initialValue ? this.#pendingInitialReads[key]! : this.#pendingReads[current]!;
     for (let part = first; part < end && waiting > 0; part++)
       if (cells[part] === key && from[part] !== nothing) {
         waiting--;
@@ -138,15 +137,213 @@ class Guess {
     if (block < 0) return true;
     const { byEarly, early, late } = this.#times;
     const end = this.#blocks.first[key + 1]!;
-    let place = this.#begun[key]!;
-    while (place < end && this.#isBegun(byEarly[place]!)) place++;
-    this.#begun[key] = place;
-    while (place < end && (byEarly[place] === block || this.#isBegun(byEarly[place]!))) place++;
-    return place === end || early[byEarly[place]!]! > late[block]!;
+    let index = this.#firstUnstarted[key]!;
+    while (index < end && this.#hasStarted(byEarly[index]!)) index++;
+    this.#firstUnstarted[key] = index;
+    while (index < end && (byEarly[index] === block || this.#hasStarted(byEarly[index]!))) index++;
+    return index === end || early[byEarly[index]!]! > late[block]!;
   }
 
-  #isBegun(block: number): boolean {
+  #hasStarted(block: number): boolean {
     const { isFirst, write } = this.#blocks;
     return isFirst[block] === 1 || this.#isDone[this.#sources.registers.columns.owner.cells[write[block]!]!] === 1;
   }
+}
+
+export interface Windows {
+  readonly from: Int32Array;
+  readonly to: Int32Array;
+}
+
+/** The time bounds of each block. */
+export interface BlockTimes {
+  /** The latest window start among the block's transactions. */
+  readonly late: Int32Array;
+  /** The earliest window end among the block's transactions, or -1 for the block of the initial value. */
+  readonly early: Int32Array;
+  /** All blocks, grouped by key and sorted by `early`. */
+  readonly byEarly: Int32Array;
+}
+
+const maxSweeps = 100;
+
+/**
+ * Narrows the window in which each transaction can have taken effect under strict serializability: after the invocation
+ * of transaction `from` and before the invocation of transaction `to`. The blocks of a key cannot overlap (Gibbons &
+ * Korach 1997), so each window constrains others, across all keys.
+ *
+ * Computes the windows, ignoring the times of the transactions in `free`.
+ */
+export function narrow(
+  sources: RegisterSources,
+  blocks: RegisterBlocks,
+  until: Int32Array,
+  free: ReadonlySet<number>,
+): { readonly windows: Windows; readonly times: BlockTimes } {
+  const windows = { from: Int32Array.from(until.keys()), to: until.slice() };
+  for (const one of free) [windows.from[one], windows.to[one]] = [0, never];
+  const narrowing = new Narrowing(sources, blocks, windows);
+  narrowing.run();
+  return { windows, times: narrowing };
+}
+
+class Narrowing implements BlockTimes {
+  readonly late: Int32Array;
+  readonly early: Int32Array;
+  readonly byEarly: Int32Array;
+  readonly #byLate: Int32Array;
+  /** The earliest window end in each block, including the block of the initial value. */
+  readonly #end: Int32Array;
+  readonly #sources: RegisterSources;
+  readonly #blocks: RegisterBlocks;
+  readonly #from: Int32Array;
+  readonly #to: Int32Array;
+  /** 1 for each key with a transaction whose window has changed. */
+  readonly #isChanged: Uint8Array;
+
+  constructor(sources: RegisterSources, blocks: RegisterBlocks, { from, to }: Windows) {
+    const count = blocks.write.length;
+    this.#sources = sources;
+    this.#blocks = blocks;
+    this.#from = from;
+    this.#to = to;
+    this.late = new Int32Array(count);
+    this.early = new Int32Array(count);
+    this.#end = new Int32Array(count);
+    this.byEarly = Int32Array.from(this.late.keys());
+    this.#byLate = this.byEarly.slice();
+    this.#isChanged = new Uint8Array(blocks.initialReads.length).fill(1);
+  }
+
+  run(): void {
+    const { first } = this.#blocks;
+    for (let sweep = 0; sweep < maxSweeps && this.#isChanged.includes(1); sweep++)
+      for (let key = 0; key < this.#isChanged.length; key++) {
+        if (this.#isChanged[key] === 0) continue;
+        this.#isChanged[key] = 0;
+        const [firstBlock, end] = [first[key]!, first[key + 1]!];
+        this.#between(firstBlock, end);
+        for (let block = firstBlock; block < end; block++) this.#inside(block);
+      }
+  }
+
+  #touch(transaction: number): void {
+    const { registers, from } = this.#sources;
+    const { key, firstPart } = registers.columns;
+    const end = registers.columns.endOf(transaction);
+    for (let part = firstPart.cells[transaction]!; part < end; part++)
+      if (from[part] !== nothing || this.#sources.isLastWrite(part)) this.#isChanged[key.cells[part]!] = 1;
+  }
+
+  #after(transaction: number, time: number): void {
+    if (this.#from[transaction]! >= time) return;
+    this.#from[transaction] = time;
+    this.#touch(transaction);
+  }
+
+  #before(transaction: number, time: number): void {
+    if (this.#to[transaction]! <= time) return;
+    this.#to[transaction] = time;
+    this.#touch(transaction);
+  }
+
+  /**
+   * Propagates bounds between blocks. One block must precede another if its earliest end is not after the other's
+   * latest start.
+   */
+  #between(firstBlock: number, end: number): void {
+    const { members, start, isFirst } = this.#blocks;
+    for (let block = firstBlock; block < end; block++) {
+      let [earliest, latest] = [never, -1];
+      for (let index = start[block]!; index < start[block + 1]!; index++) {
+        earliest = Math.min(earliest, this.#to[members[index]!]!);
+        latest = Math.max(latest, this.#from[members[index]!]!);
+      }
+      this.#end[block] = earliest;
+      this.late[block] = latest;
+      this.early[block] = isFirst[block] === 1 ? -1 : earliest;
+    }
+    sortNearly(this.byEarly, firstBlock, end, this.early);
+    sortNearly(this.#byLate, firstBlock, end, this.late);
+    this.#pushStarts(firstBlock, end);
+    this.#pushEnds(firstBlock, end);
+  }
+
+  /** Moves the window starts in each block past the latest start of all other blocks that precede it. */
+  #pushStarts(firstBlock: number, end: number): void {
+    const { members, start } = this.#blocks;
+    let [next, top, second, boundingBlock] = [firstBlock, -1, -1, -1];
+    for (let index = firstBlock; index < end; index++) {
+      const block = this.#byLate[index]!;
+      for (; next < end && this.early[this.byEarly[next]!]! <= this.late[block]!; next++) {
+        const late = this.late[this.byEarly[next]!]!;
+        if (late > top) [second, top, boundingBlock] = [top, late, this.byEarly[next]!];
+        else second = Math.max(second, late);
+      }
+      const time = boundingBlock === block ? second : top;
+      for (let at = start[block]!; at < start[block + 1]!; at++) this.#after(members[at]!, time);
+    }
+  }
+
+  /** Moves the window ends in each block before the earliest end of all other blocks that follow it. */
+  #pushEnds(firstBlock: number, end: number): void {
+    const { members, start } = this.#blocks;
+    let [next, low, second, boundingBlock] = [end - 1, never, never, -1];
+    for (let index = end - 1; index >= firstBlock; index--) {
+      const block = this.byEarly[index]!;
+      for (; next >= firstBlock && this.late[this.#byLate[next]!]! >= this.early[block]!; next--) {
+        const earliest = this.#end[this.#byLate[next]!]!;
+        if (earliest < low) [second, low, boundingBlock] = [low, earliest, this.#byLate[next]!];
+        else second = Math.min(second, earliest);
+      }
+      const time = boundingBlock === block ? second : low;
+      for (let at = start[block]!; at < start[block + 1]!; at++) this.#before(members[at]!, time);
+    }
+  }
+
+  /** Propagates bounds within a block, in which a writer precedes its readers and they precede the next writer. */
+  #inside(block: number): void {
+    const { readers, firstReader, registers } = this.#sources;
+    const { owner } = registers.columns;
+    const { next } = this.#blocks;
+    for (let write = this.#blocks.write[block]!; write >= 0; write = next[write]!) {
+      const writer = owner.cells[write]!;
+      const above = next[write]! < 0 ? -1 : owner.cells[next[write]!]!;
+      for (let index = firstReader[write]!; index < firstReader[write + 1]!; index++) {
+        const reader = readers[index]!;
+        this.#after(reader, this.#from[writer]!);
+        this.#before(writer, this.#to[reader]!);
+        if (above < 0 || above === reader) continue;
+        this.#after(above, this.#from[reader]!);
+        this.#before(reader, this.#to[above]!);
+      }
+    }
+  }
+}
+
+/** The average number of moves per element after which insertion sort gives way to the built-in sort. */
+const maxMoves = 16;
+
+/** Sorts a range of `all` by rank, in place. Takes linear time if the range is nearly sorted. */
+function sortNearly(all: Int32Array, from: number, to: number, rank: Int32Array): void {
+  let left = maxMoves * (to - from);
+  for (let index = from + 1; index < to && left >= 0; index++) {
+    const one = all[index]!;
+    let at = index;
+    for (; at > from && rank[all[at - 1]!]! > rank[one]!; at--) all[at] = all[at - 1]!;
+    all[at] = one;
+    left -= index - at;
+  }
+  if (left < 0) all.subarray(from, to).sort((one, other) => rank[one]! - rank[other]!);
+}
+
+/** Sorts by rank with a counting sort. Each rank must be below `limit`, or `never`. */
+function countingSort(all: Int32Array, rank: Int32Array, limit: number): Int32Array {
+  const bucket = (one: number): number => (rank[one] === never ? limit : rank[one]!);
+  const index = new Int32Array(limit + 2);
+  for (const one of all) index[bucket(one) + 1]!++;
+  for (let one = 0; one <= limit; one++) index[one + 1]! += index[one]!;
+  const found = new Int32Array(all.length);
+  for (const one of all) found[index[bucket(one)]!++] = one;
+  return found;
 }

@@ -4,22 +4,21 @@
  * is too far off, as happens without real time, the whole history is solved at once.
  */
 import { Ties } from '../../../data-types/parts.ts';
-import { successors, type KnownHistory } from '../known-history.ts';
+import { findSuspects, isAcyclic, type Rules } from '../../graph/cycles.ts';
+import { Dependency } from '../../graph/dependency-graph.ts';
+import { processSuccessors, type KnownHistory } from '../known-history.ts';
 import type { LevelVerdict } from '../levels.ts';
-import { suspects } from '../suspects.ts';
-import { isAcyclic, type Rules } from '../topological-pass.ts';
-import type { TransactionColumns } from '../transaction-columns.ts';
-import { Dependency } from '../dependency-graph.ts';
+import { type TransactionColumns, Outcome } from '../transaction-columns.ts';
 import { RegisterBlocks } from './register-blocks.ts';
 import { RegisterGraph } from './register-graph.ts';
-import { guessOrder } from './register-guess.ts';
+import { guessOrder, narrow, type Windows } from './register-guess.ts';
 import { applyRepair, repair, type Repair, type Search } from './register-repair.ts';
 import type { RegisterSources } from './register-sources.ts';
-import { narrow, type Windows } from './register-windows.ts';
+import type { RegisterHistory } from './register-transactions.ts';
 
-const mostRounds = 40;
+const maxRounds = 40;
 /** The maximum number of transactions in one local repair. */
-const mostTogether = 1_500;
+const maxRepairSize = 1_500;
 /** The work limit of a search without a deadline, which corresponds to about a second. */
 const maxWork = 50_000_000;
 /** The number of transactions on each side of a moved transaction that are searched for new cycles. */
@@ -48,8 +47,8 @@ export class RegisterOrders {
     this.sources = sources;
     this.known = known;
     this.#times = { from: Int32Array.from(known.until.keys()), to: known.until };
-    this.#next = successors(columns, known, sources.happened);
-    this.#session = sessionsOf(columns);
+    this.#next = processSuccessors(columns, known, sources.happened);
+    this.#session = findSessions(columns);
     this.blocks = new RegisterBlocks(sources);
     [this.#windows, this.#graph] = this.#guess(new Set());
   }
@@ -127,7 +126,7 @@ export class RegisterOrders {
     // The vertices to search for cycles, or undefined for all. A later full round catches cycles that a local round
     // misses.
     let among: Int32Array | undefined;
-    for (let round = 0; round < mostRounds; round++) {
+    for (let round = 0; round < maxRounds; round++) {
       if (among === undefined && this.isAcyclic(rules)) return true;
       if (this.isLate()) return 'unknown';
       const roots = this.#joinSuspects(rules, join, among).map((one) => ties.rootOf(one));
@@ -135,7 +134,7 @@ export class RegisterOrders {
       for (const one of repaired) groups.get(ties.rootOf(one))?.push(one);
       const allMoved: number[] = [];
       for (const group of groups.values()) {
-        if (group.length > mostTogether || this.isLate()) return 'unknown';
+        if (group.length > maxRepairSize || this.isLate()) return 'unknown';
         const found = this.#repair(this.sources.withWriters(group), rules, windows, this.#localSearch(windows));
         if (found.kind === 'impossible') this.contradiction = group;
         if (found.kind !== 'solved') return found.kind === 'unknown' && 'unknown';
@@ -170,7 +169,7 @@ export class RegisterOrders {
     among: Int32Array | undefined,
   ): readonly number[] {
     const graph = this.#graph;
-    const { vertices, isInside } = suspects(graph, kinds, among);
+    const { vertices, isInside } = findSuspects(graph, kinds, among);
     for (const one of vertices) {
       join(one, one);
       const count = graph.edgesFrom(one, kinds);
@@ -185,7 +184,7 @@ export class RegisterOrders {
   }
 
   #localSearch({ from }: Windows): Search {
-    return { isExhausted: (work) => work > maxWork, estimate: (one) => from[one]!, place: this.#graph.place };
+    return { isExhausted: (work) => work > maxWork, estimate: (one) => from[one]!, position: this.#graph.position };
   }
 
   #repair(transactions: readonly number[], rules: Rules, windows: Windows, search: Search): Repair {
@@ -200,8 +199,91 @@ export class RegisterOrders {
 }
 
 /** Returns the first transaction of each transaction's process. */
-function sessionsOf({ size, previous }: TransactionColumns): Int32Array {
+function findSessions({ size, previous }: TransactionColumns): Int32Array {
   const session = new Int32Array(size);
   for (let one = 0; one < size; one++) session[one] = previous.cells[one]! < 0 ? one : session[previous.cells[one]!]!;
   return session;
+}
+
+const maxTransactions = 1_200;
+/**
+ * A larger set is first cut down to the core of its refutation. That is faster, but may miss a smaller contradiction.
+ */
+const maxWithoutCore = 100;
+
+/**
+ * Shrinks a set of transactions that has no legal order, using only their real-time intervals. Neighbors are added
+ * until the set is contradictory on its own. Then chunks are removed from either end while it stays so (delta
+ * debugging).
+ *
+ * Returns a small contradiction, or undefined if it would need too many transactions.
+ */
+export function smallestContradiction(
+  orders: RegisterOrders,
+  found: readonly number[],
+  rules: Rules,
+): readonly number[] | undefined {
+  const { sources } = orders;
+  let all = found;
+  let result = orders.solve(sources.withWriters(all), rules);
+  for (let near = 16; result.kind !== 'impossible'; near *= 2) {
+    const wider = new Set(found);
+    for (const one of found)
+      for (let other = Math.max(0, one - near); other < Math.min(sources.happened.length, one + near); other++)
+        if (sources.happened[other] === 1) wider.add(other);
+    if (wider.size > maxTransactions || wider.size === all.length) return undefined;
+    all = [...wider];
+    result = orders.solve(sources.withWriters(all), rules);
+  }
+  const whole = sources.withWriters(all.length > maxWithoutCore ? result.core() : all);
+  if (whole.length > maxTransactions) return undefined;
+  const sorted = whole.toSorted((one, other) => one - other);
+  const isImpossible = (some: readonly number[]): boolean =>
+    !orders.isLate() && orders.solve(some, rules).kind === 'impossible';
+  const one = minimize(sorted, isImpossible);
+  const other = minimize(sorted.toReversed(), isImpossible);
+  return (one.length <= other.length ? one : other).toSorted((some, next) => some - next);
+}
+
+function minimize(all: readonly number[], isImpossible: (some: readonly number[]) => boolean): readonly number[] {
+  let left = all;
+  for (let size = left.length >> 1 || 1; ; size = size >> 1 || 1) {
+    let isSmaller = false;
+    for (let index = 0; index < left.length;) {
+      const less = [...left.slice(0, index), ...left.slice(index + size)];
+      if (less.length > 0 && isImpossible(less)) {
+        left = less;
+        isSmaller = true;
+      } else index += size;
+    }
+    if (size === 1 && !isSmaller) return left;
+  }
+}
+
+/**
+ * Validates a serial order by replaying it, independently of the search that found it. The order must contain every
+ * acknowledged transaction, respect real time and reproduce every read.
+ */
+export function isLegalOrder(
+  { registers: { columns, initial }, positions: { called, returned } }: RegisterHistory,
+  { isOk }: Pick<KnownHistory, 'isOk'>,
+  order: readonly number[],
+): boolean {
+  const { size, outcome, firstPart, isWrite, key, value, keys } = columns;
+  const isPlaced = new Uint8Array(size);
+  const state = new Int32Array(keys.length).fill(initial);
+  let latestCall = -1;
+  for (const one of order) {
+    if (isPlaced[one] === 1 || outcome.cells[one] === Outcome.failed) return false;
+    if (isOk[one] === 1 && returned[one]! < latestCall) return false;
+    isPlaced[one] = 1;
+    latestCall = Math.max(latestCall, called[one]!);
+    const end = columns.endOf(one);
+    for (let part = firstPart.cells[one]!; part < end; part++) {
+      const of = key.cells[part]!;
+      if (isWrite.cells[part] === 1) state[of] = value.cells[part]!;
+      else if (isOk[one] === 1 && state[of] !== value.cells[part]) return false;
+    }
+  }
+  return isPlaced.every((placed, one) => placed === 1 || isOk[one] === 0);
 }

@@ -28,7 +28,7 @@ export interface Search {
   /** The order from which the search starts. By default it is estimated from the dependencies. */
   readonly estimate?: Estimate;
   /** The position of each write in an existing version order, which the search preserves where possible. */
-  readonly place?: Int32Array;
+  readonly position?: Int32Array;
 }
 
 /** The size limit of a polygraph. Its transitive closure takes 200 MB. */
@@ -50,16 +50,16 @@ export function repair(
   const isExhausted = (): boolean => search.isExhausted(graph.work);
   const pruning = new Pruning(polygraph);
   const pruned = pruning.run(isExhausted);
-  const estimate = (): Estimate => estimateOf(polygraph, pruning.time);
+  const estimate = (): Estimate => toEstimate(polygraph, pruning.time);
   const transactionsAt = (vertices: Iterable<number>): readonly number[] => [
     ...new Set(Array.from(vertices, (vertex) => polygraph.transactionAt(vertex)!)),
   ];
   if (pruned === 'unknown') return { kind: pruned, estimate: estimate() };
   if (pruned === 'impossible')
     return { kind: pruned, core: () => transactionsAt(pruning.premises(pruning.cycle())), estimate: estimate() };
-  graph.sortBy(search.estimate === undefined ? pruning.time! : timesOf(polygraph, search.estimate));
+  graph.sortBy(search.estimate === undefined ? pruning.time! : estimateVertexTimes(polygraph, search.estimate));
   const chains = new ChainSearch(polygraph);
-  const kind = chains.run(search.place === undefined ? [] : neighbors(polygraph, search.place), isExhausted);
+  const kind = chains.run(search.position === undefined ? [] : neighbors(polygraph, search.position), isExhausted);
   if (kind === 'unknown') return { kind, estimate: estimate() };
   if (kind === 'impossible') {
     const core = (): readonly number[] => {
@@ -77,23 +77,23 @@ export function repair(
   return { kind, writes: new Map(ordered) };
 }
 
-function estimateOf(polygraph: Polygraph, time: Float64Array | undefined): Estimate {
+function toEstimate(polygraph: Polygraph, time: Float64Array | undefined): Estimate {
   if (time === undefined) return undefined;
   const times = new Map(Array.from(time, (one, vertex) => [polygraph.transactionAt(vertex), one]));
   return (transaction) => times.get(transaction)!;
 }
 
 /** Returns the estimated time of each vertex. A point in time is placed as late as its successors allow. */
-const timesOf = (polygraph: Polygraph, estimate: (transaction: number) => number): Float64Array =>
+const estimateVertexTimes = (polygraph: Polygraph, estimate: (transaction: number) => number): Float64Array =>
   new Float64Array(polygraph.graph.vertices).map((_, vertex) => {
     const transaction = polygraph.transactionAt(vertex);
     return transaction === undefined ? Number.MAX_SAFE_INTEGER : estimate(transaction);
   });
 
 /** Returns the pairs of chains that are adjacent in a version order. */
-const neighbors = ({ keys }: Polygraph, place: Int32Array): readonly Pair[] =>
+const neighbors = ({ keys }: Polygraph, position: Int32Array): readonly Pair[] =>
   keys.flatMap(({ chains }) => {
-    const sorted = chains.toSorted((one, other) => place[one.writes[0]!]! - place[other.writes[0]!]!);
+    const sorted = chains.toSorted((one, other) => position[one.writes[0]!]! - position[other.writes[0]!]!);
     return sorted.slice(1).map((chain, index): Pair => [sorted[index]!, chain]);
   });
 
@@ -110,11 +110,11 @@ export function applyRepair(
   const moved = new Set<number>();
   for (const [key, sorted] of found) {
     const writes = graph.order[key]!;
-    const places = sorted.map((write) => graph.place[write]!).toSorted((one, other) => one - other);
-    const lowest = places[0]!;
-    const old = writes.slice(lowest, places.at(-1)! + 1);
+    const positions = sorted.map((write) => graph.position[write]!).toSorted((one, other) => one - other);
+    const lowest = positions[0]!;
+    const old = writes.slice(lowest, positions.at(-1)! + 1);
     for (const [number, write] of sorted.entries()) {
-      const [from, to] = [graph.place[write]!, places[number]!];
+      const [from, to] = [graph.position[write]!, positions[number]!];
       writes[to] = write;
       if (from === to) continue;
       const passed = old.slice(Math.min(from, to) - lowest, Math.max(from, to) + 1 - lowest);

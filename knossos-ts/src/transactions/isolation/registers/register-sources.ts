@@ -2,12 +2,11 @@
  * Matches each read to its write, which is unambiguous because values are unique. An indeterminate write counts as
  * committed if it was read.
  */
+import { missing } from '../../graph/dependency-graph.ts';
 import { Findings } from '../findings.ts';
 import type { KnownHistory } from '../known-history.ts';
-import { missing } from '../dependency-graph.ts';
-import { Outcome } from '../transaction-columns.ts';
+import { Outcome, WriteTable, type TransactionColumns } from '../transaction-columns.ts';
 import type { RegisterTransactions } from './register-transactions.ts';
-import { findWrites } from './written-values.ts';
 
 /**
  * Special sources: `initialValue` for a read of the initial value, and `nothing` for a part that adds no read
@@ -26,7 +25,7 @@ export class RegisterSources {
   readonly readers: Int32Array;
   readonly firstReader: Int32Array;
   /** 1 for each key to which a value was written twice, or to which the initial value was written. */
-  readonly isUnclear: Uint8Array;
+  readonly isAmbiguous: Uint8Array;
 
   constructor(registers: RegisterTransactions, { isOk }: KnownHistory) {
     const { columns, repeated, contradictions } = registers;
@@ -34,8 +33,8 @@ export class RegisterSources {
     this.registers = registers;
     this.happened = isOk.slice();
     this.from = new Int32Array(parts).fill(nothing);
-    const { write, isUnclear } = findWrites(registers);
-    this.isUnclear = isUnclear;
+    const { write, isAmbiguous } = findWrites(registers);
+    this.isAmbiguous = isAmbiguous;
     const isRepeated = new Uint8Array(parts);
     for (const part of repeated) isRepeated[part] = 1;
     for (let part = 0; part < parts; part++)
@@ -43,7 +42,7 @@ export class RegisterSources {
         this.#trace(part, write[part]!);
     this.firstReader = new Int32Array(parts + 1);
     this.readers = this.#index();
-    for (const part of contradictions) if (isOk[columns.owner.cells[part]!] === 1) this.#note('internal', part);
+    for (const part of contradictions) if (isOk[columns.owner.cells[part]!] === 1) this.#report('internal', part);
   }
 
   /** Sorts all reads by their source, with a counting sort. */
@@ -52,33 +51,33 @@ export class RegisterSources {
     const { owner } = this.registers.columns;
     for (const write of from) if (write >= 0) firstReader[write + 1]!++;
     for (let write = 0; write < from.length; write++) firstReader[write + 1]! += firstReader[write]!;
-    const place = firstReader.slice();
+    const index = firstReader.slice();
     const readers = new Int32Array(firstReader[from.length]!);
     for (let part = 0; part < from.length; part++)
-      if (from[part]! >= 0) readers[place[from[part]!]!++] = owner.cells[part]!;
+      if (from[part]! >= 0) readers[index[from[part]!]!++] = owner.cells[part]!;
     return readers;
   }
 
   #trace(read: number, write: number): void {
     const { key, value, owner, outcome, later } = this.registers.columns;
     const reader = owner.cells[read]!;
-    if (this.isUnclear[key.cells[read]!] === 1) return;
+    if (this.isAmbiguous[key.cells[read]!] === 1) return;
     if (value.cells[read] === this.registers.initial) {
       this.from[read] = initialValue;
       return;
     }
     const writer = write < 0 ? missing : owner.cells[write]!;
-    if (write < 0) this.#note('garbage', read);
-    else if (outcome.cells[writer] === Outcome.failed) this.#note('G1a', read, writer);
+    if (write < 0) this.#report('garbage', read);
+    else if (outcome.cells[writer] === Outcome.failed) this.#report('G1a', read, writer);
     else {
       this.happened[writer] = 1;
-      if (writer === reader) this.#note('future-read', read);
-      else if (later.cells[write]! >= 0) this.#note('G1b', read, writer);
+      if (writer === reader) this.#report('future-read', read);
+      else if (later.cells[write]! >= 0) this.#report('G1b', read, writer);
       else this.from[read] = write;
     }
   }
 
-  #note(anomaly: 'internal' | 'garbage' | 'G1a' | 'G1b' | 'future-read', read: number, writer?: number): void {
+  #report(anomaly: 'internal' | 'garbage' | 'G1a' | 'G1b' | 'future-read', read: number, writer?: number): void {
     const { key, owner, value, values } = this.registers.columns;
     const reader = owner.cells[read]!;
     const transactions = writer === undefined ? [reader] : [writer, reader];
@@ -96,7 +95,7 @@ export class RegisterSources {
   /** Whether a part is its transaction's final write to a key without duplicate values. */
   isLastWrite(part: number): boolean {
     const { isWrite, later, key } = this.registers.columns;
-    return isWrite.cells[part] === 1 && later.cells[part]! < 0 && this.isUnclear[key.cells[part]!] === 0;
+    return isWrite.cells[part] === 1 && later.cells[part]! < 0 && this.isAmbiguous[key.cells[part]!] === 0;
   }
 
   /** Returns the transaction's final write to each key without duplicate values. */
@@ -104,7 +103,8 @@ export class RegisterSources {
     const { columns } = this.registers;
     const found: number[] = [];
     const end = columns.endOf(transaction);
-    for (let part = columns.begin.cells[transaction]!; part < end; part++) if (this.isLastWrite(part)) found.push(part);
+    for (let part = columns.firstPart.cells[transaction]!; part < end; part++)
+      if (this.isLastWrite(part)) found.push(part);
     return found;
   }
 
@@ -122,8 +122,57 @@ export class RegisterSources {
   /** Calls `visit` for each read of the transaction that has a source. */
   eachRead(transaction: number, visit: (key: number, source: number, part: number) => void): void {
     const { columns } = this.registers;
-    for (let part = columns.begin.cells[transaction]!; part < columns.endOf(transaction); part++)
+    for (let part = columns.firstPart.cells[transaction]!; part < columns.endOf(transaction); part++)
       if (columns.isWrite.cells[part] === 0 && this.from[part] !== nothing)
         visit(columns.key.cells[part]!, this.from[part]!, part);
   }
+}
+
+export interface WrittenValues {
+  /** For each read, the write of its value to its key, or `missing`. */
+  readonly write: Int32Array;
+  /** 1 for each key to which a value was written twice, or to which the initial value was written. */
+  readonly isAmbiguous: Uint8Array;
+}
+
+function findWrites({ columns, initial }: RegisterTransactions): WrittenValues {
+  const { keys, isWrite, value, owner, outcome } = columns;
+  const write = new Int32Array(columns.key.length).fill(missing);
+  const isAmbiguous = new Uint8Array(keys.length);
+  const { first, members } = partsByKey(columns);
+  const table = new WriteTable();
+  const isFailed = (part: number): boolean => outcome.cells[owner.cells[part]!] === Outcome.failed;
+  for (let key = 0; key < keys.length; key++) {
+    const parts = members.subarray(first[key], first[key + 1]);
+    let [lowest, highest] = [Infinity, -Infinity];
+    for (const part of parts) {
+      if (isWrite.cells[part] === 0) continue;
+      lowest = Math.min(lowest, value.cells[part]!);
+      highest = Math.max(highest, value.cells[part]!);
+    }
+    if (lowest > highest) continue;
+    table.reset(lowest, highest);
+    for (const part of parts) {
+      if (isWrite.cells[part] === 0) continue;
+      const code = value.cells[part]!;
+      const other = table.get(code);
+      if (isFailed(part) && (other !== missing || code === initial)) continue;
+      if (code === initial || (other !== missing && !isFailed(other))) isAmbiguous[key] = 1;
+      table.set(code, part);
+    }
+    for (const part of parts) if (isWrite.cells[part] === 0) write[part] = table.get(value.cells[part]!);
+    for (const part of parts) if (isWrite.cells[part] === 1) table.set(value.cells[part]!, missing);
+  }
+  return { write, isAmbiguous };
+}
+
+/** The parts on key k are `members` from `first[k]` to `first[k + 1]`, in ascending order. */
+function partsByKey({ key, keys }: TransactionColumns): { readonly first: Int32Array; readonly members: Int32Array } {
+  const first = new Int32Array(keys.length + 1);
+  for (let part = 0; part < key.length; part++) first[key.cells[part]! + 1]!++;
+  for (let one = 0; one < keys.length; one++) first[one + 1]! += first[one]!;
+  const index = first.slice();
+  const members = new Int32Array(key.length);
+  for (let part = 0; part < key.length; part++) members[index[key.cells[part]!]!++] = part;
+  return { first, members };
 }

@@ -1,11 +1,13 @@
 /** Reads register transactions into columns. Each read stores the code of the value that it returned. */
-import type { Value } from '../../../history/operation.ts';
+import type { Value, Operation } from '../../../history/operation.ts';
 import { isList } from '../../../history/value.ts';
+import type { EventColumns } from '../../../intake/event-columns.ts';
+import { replay, type Positions } from '../known-history.ts';
 import { TransactionReader } from '../transaction-reader.ts';
 
 /** Whether a read result has a version number. The versioned checker handles such histories. */
-const isVersioned = (said: Value | undefined): boolean =>
-  typeof said === 'object' && said !== null && !isList(said) && typeof said['version'] === 'number';
+const isVersioned = (result: Value | undefined): boolean =>
+  typeof result === 'object' && result !== null && !isList(result) && typeof result['version'] === 'number';
 
 export class RegisterTransactions extends TransactionReader {
   /** The code of every key's initial value. */
@@ -29,17 +31,17 @@ export class RegisterTransactions extends TransactionReader {
     this.#touch(transaction, part);
   }
 
-  protected override read(transaction: number, part: number, said: Value | undefined): boolean {
+  protected override read(transaction: number, part: number, result: Value | undefined): boolean {
     const { key, value, values } = this.columns;
-    if (isVersioned(said)) this.refuse(transaction, 'a read that returns a version number');
-    this.isIncomplete ||= said === undefined;
-    const code = values.codeOf(said ?? null);
+    if (isVersioned(result)) this.markUnsupported(transaction, 'a read that returns a version number');
+    this.isIncomplete ||= result === undefined;
+    const code = values.codeOf(result ?? null);
     const number = key.cells[part] as number;
     value.cells[part] = code;
     if (this.#touchedBy[number] === transaction)
       (this.#known[number] === code ? this.repeated : this.contradictions).push(part);
     this.#touch(transaction, part);
-    return said !== undefined;
+    return result !== undefined;
   }
 
   protected override valueOf(read: number): Value {
@@ -51,4 +53,21 @@ export class RegisterTransactions extends TransactionReader {
     this.#touchedBy[key.cells[part] as number] = transaction;
     this.#known[key.cells[part] as number] = value.cells[part] as number;
   }
+}
+
+export interface RegisterHistory {
+  readonly registers: RegisterTransactions;
+  readonly positions: Positions;
+}
+
+/** `registers` must have read the events of `columns`. */
+export const streamedRegisters = (registers: RegisterTransactions, columns: EventColumns): RegisterHistory => ({
+  registers,
+  positions: { called: columns.called, returned: columns.returned },
+});
+
+/** `operations` must be ordered by invocation. `initial` is the initial value of every key. */
+export function buildRegisterHistory(operations: readonly Operation[], initial: Value): RegisterHistory {
+  const registers = new RegisterTransactions(initial);
+  return { registers, positions: replay(operations, registers) };
 }

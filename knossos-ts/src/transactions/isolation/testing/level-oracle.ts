@@ -15,20 +15,20 @@ const bit = (one: number): number => 1 << one;
 const isSeen = (list: readonly number[], seen: readonly number[], shape: Shape): boolean =>
   shape === 'register'
     ? list.at(-1) === seen.at(-1)
-    : list.length === seen.length && list.every((one, place) => one === seen[place]);
+    : list.length === seen.length && list.every((one, position) => one === seen[position]);
 
 /** Returns the state after the transaction, or undefined if its reads do not match the state. */
 function execute(transaction: TinyTransaction, state: State, shape: Shape): State | undefined {
   const own = state.map((list) => [...list]);
-  for (const [place, { isWrite, key, element }] of transaction.parts.entries()) {
+  for (const [position, { isWrite, key, element }] of transaction.parts.entries()) {
     if (isWrite) own[key]!.push(element);
-    else if (transaction.type === 'ok' && !isSeen(own[key]!, transaction.seen[place]!, shape)) return undefined;
+    else if (transaction.type === 'ok' && !isSeen(own[key]!, transaction.seen[position]!, shape)) return undefined;
   }
   return own;
 }
 
 const certain = (transactions: readonly TinyTransaction[]): number =>
-  transactions.reduce((set, { type }, place) => (type === 'ok' ? set | bit(place) : set), 0);
+  transactions.reduce((set, { type }, position) => (type === 'ok' ? set | bit(position) : set), 0);
 
 /** Whether a transaction may come next. */
 const isNext = (transactions: readonly TinyTransaction[], before: Before, done: number, one: number): boolean =>
@@ -39,9 +39,9 @@ export function isSerializable({ transactions, keys }: TinyHistory, before: Befo
   const failed = new Set<string>();
   const search = (done: number, state: State): boolean => {
     if ((done & needed) === needed) return true;
-    const place = `${done} ${JSON.stringify(state)}`;
-    if (failed.has(place)) return false;
-    failed.add(place);
+    const position = `${done} ${JSON.stringify(state)}`;
+    if (failed.has(position)) return false;
+    failed.add(position);
     return transactions.some((transaction, one) => {
       const next = isNext(transactions, before, done, one) ? execute(transaction, state, shape) : undefined;
       return next !== undefined && search(done | bit(one), next);
@@ -79,7 +79,7 @@ export function isSnapshotIsolated({ transactions, keys }: TinyHistory, before: 
   return search(0, [initial(keys)], [new Set()]);
 }
 
-interface Question {
+interface Query {
   readonly before: Before;
   readonly shape: Shape;
   /** Whether wr dependencies count. */
@@ -98,7 +98,7 @@ interface Write {
 export function isCommitted(
   { transactions, keys }: TinyHistory,
   before: Before,
-  { shape, withReads }: Omit<Question, 'before'>,
+  { shape, withReads }: Omit<Query, 'before'>,
 ): boolean {
   const unknown = transactions.flatMap(({ type }, one) => (type === 'info' ? [one] : []));
   for (let choice = 0; choice < bit(unknown.length); choice++) {
@@ -125,9 +125,9 @@ function agrees(transactions: readonly TinyTransaction[], key: number, order: re
   return transactions.every(
     ({ type, parts, seen }) =>
       type !== 'ok' ||
-      parts.every((part, place) => {
+      parts.every((part, position) => {
         if (part.isWrite || part.key !== key) return true;
-        const list = seen[place]!;
+        const list = seen[position]!;
         if (shape === 'register') return list.length === 0 || elements.includes(list.at(-1)!);
         return isSeen(elements.slice(0, list.length), list, 'list');
       }),
@@ -138,7 +138,7 @@ function isOrderly(
   transactions: readonly TinyTransaction[],
   isOn: readonly boolean[],
   orders: readonly (readonly Write[])[],
-  { before, shape, withReads }: Question,
+  { before, shape, withReads }: Query,
 ): boolean {
   const edges = transactions.map((_, one) =>
     transactions.reduce((set, _other, other) => {
@@ -147,8 +147,8 @@ function isOrderly(
     }, 0),
   );
   for (const order of orders)
-    for (const [place, { by }] of order.entries()) {
-      const above = order[place + 1];
+    for (const [position, { by }] of order.entries()) {
+      const above = order[position + 1];
       if (above !== undefined && above.by !== by) edges[above.by]! |= bit(by);
     }
   if (withReads && !addReads(transactions, orders, edges, shape)) return false;
@@ -172,12 +172,12 @@ function addReads(
   return transactions.every(
     ({ type, parts, seen }, reader) =>
       type !== 'ok' ||
-      parts.every((part, place) => {
-        const list = seen[place]!;
+      parts.every((part, position) => {
+        const list = seen[position]!;
         const last = list.at(-1);
         if (part.isWrite || last === undefined) return true;
         const { by } = orders[part.key]!.find(({ element }) => element === last)!;
-        const later = parts.slice(place).filter((one) => one.isWrite && one.key === part.key);
+        const later = parts.slice(position).filter((one) => one.isWrite && one.key === part.key);
         if (later.some(({ element }) => (shape === 'list' ? list.includes(element) : element === last))) return false;
         if (by === reader) return true;
         edges[reader]! |= bit(by);

@@ -1,23 +1,27 @@
 /** Compares the check of isolation levels with brute force, for one tiny history. */
-import type { Random } from '../../../testing/seeded.ts';
 import { EventColumns } from '../../../intake/event-columns.ts';
-import { isolationAnalysis, judgeLists } from '../check-lists.ts';
-import { Accusing, JudgedPrefixes, proofAgainst, type Accusation } from '../first-impossible.ts';
-import type { IsolationAnomaly } from '../isolation-analysis.ts';
-import { impliesLevel, isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
-import { streamedLists } from '../list-history.ts';
-import { ListTransactions } from '../list-transactions.ts';
+import type { Random } from '../../../testing/seeded.ts';
+import {
+  isolationAnalysis,
+  judgeLists,
+  OffenderSearch,
+  JudgedPrefixes,
+  findProof,
+  type Offense,
+} from '../lists/check-lists.ts';
+import { type IsolationAnomaly, impliesLevel, isolationLevels, rankOf, type IsolationLevel } from '../levels.ts';
+import { streamedLists, ListTransactions } from '../lists/list-transactions.ts';
 import { isCommitted, isSerializable, isSnapshotIsolated } from './level-oracle.ts';
 import { tinyHistory, type Shape, type TinyHistory, type TinyTransaction } from './tiny-histories.ts';
 
 /** Returns, for each transaction, a bit set of the transactions that must precede it in this form of a level. */
-function orderOf({ transactions, events }: TinyHistory, form: number): readonly number[] {
+function requiredOrder({ transactions, events }: TinyHistory, form: number): readonly number[] {
   const precedes = (one: TinyTransaction, other: TinyTransaction): boolean =>
     form > 0 &&
     one.returned < other.called &&
     (one.process === other.process || (form === 2 && events[one.returned]!.time < events[other.called]!.time));
   return transactions.map((other) =>
-    transactions.reduce((set, one, place) => (precedes(one, other) ? set | (1 << place) : set), 0),
+    transactions.reduce((set, one, position) => (precedes(one, other) ? set | (1 << position) : set), 0),
   );
 }
 
@@ -32,7 +36,7 @@ export function isAllowed(
   { anomalies }: { readonly anomalies: readonly Pick<IsolationAnomaly, 'anomaly' | 'cycle'>[] },
 ): boolean | undefined {
   const { form, base } = rankOf.get(level)!;
-  const before = orderOf(history, form);
+  const before = requiredOrder(history, form);
   if (base === 3) return isSerializable(history, before, shape);
   if (base === 2) return isSnapshotIsolated(history, before, shape);
   const isOpen = anomalies.some(({ anomaly, cycle }) => (base === 1 ? anomaly === 'internal' : cycle.length === 0));
@@ -40,14 +44,14 @@ export function isAllowed(
 }
 
 /** Whether the history violates the level once the offending transaction has returned, but not before. */
-function isFirst({ impossible }: Accusation, history: TinyHistory, form: number): boolean {
+function isFirst({ impossible }: Offense, history: TinyHistory, form: number): boolean {
   const last = history.transactions.find(({ called }) => called === impossible)!;
   const isAllowedWithout = (isOpen: (one: TinyTransaction) => boolean): boolean => {
     const known = history.transactions.map((one): TinyTransaction =>
       one.type === 'ok' && isOpen(one) ? { ...one, type: 'info', returned: Infinity } : one,
     );
     const part = { ...history, transactions: known };
-    return isSerializable(part, orderOf(part, form), 'list');
+    return isSerializable(part, requiredOrder(part, form), 'list');
   };
   const isLater = ({ returned }: TinyTransaction): boolean => returned > last.returned;
   return !isAllowedWithout(isLater) && isAllowedWithout((one) => one === last || isLater(one));
@@ -79,11 +83,11 @@ export function tryListLevels(random: Random): readonly string[] {
   for (const { anomaly, verified } of analysis.anomalies) if (!verified) fail(`${anomaly} could not be verified`);
   for (const level of ['serializable', 'strong-session-serializable', 'strict-serializable'] as const) {
     if (analysis.levels.get(level) !== false) continue;
-    const accusing = new Accusing(new JudgedPrefixes(transactions), level, proofAgainst(level, judged)!);
-    for (const _ of accusing.search());
-    const accused = accusing.accuse();
-    if (!accused.verified || !isFirst(accused, history, rankOf.get(level)!.form))
-      fail(`${level} blames ${accused.impossible}`);
+    const offenderSearch = new OffenderSearch(new JudgedPrefixes(transactions), level, findProof(level, judged)!);
+    for (const _ of offenderSearch.search());
+    const offense = offenderSearch.result();
+    if (!offense.verified || !isFirst(offense, history, rankOf.get(level)!.form))
+      fail(`${level} blames ${offense.impossible}`);
   }
   for (const { anomaly, level } of analysis.anomalies)
     if (anomaly.startsWith('G2-item') && !impliesLevel(level, 'serializable')) fail(`${anomaly} for ${level}`);

@@ -51,7 +51,7 @@ class Store {
   readonly #unknowns: number;
   readonly #failures: number;
   readonly #weakness: number;
-  readonly #isStrange: boolean;
+  readonly #corruptsLists: boolean;
   readonly #transactions: TinyTransaction[] = [];
   readonly #events: HistoryEvent[] = [];
   /** All states so far; the last one is the current one. */
@@ -66,7 +66,7 @@ class Store {
     this.#unknowns = random() < 0.5 ? 0 : 0.25;
     this.#failures = random() < 0.8 ? 0 : 0.2;
     this.#weakness = random();
-    this.#isStrange = random() < 0.1;
+    this.#corruptsLists = random() < 0.1;
     this.#states = [Array.from({ length: this.#keys }, () => [])];
   }
 
@@ -124,12 +124,12 @@ class Store {
       }
       const isPart = this.#weakness > 0.85 && random() < 0.5;
       const list = isPart ? next[key]!.slice(0, below(random, next[key]!.length + 1)) : own[key]!;
-      return this.#isStrange && list.length > 0 && random() < 0.3 ? this.#bend(list) : [...list];
+      return this.#corruptsLists && list.length > 0 && random() < 0.3 ? this.#corrupt(list) : [...list];
     });
     this.#states.push(next);
   }
 
-  #bend(list: readonly number[]): readonly number[] {
+  #corrupt(list: readonly number[]): readonly number[] {
     return pick(this.#random, [[...list, list[0]!], list.toReversed(), [...list, 99], list.slice(1)]);
   }
 
@@ -141,9 +141,9 @@ class Store {
 
   #valueOf(parts: readonly TinyPart[], seen: TinyTransaction['seen'] | undefined): Value {
     const isList = this.#shape === 'list';
-    return parts.map(({ isWrite, key, element }, place): Value => {
+    return parts.map(({ isWrite, key, element }, position): Value => {
       if (isWrite) return [isList ? 'append' : 'w', key, element];
-      const list = seen?.[place];
+      const list = seen?.[position];
       return ['r', key, list === undefined ? null : isList ? list : (list.at(-1) ?? null)];
     });
   }

@@ -6,10 +6,10 @@
  * Under snapshot isolation, the start and the commit of a transaction are two vertices. An rw edge leads from a start
  * to a commit, and every other dependency from a commit to a start. Under serializability the two vertices coincide.
  */
-import type { Rules } from '../../topological-pass.ts';
-import { Dependency } from '../../dependency-graph.ts';
+import type { Rules } from '../../../graph/cycles.ts';
+import { Dependency } from '../../../graph/dependency-graph.ts';
 import { initialValue, type RegisterSources } from '../register-sources.ts';
-import type { Windows } from '../register-windows.ts';
+import type { Windows } from '../register-guess.ts';
 import { PrecedenceGraph } from './precedence-graph.ts';
 
 export interface Problem {
@@ -72,7 +72,7 @@ export class Polygraph {
       if (isOk[one] === 1) last.set(session[one]!, index);
     }
     this.orderEdges = this.graph.edges;
-    for (const [key, versions] of versionsOf(sources, transactions)) this.#addKey(key, versions);
+    for (const [key, versions] of collectVersions(sources, transactions)) this.#addKey(key, versions);
   }
 
   /** Returns the transaction of a vertex, or undefined for a point in time. */
@@ -140,7 +140,7 @@ export class Polygraph {
 }
 
 /** Returns the versions of each written key, starting with the initial version. */
-function versionsOf(
+function collectVersions(
   sources: RegisterSources,
   transactions: readonly number[],
 ): ReadonlyMap<number, readonly Version[]> {

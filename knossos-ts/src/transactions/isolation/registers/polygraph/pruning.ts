@@ -3,7 +3,7 @@
  * one order of two chains closes a cycle, the edges of the other order are added, until nothing more follows. Each round
  * computes the transitive closure as a matrix of bits. The cause of each added edge is kept, to explain a cycle.
  */
-import { componentsOf, successorsOf } from '../../../components.ts';
+import { findComponents, buildSuccessors } from '../../../graph/components.ts';
 import { everyEdge, type Chain, type KeyChains, type Polygraph } from './polygraph.ts';
 
 /** The reason why one chain must precede another. */
@@ -120,9 +120,9 @@ export class Pruning {
   /** Returns the edges of a short cycle. Valid after `run` returned `impossible`. */
   cycle(): readonly number[] {
     const { graph, orderEdges } = this.#polygraph;
-    const { of } = componentsOf(
+    const { of } = findComponents(
       graph.vertices,
-      successorsOf(graph.vertices, graph, () => true),
+      buildSuccessors(graph.vertices, graph, () => true),
     );
     const inside = [...graph.from.keys()].filter(
       (edge) => edge >= orderEdges && of[graph.from[edge]!] === of[graph.to[edge]!],

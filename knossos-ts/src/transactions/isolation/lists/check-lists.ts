@@ -1,0 +1,267 @@
+/**
+ * Checks which isolation levels a history of list-append transactions satisfies, and finds the anomalies that rule out
+ * the others. Every anomaly is verified independently from the operations.
+ */
+import { firstViolated, type Violated } from '../../../explain/first-violated.ts';
+import { HistoryError } from '../../../history/history-error.ts';
+import type { HistoryEvent } from '../../../history/operation.ts';
+import { isList, showValue } from '../../../history/value.ts';
+import { EventColumns } from '../../../intake/event-columns.ts';
+import {
+  offenderSearchTimeout,
+  timeLimitReached,
+  type TransactionAnalysis,
+  type TransactionOptions,
+  type TransactionVerdict,
+  withoutRealTime,
+} from '../../analysis.ts';
+import { isCycle } from '../../anomalies.ts';
+import { transactionModels, type TransactionModel } from '../../models.ts';
+import { judgeLevels, weakestRuledOut } from '../judge-levels.ts';
+import { knownHistory, levelPositions } from '../known-history.ts';
+import {
+  withLevels,
+  type IsolationAnalysis,
+  type IsolationAnomaly,
+  type IsolationLevel,
+  type LevelVerdict,
+  levelOf,
+  impliesLevel,
+} from '../levels.ts';
+import { ListProofs, type Proof } from './list-proofs.ts';
+import { type ListHistory, streamedLists, ListTransactions } from './list-transactions.ts';
+import { inferListVersions } from './list-versions.ts';
+import { Outcome } from '../transaction-columns.ts';
+import { ListVerifier } from './verify-lists.ts';
+import { VersionGraph } from '../version-graph.ts';
+
+export interface JudgedLists {
+  readonly levels: ReadonlyMap<IsolationLevel, LevelVerdict>;
+  readonly proofs: readonly Proof[];
+  /** The number of transactions that are known to have committed. */
+  readonly happened: number;
+  /** Whether some list was skipped because an element was appended to it twice. */
+  readonly isAmbiguous: boolean;
+}
+
+/**
+ * Decides all levels. `isLate` is polled between linear passes, and levels that are undecided by then are `unknown`. If
+ * `last` is given, only the results known when that transaction returned are used.
+ */
+export function judgeLists(
+  { lists, positions, operation }: ListHistory,
+  isLate: () => boolean,
+  last?: number,
+): JudgedLists {
+  const known = knownHistory(lists.columns, positions, last);
+  const found = inferListVersions(lists, known);
+  const floor = Math.min(...found.findings.map(({ anomaly }) => weakestRuledOut[anomaly]), Infinity);
+  const judged = judgeLevels(new VersionGraph(found.versions), known, floor, isLate);
+  const downgrade = (verdict: LevelVerdict): LevelVerdict =>
+    verdict === true && found.isAmbiguous ? 'unknown' : verdict;
+  return {
+    levels: new Map([...judged.levels].map(([level, verdict]) => [level, downgrade(verdict)])),
+    proofs: new ListProofs(lists, known, found, operation).all(judged.cycles),
+    happened: found.versions.happened.reduce((sum, one) => sum + one, 0),
+    isAmbiguous: found.isAmbiguous,
+  };
+}
+
+export const isolationAnalysis = (history: ListHistory, { levels, proofs }: JudgedLists): IsolationAnalysis =>
+  withLevels(levels, verified(history, proofs));
+
+/** Verifies proofs, and returns them as anomalies in the same order. */
+export function verified({ lists, operation }: ListHistory, proofs: readonly Proof[]): readonly IsolationAnomaly[] {
+  if (proofs.length === 0) return [];
+  const shown = proofs.flatMap(({ transactions }) => transactions);
+  const related = new Set([...lists.columns.touching(shown.flatMap((one) => lists.columns.keysOf(one))), ...shown]);
+  const ids = proofs.map(({ transactions }) => transactions.map((one) => operation(one).id));
+  const evidence = new ListVerifier(
+    Array.from(related, (one) => operation(one)),
+    new Set(ids.flat()),
+  );
+  return proofs.map(({ anomaly, level, sentence, cycle, transactions, finding }, index) => ({
+    anomaly,
+    level,
+    sentence,
+    cycle,
+    operations: transactions.toSorted((one, other) => one - other).map((one) => operation(one)),
+    verified:
+      finding === undefined
+        ? isCycle(cycle) && cycle.every((edge) => evidence.holds(edge))
+        : evidence.isShown(finding.anomaly, ids[index]!),
+  }));
+}
+
+/** @throws HistoryError when the history is malformed, or contains anything but reads of lists and appends. */
+export function checkListTransactions(
+  events: Iterable<HistoryEvent>,
+  options: TransactionOptions,
+): TransactionAnalysis {
+  const started = performance.now();
+  const lists = new ListTransactions();
+  const isArray = Array.isArray(events);
+  const columns = new EventColumns(
+    isArray ? (events as readonly HistoryEvent[]) : undefined,
+    { ties: options.ties ?? 'concurrent' },
+    lists,
+  );
+  if (isArray) columns.advance(Infinity);
+  else for (const event of events) columns.add(event);
+  return checkListColumns(lists, columns, options, started);
+}
+
+/** Like `checkListTransactions`, for events that `lists` has already read. The time limit counts from `started`. */
+export function checkListColumns(
+  lists: ListTransactions,
+  columns: EventColumns,
+  { initial = null, milliseconds = 60_000 }: TransactionOptions,
+  started: number,
+): TransactionAnalysis {
+  if (lists.unsupported !== undefined) {
+    const index = columns.idOf(lists.unsupported.transaction);
+    throw new HistoryError(`Event ${index}: expected transactions over lists, found ${lists.unsupported.what}`, {
+      index,
+    });
+  }
+  const history = { ...streamedLists(lists, columns), positions: levelPositions(columns) };
+  if (initial !== null && !(isList(initial) && initial.length === 0))
+    throw new HistoryError(`Lists must start empty, but the initial value is ${showValue(initial)}`);
+  const deadline = started + milliseconds;
+  const judged = judgeLists(history, () => performance.now() > deadline);
+  const isolation = isolationAnalysis(history, judged);
+  const isLate = offenderSearchTimeout(started, deadline);
+  const prefixes = new JudgedPrefixes(history);
+  const verdicts = new Map(transactionModels.map((model) => [model, listVerdict(model, prefixes, judged, isLate)]));
+  const analysis = { verdicts, transactions: judged.happened, milliseconds: performance.now() - started, isolation };
+  return columns.hasRealTime ? analysis : withoutRealTime(analysis);
+}
+
+const unknownDetails = {
+  time: timeLimitReached,
+  ambiguous: 'an element was appended twice to the same list, so its version order is unknown',
+} as const;
+
+function listVerdict(
+  model: TransactionModel,
+  prefixes: JudgedPrefixes,
+  judged: JudgedLists,
+  isLate: () => boolean,
+): TransactionVerdict {
+  const level = levelOf[model];
+  const verdict = judged.levels.get(level);
+  if (verdict === true) return { valid: true };
+  const proof = verdict === false ? findProof(level, judged) : undefined;
+  const reason = judged.isAmbiguous ? 'ambiguous' : 'time';
+  if (proof === undefined) return { valid: 'unknown', reason, detail: unknownDetails[reason] };
+  const offenderSearch = new OffenderSearch(prefixes, level, proof);
+  for (const _ of offenderSearch.search()) if (isLate()) break;
+  const { anomaly, sentence, operations, cycle, verified, impossible } = offenderSearch.result();
+  return {
+    valid: false,
+    counterexample: { model, anomaly, sentence, operations, impossible, cycle, verified },
+  };
+}
+
+export interface Offense extends IsolationAnomaly {
+  /** The id of the first offending operation, or of a later one if the search timed out. */
+  readonly impossible: number;
+  /** The index of the key, if the proof involves only one. */
+  readonly key: number | undefined;
+}
+
+/** Caches the proofs of each prefix of a history, for all levels. A prefix ends with the return of a transaction. */
+export class JudgedPrefixes {
+  readonly history: ListHistory;
+  #ends: Int32Array | undefined;
+  readonly #proofs = new Map<number, readonly Proof[]>();
+
+  constructor(history: ListHistory) {
+    this.history = history;
+  }
+
+  /** The acknowledged transactions, ordered by return. */
+  get ends(): Int32Array {
+    return (this.#ends ??= byReturn(this.history));
+  }
+
+  /** Returns the proofs for the prefix that ends with `ends[end]`. */
+  proofsUntil(end: number): readonly Proof[] {
+    const proofs = this.#proofs.get(end) ?? judgeLists(this.history, () => false, this.ends[end]).proofs;
+    this.#proofs.set(end, proofs);
+    return proofs;
+  }
+}
+
+/**
+ * Finds the first offending transaction: the history violates a level once that transaction has returned, but not
+ * before.
+ */
+export class OffenderSearch {
+  readonly #prefixes: JudgedPrefixes;
+  readonly #level: IsolationLevel;
+  #proof: Proof;
+  /** The index in `ends` at which the shortest known violation is complete. */
+  #last: number;
+
+  /** `proof` must show that the whole history violates the level. */
+  constructor(prefixes: JudgedPrefixes, level: IsolationLevel, proof: Proof) {
+    this.#prefixes = prefixes;
+    this.#level = level;
+    this.#proof = proof;
+    this.#last = this.#completionIndex(proof);
+  }
+
+  /** Searches for the first offending transaction. Yields after each prefix, and may be abandoned at any point. */
+  *search(): Generator<void> {
+    const probe = (end: number): Generator<void, Violated | undefined> => this.#judge(end);
+    this.#last = yield* firstViolated({ to: this.#prefixes.ends.length - 1, next: this.#last }, probe);
+  }
+
+  /** Returns the earliest violation found so far. */
+  result(): Offense {
+    const proof = this.#proof;
+    const last = this.#prefixes.ends[this.#last]!;
+    const isShown = proof.transactions.includes(last);
+    const shown = isShown ? proof : { ...proof, transactions: [last, ...proof.transactions] };
+    const [found] = verified(this.#prefixes.history, [shown]);
+    return {
+      ...found!,
+      impossible: this.#prefixes.history.operation(last).id,
+      key: proof.keys.length === 1 ? proof.keys[0] : undefined,
+    };
+  }
+
+  *#judge(end: number): Generator<void, Violated | undefined> {
+    const proof = findProof(this.#level, { proofs: this.#prefixes.proofsUntil(end) });
+    yield;
+    if (proof === undefined) return undefined;
+    this.#proof = proof;
+    this.#last = end;
+    const next = this.#completionIndex(proof);
+    return next < end ? { to: end, next } : { to: end };
+  }
+
+  #completionIndex({ transactions }: Proof): number {
+    return Math.max(...transactions.map((one) => this.#prefixes.ends.indexOf(one)));
+  }
+}
+
+/** Returns the proof with the fewest transactions that rules out the level, if any. */
+export function findProof(level: IsolationLevel, { proofs }: Pick<JudgedLists, 'proofs'>): Proof | undefined {
+  const against = proofs.filter((proof) => impliesLevel(level, proof.level));
+  const minSize = Math.min(...against.map(({ transactions }) => transactions.length));
+  return against.find(({ transactions }) => transactions.length === minSize);
+}
+
+/** Sorts the acknowledged transactions by return position, with a counting sort. */
+function byReturn({ lists, positions: { returned, isJudged } }: ListHistory): Int32Array {
+  const { size, outcome } = lists.columns;
+  const isKnown = (one: number): boolean => outcome.cells[one] === Outcome.ok && isJudged?.[one] !== 0;
+  const first = new Int32Array(returned.reduce((max, at) => Math.max(max, at), 0) + 2);
+  for (let one = 0; one < size; one++) if (isKnown(one)) first[returned[one]! + 1]!++;
+  for (let at = 1; at < first.length; at++) first[at]! += first[at - 1]!;
+  const ends = new Int32Array(first.at(-1)!);
+  for (let one = 0; one < size; one++) if (isKnown(one)) ends[first[returned[one]!]!++] = one;
+  return ends;
+}

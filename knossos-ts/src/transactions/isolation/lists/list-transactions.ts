@@ -1,0 +1,138 @@
+/**
+ * Reads list-append transactions into columns. Each list read is compared with the longest read of its key. It is
+ * usually a prefix of that read, so only its length is stored.
+ */
+import type { Value, Operation } from '../../../history/operation.ts';
+import { isList, sameValue, showValue } from '../../../history/value.ts';
+import type { EventColumns } from '../../../intake/event-columns.ts';
+import { missing } from '../../graph/dependency-graph.ts';
+import { replay, type Positions } from '../known-history.ts';
+import { TransactionReader } from '../transaction-reader.ts';
+
+/** A read that is neither a prefix nor an extension of the longest read of its key. */
+export interface Fork {
+  readonly part: number;
+  readonly list: readonly Value[];
+  /** The length of their common prefix. */
+  readonly shared: number;
+}
+
+const empty: readonly Value[] = [];
+
+/**
+ * Encodes the length of a read that only repeats the transaction's own reads and appends. Such a read adds no
+ * dependency, so it is stored as a value below `missing`. Other reads store their length directly.
+ */
+const repeated = (length: number): number => missing - 1 - length;
+
+/** Decodes the length of a read. Returns `missing` if the result is unknown or a fork. */
+export const lengthOf = (value: number): number => (value < missing ? missing - 1 - value : value);
+
+export class ListTransactions extends TransactionReader {
+  /** The longest read of each key. All reads except forks are prefixes of it. */
+  readonly #longest: (readonly Value[])[] = [];
+  readonly forks: Fork[] = [];
+  /** Reads that contradict earlier parts of the same transaction. */
+  readonly contradictions: number[] = [];
+  /** For each key, the last transaction to access it, the length that it read, and its number of appends since. */
+  readonly #touchedBy: number[] = [];
+  readonly #known: number[] = [];
+  readonly #own: number[] = [];
+
+  constructor() {
+    super({ part: 'append', single: 'append' });
+  }
+
+  longestOf(key: number): readonly Value[] {
+    return this.#longest[key] ?? empty;
+  }
+
+  protected override wrote(transaction: number, part: number): void {
+    const key = this.columns.key.cells[part] as number;
+    if (this.#touchedBy[key] !== transaction) this.#touch(transaction, key, missing);
+    (this.#own[key] as number)++;
+  }
+
+  protected override read(transaction: number, part: number, result: Value | undefined): boolean {
+    const list = result === null ? empty : result;
+    if (list === undefined || !isList(list)) {
+      this.markUnsupported(transaction, `a read that returns ${showValue(list ?? null)}`);
+      return false;
+    }
+    const key = this.columns.key.cells[part] as number;
+    const isShared = this.#compare(key, part, list);
+    const isKnown = this.#touchedBy[key] === transaction;
+    const isRepeated = isKnown && this.#isExpected(part, key, list);
+    if (isKnown && !isRepeated) this.contradictions.push(part);
+    this.#touch(transaction, key, list.length);
+    if (isShared) this.columns.value.cells[part] = isRepeated ? repeated(list.length) : list.length;
+    return isShared && result !== null;
+  }
+
+  protected override valueOf(read: number): Value {
+    const { key, value } = this.columns;
+    return this.longestOf(key.cells[read] as number).slice(0, lengthOf(value.cells[read] as number));
+  }
+
+  #touch(transaction: number, key: number, length: number): void {
+    this.#touchedBy[key] = transaction;
+    this.#known[key] = length;
+    this.#own[key] = 0;
+  }
+
+  /** Compares a read with the longest read of its key. Returns false if it is a fork. */
+  #compare(key: number, part: number, list: readonly Value[]): boolean {
+    const longest = this.longestOf(key);
+    const common = Math.min(longest.length, list.length);
+    let shared = 0;
+    while (shared < common && isSameElement(longest[shared] as Value, list[shared] as Value)) shared++;
+    if (shared < common) this.forks.push({ part, list, shared });
+    else if (list.length > longest.length) this.#longest[key] = list;
+    return shared === common;
+  }
+
+  /** Whether a read shows the transaction's previous read of the list, followed by its own appends since then. */
+  #isExpected(part: number, key: number, list: readonly Value[]): boolean {
+    const { columns } = this;
+    const own = this.#own[key] as number;
+    const known = this.#known[key] as number;
+    if (known < 0 ? list.length < own : list.length !== known + own) return false;
+    let write = part;
+    for (let index = list.length - 1; index >= list.length - own; index--) {
+      do write--;
+      while (columns.key.cells[write] !== key || columns.isWrite.cells[write] === 0);
+      if (columns.values.codeOf(list[index] as Value) !== columns.value.cells[write]) return false;
+    }
+    return true;
+  }
+}
+
+const isSameElement = (one: Value, other: Value): boolean => one === other || sameValue(one, other);
+
+export interface ListHistory {
+  readonly lists: ListTransactions;
+  readonly positions: Positions;
+  /** Returns the operation of a transaction. */
+  readonly operation: (transaction: number) => Operation;
+}
+
+/** `lists` must have read the events of `columns`. */
+export const streamedLists = (lists: ListTransactions, columns: EventColumns): ListHistory => ({
+  lists,
+  positions: { called: columns.called, returned: columns.returned },
+  operation: (transaction) => columns.operation(transaction),
+});
+
+/** `operations` must be ordered by invocation. */
+export function buildListHistory(operations: readonly Operation[]): ListHistory {
+  const lists = new ListTransactions();
+  const positions = replay(operations, lists);
+  return { lists, positions, operation: (transaction) => operations[transaction]! };
+}
+
+/** Restricts a history to some transactions, which keep their numbers. They must share no key with the others. */
+export function restrictLists(history: ListHistory, transactions: Int32Array): ListHistory {
+  const isJudged = new Uint8Array(history.lists.columns.size);
+  for (const one of transactions) isJudged[one] = 1;
+  return { ...history, positions: { ...history.positions, isJudged } };
+}
