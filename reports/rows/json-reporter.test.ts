@@ -6,9 +6,9 @@ import { violated } from '../testing/runs.ts';
 import { jsonReporter } from './index.ts';
 import { summarizeRun } from './summary.ts';
 
-test('docs/ci-services.md names every field of the record', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/ci-services.md'), 'utf8');
-  const [, record = '', row = ''] = /^## The record of a command$(.*)^A part of(.*)/ms.exec(page) ?? [];
+test('docs/ci.md names every field of the record', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../docs/ci.md'), 'utf8');
+  const [, record = '', row = ''] = /^## The JSON record$(.*)^A shard adds(.*)/ms.exec(page) ?? [];
   const named = (text: string): readonly string[] =>
     [...text.matchAll(/^\| (`.*?) +\|/gm)]
       .flatMap(([, names = '']) => names.replaceAll('`', '').split(', '))

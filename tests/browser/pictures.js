@@ -97,5 +97,36 @@ async function takeParts(report, path) {
     .first()
     .screenshot({ path: `${path}-incident.png` });
   await page.close();
+  await takeSummary(report, `${path}-summary.png`);
   copyFileSync(join(report, 'latency-raw.png'), `${path}-latency.png`);
+}
+
+/**
+ * Captures only the verdict and the timeline of the first incident. The picture is wide and short, so that the commands
+ * below it stay on the README's first screen.
+ * @param {string} report
+ * @param {string} path
+ */
+async function takeSummary(report, path) {
+  const page = await open(report, 'light');
+  const hidden = [
+    'header',
+    'main > :not(.verdict, #incidents)',
+    '.verdict > :not(h1, .lede)',
+    '#incidents > :not(article:first-of-type)',
+    '#incidents article > :not([data-case])',
+    '[data-case] > :not(figure)',
+  ];
+  const content = `
+    ${hidden.join(', ')} { display: none !important }
+    main { max-width: none !important; padding: 16px 24px 24px !important }
+    .verdict, #incidents, h1 { margin: 0 !important; padding: 0 !important }
+    h1, .lede { max-width: none !important }
+    .lede { margin: 6px 0 16px !important; font-size: 15px !important }`;
+  await page.addStyleTag({ content });
+  // The timeline is redrawn for the new width.
+  await page.setViewportSize({ width: 1400, height: 900 });
+  await page.waitForFunction('document.querySelector("[data-drawing] svg").viewBox.baseVal.width > 1200');
+  await page.locator('main').screenshot({ path });
+  await page.close();
 }

@@ -1,4 +1,4 @@
-/** The examples of docs/scale.md: what Kubernetes and GitHub would run. */
+/** The examples of docs/ci.md: what Kubernetes and GitHub would run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
