@@ -2,7 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { accessSync, constants, existsSync, appendFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { resolve } from 'node:path';
+import { resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError, clauseOf } from '../core/errors.ts';
 import type { Json } from '../core/json.ts';
@@ -98,7 +98,7 @@ function parseFunctions(greeting: ProgramMessage, process: ProgramProcess): read
 function requireProgram(path: string): void {
   if (!existsSync(path))
     throw new UsageError(
-      `The client program ${resolve(path)} does not exist. For a path relative to the configuration file, use program(new URL('client.py', import.meta.url)).`,
+      `The client program ${resolvePath(path)} does not exist. For a path relative to the configuration file, use program(new URL('client.py', import.meta.url)).`,
     );
   try {
     accessSync(path, constants.X_OK);

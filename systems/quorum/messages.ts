@@ -9,7 +9,7 @@ import { pluralize } from '../../src/core/format.ts';
 import type { NodeId } from '../../src/core/ids.ts';
 import { type Json, brief } from '../../src/core/json.ts';
 
-export interface QuorumDialect {
+export interface QuorumTypes {
   readonly message: QuorumMessage;
   readonly record: QuorumRecord;
   /** `resend` drives retransmission and timeouts; `upkeep` drives hinted handoff and anti-entropy. */

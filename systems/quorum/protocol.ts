@@ -14,7 +14,7 @@ import { codes } from '../../src/protocol/outcomes.ts';
 import type { Effects, Input, Machine, NodeContext, Protocol, RequestId } from '../../src/protocol/protocol.ts';
 import { errorBody, type ErrorBody, type RequestBody, type ResponseBody } from '../../src/protocol/wire.ts';
 import {
-  type QuorumDialect,
+  type QuorumTypes,
   type QuorumMessage,
   type QuorumRecord,
   formatRecovery,
@@ -39,18 +39,18 @@ import {
 import { Replica } from './replica.ts';
 import { parseSettings, type Settings } from './settings.ts';
 
-export const quorumProtocol: Protocol<QuorumDialect> = {
+export const quorumProtocol: Protocol<QuorumTypes> = {
   name: 'quorum',
   start: (_now, context, records, effects) => new QuorumMachine(context, records, effects),
 };
 
 /** The state machine of one node. Exported so that tests can inspect `node`. */
-export class QuorumMachine implements Machine<QuorumDialect> {
+export class QuorumMachine implements Machine<QuorumTypes> {
   readonly node: QuorumNode;
   readonly #coordinator: Coordinator;
   readonly #cursor: DigestCursor = { peer: 0, after: null };
 
-  constructor(context: NodeContext, records: Iterable<QuorumRecord>, effects: Effects<QuorumDialect>) {
+  constructor(context: NodeContext, records: Iterable<QuorumRecord>, effects: Effects<QuorumTypes>) {
     this.node = new QuorumNode(context, records);
     this.#coordinator = new Coordinator(this.node);
     const { keyCount, hintCount } = this.node.replica;
@@ -58,7 +58,7 @@ export class QuorumMachine implements Machine<QuorumDialect> {
     this.#scheduleRepair(effects);
   }
 
-  step(now: Now, input: Input<QuorumDialect>, effects: Effects<QuorumDialect>): void {
+  step(now: Now, input: Input<QuorumTypes>, effects: Effects<QuorumTypes>): void {
     assertion(input.kind !== 'scoped', () => 'quorum has no child machine');
     const step = { now, effects };
     if (input.kind === 'message') this.#onMessage(input.from, input.message, step);
@@ -108,7 +108,7 @@ export class QuorumMachine implements Machine<QuorumDialect> {
     this.#scheduleRepair(step.effects);
   }
 
-  #scheduleRepair(effects: Effects<QuorumDialect>): void {
+  #scheduleRepair(effects: Effects<QuorumTypes>): void {
     const { peers, settings } = this.node;
     if (peers.length > 0 && (settings.handoff || settings.antiEntropy))
       effects.setTimer('upkeep', settings.repairInterval);
@@ -144,7 +144,7 @@ export class QuorumNode {
 /** The current time and the outputs of the step being executed. */
 interface Step {
   readonly now: Now;
-  readonly effects: Effects<QuorumDialect>;
+  readonly effects: Effects<QuorumTypes>;
 }
 
 /**

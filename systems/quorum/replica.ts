@@ -13,7 +13,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
 import {
   type KeyStamp,
-  type QuorumDialect,
+  type QuorumTypes,
   type QuorumRecord,
   type Version,
   formatStore,
@@ -23,7 +23,7 @@ import {
 } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-type Disk = Pick<Effects<QuorumDialect>, 'persist' | 'compact' | 'log'>;
+type Disk = Pick<Effects<QuorumTypes>, 'persist' | 'compact' | 'log'>;
 
 const largeLogKeys = 1_000;
 

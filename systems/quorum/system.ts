@@ -3,7 +3,7 @@ import { type Duration, nanoseconds } from '../../src/core/time.ts';
 import { slowRoundTrip, type Claim, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { QuorumClient } from './client.ts';
-import type { QuorumDialect } from './messages.ts';
+import type { QuorumTypes } from './messages.ts';
 import { quorumProtocol } from './protocol.ts';
 import { options, quorumsOverlap, parseSettings, type Settings } from './settings.ts';
 
@@ -56,7 +56,7 @@ function deriveClaims(settings: Settings, exchange: Duration): readonly Claim[] 
   return [];
 }
 
-export const quorum: ProtocolSystem<QuorumDialect> & { readonly bugs: typeof bugs } = {
+export const quorum: ProtocolSystem<QuorumTypes> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
   name: 'quorum',
   summary: 'Dynamo-style leaderless replication: linearizable registers if R > N - W, weaker with other settings.',

@@ -11,7 +11,7 @@ import type { NodeId } from '../../src/core/ids.ts';
 import type { Effects } from '../../src/protocol/protocol.ts';
 import {
   type Decision,
-  type TwoPhaseDialect,
+  type TwoPhaseTypes,
   type TwoPhaseRecord,
   compareIds,
   formatId,
@@ -21,7 +21,7 @@ import {
 } from './messages.ts';
 import type { Settings } from './settings.ts';
 
-type Disk = Pick<Effects<TwoPhaseDialect>, 'persist' | 'compact'>;
+type Disk = Pick<Effects<TwoPhaseTypes>, 'persist' | 'compact'>;
 
 export interface Decided {
   readonly id: TransactionId;

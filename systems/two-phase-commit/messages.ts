@@ -5,7 +5,7 @@
 import type { NodeId } from '../../src/core/ids.ts';
 import type { Json } from '../../src/core/json.ts';
 
-export interface TwoPhaseDialect {
+export interface TwoPhaseTypes {
   readonly message: TwoPhaseMessage;
   readonly record: TwoPhaseRecord;
   /** Drives retransmission and timeouts. */

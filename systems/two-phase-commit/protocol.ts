@@ -15,7 +15,7 @@ import type { Effects, Input, Machine, NodeContext, Protocol, RequestId } from '
 import { type RequestBody, errorBody, type ErrorBody, type ResponseBody } from '../../src/protocol/wire.ts';
 import { type Decided, Journal } from './journal.ts';
 import {
-  type TwoPhaseDialect,
+  type TwoPhaseTypes,
   type TwoPhaseMessage,
   type TwoPhaseRecord,
   type Global,
@@ -32,13 +32,13 @@ import {
 import { parseOperation, execute, isReadOnly, keysOf, type Operation } from './operations.ts';
 import { parseSettings, type Settings } from './settings.ts';
 
-export const twoPhaseProtocol: Protocol<TwoPhaseDialect> = {
+export const twoPhaseProtocol: Protocol<TwoPhaseTypes> = {
   name: 'two-phase-commit',
   start: (now, context, records, effects) => new TwoPhaseMachine({ now, effects }, context, records),
 };
 
 /** The state machine of one node. Exported so that tests can inspect `node`. */
-export class TwoPhaseMachine implements Machine<TwoPhaseDialect> {
+export class TwoPhaseMachine implements Machine<TwoPhaseTypes> {
   readonly node: TwoPhaseNode;
   readonly #coordinator: Coordinator;
   readonly #participant: Participant;
@@ -56,7 +56,7 @@ export class TwoPhaseMachine implements Machine<TwoPhaseDialect> {
     this.#setTimer(step);
   }
 
-  step(now: Now, input: Input<TwoPhaseDialect>, effects: Effects<TwoPhaseDialect>): void {
+  step(now: Now, input: Input<TwoPhaseTypes>, effects: Effects<TwoPhaseTypes>): void {
     assertion(input.kind !== 'scoped', () => 'two-phase-commit has no child machine');
     const step = { now, effects };
     if (input.kind === 'message') this.#onMessage(input.from, input.message, step);
@@ -146,7 +146,7 @@ export class TwoPhaseNode {
 /** The current time and the outputs of the step being executed. */
 export interface Step {
   readonly now: Now;
-  readonly effects: Effects<TwoPhaseDialect>;
+  readonly effects: Effects<TwoPhaseTypes>;
 }
 
 /** Groups decisions into messages of at most `batch` transactions each. */

@@ -3,7 +3,7 @@ import { type Duration, nanoseconds } from '../../src/core/time.ts';
 import { slowRoundTrip, type Claim, type AnyConsistencyModel, type ProtocolSystem } from '../../src/protocol/system.ts';
 import { bugs } from './bugs.ts';
 import { TwoPhaseClient } from './client.ts';
-import type { TwoPhaseDialect } from './messages.ts';
+import type { TwoPhaseTypes } from './messages.ts';
 import { twoPhaseProtocol } from './protocol.ts';
 import { options, parseSettings, type Settings } from './settings.ts';
 
@@ -32,7 +32,7 @@ const recoversWithin = ({ timeout, resend }: Settings, exchange: Duration): Pick
 const agreementBound = ({ recoversWithin: within }: Pick<Claim, 'recoversWithin'>): Pick<Claim, 'agreesWithin'> =>
   within === undefined ? {} : { agreesWithin: () => within };
 
-export const twoPhaseCommit: ProtocolSystem<TwoPhaseDialect> & { readonly bugs: typeof bugs } = {
+export const twoPhaseCommit: ProtocolSystem<TwoPhaseTypes> & { readonly bugs: typeof bugs } = {
   kind: 'protocol',
   name: 'two-phase-commit',
   summary: 'Two-phase commit across all replicas: linearizable, but blocks while any node is unreachable.',

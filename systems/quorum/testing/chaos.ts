@@ -5,7 +5,7 @@ import { nodeNames, type NodeId } from '../../../src/core/ids.ts';
 import { seeded } from '../../../src/core/random.ts';
 import { Chaos as AnyChaos } from '../../testing/chaos.ts';
 import { QuorumClient } from '../client.ts';
-import { type QuorumDialect, type Version, isNewer } from '../messages.ts';
+import { type QuorumTypes, type Version, isNewer } from '../messages.ts';
 import type { QuorumMachine } from '../protocol.ts';
 import { TestCluster } from './cluster.ts';
 
@@ -23,13 +23,13 @@ const keys = ['a', 'b'];
 export class Chaos {
   readonly #names: readonly NodeId[];
   readonly #cluster: TestCluster;
-  readonly #chaos: AnyChaos<QuorumDialect, QuorumMachine>;
+  readonly #chaos: AnyChaos<QuorumTypes, QuorumMachine>;
 
   constructor(seed: number, { bug = null, values = {}, crashes = true }: ChaosOptions = {}) {
     const random = seeded(seed);
     const names = nodeNames(random.pick([3, 3, 4, 5]));
     const cluster = new TestCluster({ nodes: names.length, bug, values: { ...defaults, ...values } });
-    const invariants = new Invariants(cluster, names, keys);
+    const invariants = new Invariants(cluster, names);
     this.#names = names;
     this.#cluster = cluster;
     this.#chaos = new AnyChaos(
@@ -94,23 +94,21 @@ export function findViolation(chaos: Chaos, claims: Claims): string | null {
 class Invariants {
   readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
-  readonly #keys: readonly string[];
   /** The value seen for each key and stamp. */
   readonly #values = new Map<string, string>();
   /** The last version seen for each node and key. */
   readonly #held = new Map<string, Version>();
 
-  constructor(cluster: TestCluster, names: readonly NodeId[], keys: readonly string[]) {
+  constructor(cluster: TestCluster, names: readonly NodeId[]) {
     this.#cluster = cluster;
     this.#names = names;
-    this.#keys = keys;
   }
 
   /** Checks all nodes except those in `down`. Call it after every move. */
   check(down: ReadonlySet<NodeId>): void {
     for (const name of this.#names)
       if (!down.has(name))
-        for (const key of this.#keys) {
+        for (const key of keys) {
           const version = this.#cluster.machine(name).node.replica.get(key);
           this.#checkMonotonic(name, key, version);
           if (version !== null) this.#checkUniqueStamp(version);

@@ -2,11 +2,11 @@
 import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody, ResponseBody } from '../../../src/protocol/wire.ts';
 import { TestCluster as BaseCluster, type ClusterOptions } from '../../testing/cluster.ts';
-import type { QuorumDialect, KeyStamp, QuorumMessage, QuorumRecord, Version } from '../messages.ts';
+import type { QuorumTypes, KeyStamp, QuorumMessage, QuorumRecord, Version } from '../messages.ts';
 import { QuorumMachine } from '../protocol.ts';
-import { read, stamp } from './bodies.ts';
+import { read, stamp as stampRequest } from './bodies.ts';
 
-export class TestCluster extends BaseCluster<QuorumDialect, QuorumMachine> {
+export class TestCluster extends BaseCluster<QuorumTypes, QuorumMachine> {
   constructor(options: ClusterOptions = {}) {
     super(
       {
@@ -20,7 +20,7 @@ export class TestCluster extends BaseCluster<QuorumDialect, QuorumMachine> {
 
   /** Performs a write as the client does: obtains a stamp, then writes with it. All messages are delivered. */
   write(name: string, value: number, key = 'a'): ResponseBody | null {
-    const given = this.ask(name, { ...stamp, key });
+    const given = this.ask(name, { ...stampRequest, key });
     return given === null ? null : this.ask(name, this.bodyWith(given, value, key));
   }
 

@@ -7,7 +7,7 @@ import { seeded, type Random } from '../../../src/core/random.ts';
 import type { Call } from '../../../src/protocol/client.ts';
 import { Chaos as AnyChaos } from '../../testing/chaos.ts';
 import { TwoPhaseClient } from '../client.ts';
-import { type TwoPhaseDialect, type Decision, formatId, type Write } from '../messages.ts';
+import { type TwoPhaseTypes, type Decision, formatId, type Write } from '../messages.ts';
 import type { TwoPhaseMachine } from '../protocol.ts';
 import { TestCluster } from './cluster.ts';
 
@@ -26,13 +26,13 @@ const keys = ['a', 'b'];
 export class Chaos {
   readonly names: readonly NodeId[];
   readonly cluster: TestCluster;
-  readonly #chaos: AnyChaos<TwoPhaseDialect, TwoPhaseMachine>;
+  readonly #chaos: AnyChaos<TwoPhaseTypes, TwoPhaseMachine>;
 
   constructor(seed: number, { bug = null, values = {}, together = false }: ChaosOptions = {}) {
     const random = seeded(seed);
     this.names = nodeNames(random.pick([1, 2, 3, 3, 4]));
     this.cluster = new TestCluster({ nodes: this.names.length, bug, values: { ...defaults, ...values } });
-    const invariants = new Invariants(this.cluster, this.names, keys);
+    const invariants = new Invariants(this.cluster, this.names);
     const setup = {
       names: this.names,
       cluster: this.cluster,
@@ -127,7 +127,6 @@ export function findViolation(chaos: Chaos): string | null {
 class Invariants {
   readonly #cluster: TestCluster;
   readonly #names: readonly NodeId[];
-  readonly #keys: readonly string[];
   /** The first decision seen for each transaction. */
   readonly #decisions = new Map<string, Decision>();
   /** The value seen for each key and version. */
@@ -137,10 +136,9 @@ class Invariants {
   /** The last version seen for each node and key. */
   readonly #held = new Map<string, number>();
 
-  constructor(cluster: TestCluster, names: readonly NodeId[], keys: readonly string[]) {
+  constructor(cluster: TestCluster, names: readonly NodeId[]) {
     this.#cluster = cluster;
     this.#names = names;
-    this.#keys = keys;
   }
 
   /** Checks all nodes except those in `down`. Call it after every move. */
@@ -148,9 +146,9 @@ class Invariants {
     const up = this.#names.filter((name) => !down.has(name));
     for (const name of up) {
       this.#checkAgreement(name);
-      for (const key of this.#keys) this.#checkVersions(name, key);
+      for (const key of keys) this.#checkVersions(name, key);
     }
-    for (const name of up) for (const key of this.#keys) this.#checkLocking(name, key);
+    for (const name of up) for (const key of keys) this.#checkLocking(name, key);
   }
 
   /** All nodes reach the same decision, and no node reverses its decision. */

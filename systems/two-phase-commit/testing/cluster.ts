@@ -3,7 +3,7 @@ import type { Json } from '../../../src/core/json.ts';
 import type { RequestBody } from '../../../src/protocol/wire.ts';
 import { TestCluster as BaseCluster, type ClusterOptions } from '../../testing/cluster.ts';
 import {
-  type TwoPhaseDialect,
+  type TwoPhaseTypes,
   type TwoPhaseMessage,
   type TwoPhaseRecord,
   formatId,
@@ -14,7 +14,7 @@ import {
 import { TwoPhaseMachine } from '../protocol.ts';
 import { read } from './bodies.ts';
 
-export class TestCluster extends BaseCluster<TwoPhaseDialect, TwoPhaseMachine> {
+export class TestCluster extends BaseCluster<TwoPhaseTypes, TwoPhaseMachine> {
   constructor(options: ClusterOptions = {}) {
     super(
       {
