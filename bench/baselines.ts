@@ -1,4 +1,7 @@
-/** Throughput per CPU second: the baseline measured on the machine described in README.md, and the project's target. */
+/**
+ * Throughput per CPU second: the baseline, measured on the machine in docs/benchmarks.md, and the project's target. If
+ * a change improves a figure, commit the new baseline.
+ */
 export const baselines: {
   readonly [name in 'driver' | 'client' | 'simulator' | 'realtime']: {
     readonly perCpuSecond: number;

@@ -1,6 +1,12 @@
 /**
  * `npm run bench:search`: measures how many realistic bugs `explore` finds, and how quickly. Applies each mutation to
- * its system and searches until a seed fails or the CPU budget is spent. See README.md.
+ * its system and searches until a seed fails or the CPU budget is spent. A seed that also fails without the mutation is
+ * a false positive: it does not count, and the exit code is 1. Results are in docs/benchmarks.md.
+ *
+ * These ideas were tried with `--search bursts` and found no more bugs:
+ * - Replaying a run up to a state that no earlier run had reached, and continuing with new random numbers.
+ * - Cheaper runs, with fewer clients, operations and heartbeats.
+ * - Back-to-back fault bursts that move to another node as soon as the previous node recovers.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';

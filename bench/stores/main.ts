@@ -1,6 +1,10 @@
 /**
- * `npm run bench:stores`: reproduces the known behavior of real stores and generates docs/generated/real-stores.md.
- * Exits with 1 if a verdict is unexpected, a case cannot start, or every case is skipped. See README.md.
+ * `npm run bench:stores -- --output docs/generated/real-stores.md`: reproduces the known behavior of real stores in
+ * containers, and generates that page. Exits with 1 if a verdict is unexpected, a case cannot start, or every case is
+ * skipped. A case is skipped only if the machine cannot inject its fault, such as a power loss without root.
+ *
+ * Results are cached in store/real-stores.jsonl; delete that file to measure again. Several stores can run in parallel,
+ * each in its own command with `--store`.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
