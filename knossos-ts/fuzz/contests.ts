@@ -18,7 +18,7 @@ import { tryListLevels } from '../src/transactions/isolation/testing/level-trial
 import { tryRegisterLevels } from '../src/transactions/isolation/testing/register-trial.ts';
 import { tryTiedLevels } from '../src/transactions/isolation/testing/tie-trial.ts';
 import { invariantContests } from '../src/invariants/testing/invariant-trial.ts';
-import { modelContests } from '../src/consistency/testing/contests.ts';
+import { modelContests } from '../src/consistency/testing/trial.ts';
 
 /**
  * Tests one history. Returns labels of the outcome, for the statistics.

@@ -85,7 +85,7 @@ export type {
   UnknownReason,
   Verdict,
 } from './verdict.ts';
-export { CatchingUp, type Peek } from './consistency/convergence/catching-up.ts';
+export { CatchingUp, type Peek } from './consistency/convergence/convergence.ts';
 export {
   judgeConvergence,
   type Convergence,
@@ -97,9 +97,9 @@ export { linearizability } from './consistency/linearizability.ts';
 export { consistencyModels, implies, maximal, weakerThan, type ConsistencyModel } from './consistency/models.ts';
 export { modelsAndLevels, type ModelsOptions } from './consistency/options.ts';
 export { deltaAtomicity, type DeltaAtomicity, type LinearizabilityDecision } from './consistency/staleness/delta.ts';
-export { staleReads, type StaleRead } from './consistency/staleness/stale-reads.ts';
+export { staleReads, type StaleRead } from './consistency/staleness/staleness.ts';
 export { stalenessOf, type Staleness } from './consistency/staleness/staleness.ts';
-export type { Summary } from './consistency/staleness/summary.ts';
+export type { Summary } from './consistency/staleness/staleness.ts';
 export {
   overallVerdict,
   type IsolationVerdict,

@@ -66,7 +66,7 @@ it('does not judge sessions where the calls of one recorder overlapped', async (
   const { code, out } = await check('--models', 'all');
   expect(out).toContain('  linearizable         broken\n');
   expect(out).toContain(
-    '  read-your-writes     unknown: calls of one client overlapped, so the order within its session is not known; use one recorder per client, and wait for each call before the next\n',
+    '  read-your-writes     unknown: calls of one client overlapped, so its session order is unknown; use one recorder per client, and wait for each call to finish before starting the next\n',
   );
   expect(code).toBe(1);
 });

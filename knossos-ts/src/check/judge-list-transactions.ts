@@ -64,7 +64,7 @@ export function* judgeListGroup(
 
 export class ListViolation implements Violation {
   readonly kind = 'violated';
-  readonly flaw = 'cycle';
+  readonly anomaly = 'cycle';
   readonly #dataType: DataType<unknown>;
   readonly #key: Value;
   readonly #history: ListHistory;

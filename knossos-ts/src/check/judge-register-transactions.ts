@@ -112,7 +112,7 @@ export interface Contradiction {
 
 export class RegisterViolation implements Violation {
   readonly kind = 'violated';
-  readonly flaw = 'order';
+  readonly anomaly = 'order';
   readonly #dataType: DataType<unknown>;
   readonly #part: Part;
   readonly #contradiction: Contradiction;
@@ -217,7 +217,7 @@ function* buildViolation(input: RegisterInput, tried: RegisterOrders): Generator
  */
 class ColumnViolation implements Violation {
   readonly kind = 'violated';
-  readonly flaw = 'order';
+  readonly anomaly = 'order';
   readonly #input: RegisterInput;
   #proof: Proof;
   #found: Counterexample | undefined;

@@ -7,10 +7,9 @@
 import { dataTypeNamed, type DataTypeName } from '../data-types/catalogue.ts';
 import type { DataType } from '../data-types/data-type.ts';
 import { partition, type Part } from '../data-types/parts.ts';
-import { grouped, type Grouped } from '../engines/chain-zone/grouped.ts';
 import { RegisterJudge } from '../engines/chain-zone/judge.ts';
-import type { Place } from '../engines/chain-zone/place.ts';
 import { RegisterColumns, registerFunctions } from '../engines/chain-zone/register-columns.ts';
+import { groupColumns, type GroupedColumns, type RegisterSlice } from '../engines/chain-zone/register-slice.ts';
 import type { Judgement, Violation } from '../engines/judgement.ts';
 import { judgeListAppend } from '../engines/list-append/judge.ts';
 import { ListColumns } from '../engines/list-append/list-columns.ts';
@@ -243,7 +242,7 @@ export class Router {
 
   *#judgeRegisters(columns: RegisterColumns): Generator<void> {
     const { columns: events, partition: parts } = this.reading;
-    const operations = grouped(columns, events, parts);
+    const operations = groupColumns(columns, events, parts);
     yield;
     const judge = new RegisterJudge();
     for (const [number, { key, size }] of this.keys.entries()) {
@@ -366,9 +365,9 @@ function registerPlace(
   ofHistory: DataType<unknown>,
   events: EventColumns,
   { codes }: RegisterColumns,
-  operations: Grouped,
+  operations: GroupedColumns,
   { from, size, key }: RegisterKey,
-): Place | undefined {
+): RegisterSlice | undefined {
   const first = operations.source?.[from] ?? from;
   const dataType = ofHistory.isRegister === true ? ofHistory : ofHistory.narrowed?.([events.operation(first)]);
   if (dataType?.isRegister !== true) return undefined;

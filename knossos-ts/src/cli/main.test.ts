@@ -141,7 +141,7 @@ describe('the consistency models of a history', () => {
       serialize(back.does(2, 'read', null, 2).does(2, 'read', null, 1).events, 'jsonl'),
     );
     expect(out).toContain('  pram             broken, since monotonic-reads is\n  monotonic-reads  broken\n');
-    expect(out).toContain('- operation 0 comes before operation 2: process 1 did them in this order.');
+    expect(out).toContain('- operation 0 comes before operation 2: process 1 executed them in this order.');
     expect(out).not.toContain('linearizable');
     expect(code).toBe(1);
     expect((await run(['check', '-', '--models', 'sequential'], serialize(stale, 'jsonl'))).code).toBe(0);

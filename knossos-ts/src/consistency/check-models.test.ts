@@ -6,8 +6,8 @@ import { historyOf } from './testing/history-of.ts';
 
 const load = { clients: 10, keys: 20, cas: 0.2, writes: 0.3, info: 0.01, behind: 100, seed: 3 };
 
-describe('a long history of a store whose readers lag behind', () => {
-  test('is found to be sequential and not linearizable, without a hint', async () => {
+describe('a long history from a store with lagging readers', () => {
+  test('is sequential but not linearizable, even without a hint', async () => {
     const { holds, breaks, linearizability } = await check(
       laggingStore({ ...load, operations: 4_000, violation: undefined }),
       { models: 'all', workers: 0 },
@@ -19,7 +19,7 @@ describe('a long history of a store whose readers lag behind', () => {
     });
   });
 
-  test('with one read that goes back is refuted, with a verified cycle that begins where it ends', () => {
+  test('is refuted by a verified cycle if one read is non-monotonic', () => {
     const history = laggingStore({ ...load, operations: 4_000, violation: 'read goes back' });
     const verdict = checkSync(history, { models: ['sequential'] }).verdicts.get('sequential');
     if (verdict?.valid !== false) throw new Error(`found ${verdict?.valid}`);
@@ -28,8 +28,8 @@ describe('a long history of a store whose readers lag behind', () => {
   });
 });
 
-describe('an answer', () => {
-  test('names the weaker model that is broken already, and its sentence says who saw what', () => {
+describe('a verdict', () => {
+  test('names the weaker violated model and explains the violation', () => {
     const { verdicts } = checkSync(historyOf('w x 1; w x 2; r x 1'), { models: 'all', initial: 0 });
     expect(verdicts.get('sequential')).toMatchObject({
       valid: false,
@@ -37,7 +37,7 @@ describe('an answer', () => {
       counterexample: {
         verified: true,
         sentence:
-          "Process 0 read 1 from key x, although the same process had already done its write of 2 to x, and process 0's write of 1 to x came before that.",
+          "Process 0 read 1 from key x, although it had already completed its own write of 2 to x, which is newer than process 0's write of 1 to x.",
       },
     });
   });
@@ -47,12 +47,12 @@ describe('an answer', () => {
     expect(checkSync(script.events, { models: ['read-your-writes'] }).verdicts.get('read-your-writes')).toMatchObject({
       counterexample: {
         sentence:
-          "Process -1 read 1 from key 17, although the same process had already done its write of 2 to 17, and process -1's write of 1 to 17 came before that.",
+          "Process -1 read 1 from key 17, although it had already completed its own write of 2 to 17, which is newer than process -1's write of 1 to 17.",
       },
     });
   });
 
-  test('shows of operations of unknown outcome that they happened, also where they observe each other in a cycle', () => {
+  test('includes evidence that indeterminate operations took effect, even if they observe each other in a cycle', () => {
     const history = historyOf('?c x 7 5', '?c x 5 6', '?c x 5 7', 'r x 6');
     const verdict = checkSync(history, { models: ['sequential'], initial: 0 }).verdicts.get('sequential');
     if (verdict?.valid !== false) throw new Error(`found ${verdict?.valid}`);
@@ -70,7 +70,7 @@ describe('an answer', () => {
     expect([verified, ...new Set(operations.map(({ key }) => key))]).toEqual([true, 'x']);
   });
 
-  test('accuses the first read that goes back, and none that saw what was written later', () => {
+  test('blames the first stale read, not an earlier read of a value that is written later', () => {
     const script = new Script().does(1, 'read', null, 3).does(2, 'write', 1, null).does(2, 'write', 2, null);
     const { events } = script.does(2, 'read', null, 1).does(2, 'read', null, null).does(3, 'write', 3, null);
     const { verdicts } = checkSync(events, { models: ['read-your-writes'] });
@@ -85,16 +85,16 @@ describe('an answer', () => {
     ]);
   });
 
-  test('is false everywhere for a value that nobody wrote', () => {
+  test('is false for every model if a value was never written', () => {
     const { verdicts, holds } = checkSync(historyOf('r x 7'), { models: 'all', initial: 0 });
     expect([...verdicts.values()].every(({ valid }) => valid === false)).toBe(true);
     expect(holds).toEqual([]);
     expect(verdicts.get('pram')).toMatchObject({
-      counterexample: { sentence: 'Process 0 observed 7 on key x, which nothing ever wrote there.' },
+      counterexample: { sentence: 'Process 0 observed 7 on key x, but no operation wrote that value.' },
     });
   });
 
-  test('is unknown when the time is up', () => {
+  test('is unknown on timeout', () => {
     const history = laggingStore({ ...load, operations: 2_000, violation: undefined });
     const { verdicts } = checkSync(history, { models: ['sequential'], budget: { milliseconds: 0 } });
     expect(verdicts.get('sequential')).toMatchObject({ valid: 'unknown', reason: 'time' });
@@ -108,7 +108,7 @@ describe('an answer', () => {
   });
 });
 
-test('a session of more writes than a chain of clocks can count is followed to its end', () => {
+test('handles a session with more writes than fit into one clock chain', () => {
   const writes = Array.from({ length: 66_000 }, (_, value) => [
     { process: 0, type: 'invoke' as const, f: 'write', key: 'x', value: value + 1 },
     { process: 0, type: 'ok' as const, f: 'write', key: 'x', value: null },
@@ -147,12 +147,12 @@ describe('a register that holds lists', () => {
     const { verdicts } = checkSync(script.events, { models: 'all' });
     expect([...new Set([...verdicts.values()].map(({ valid }) => valid))]).toEqual(['unknown']);
     expect(verdicts.get('causal')).toMatchObject({
-      detail: 'Expected read or append, as lists have, found write in operation 0',
+      detail: 'Expected read or append in a history of lists, found write in operation 0',
     });
   });
 });
 
-describe('a refused cas without the current value', () => {
+describe('a failed cas without the current value', () => {
   test('may have seen the successor of either of two writes of the absent value', () => {
     const script = new Script().does(0, 'write', 1, null).does(0, 'cas', [1, 5], { swapped: false });
     const undecided = checkSync(script.does(1, 'write', 1, null).events, { models: ['sequential'] });
@@ -167,13 +167,13 @@ describe('a refused cas without the current value', () => {
     { index: 5, time: 5, process: 2, type: 'ok' as const, f: 'cas', key: 'x', value: { swapped: false } },
   ];
 
-  test('is put into the order where it fits', () => {
+  test('is inserted into the order where it fits', () => {
     const { verdicts } = checkSync(refused(0), { initial: 0, models: ['sequential', 'causal'] });
     expect([...verdicts.values()].map(({ valid }) => valid)).toEqual([true, true]);
   });
 
-  test('leaves the models unknown where it does not', () => {
-    // Given a session that reads 1, is refused a cas from 1, and reads 1 again, with no other value ever written.
+  test('leaves the models unknown if it fits nowhere', () => {
+    // Given a session that reads 1, fails a cas from 1, and reads 1 again, although no other value is written.
     const history = [
       ...historyOf('w x 1', 'r x 1'),
       ...refused(1).slice(4),
@@ -188,7 +188,7 @@ describe('a refused cas without the current value', () => {
 });
 
 describe('a hint', () => {
-  test('that explains the history is sufficient, and a wrong one proves nothing', () => {
+  test('does not change the verdict, whether it is right, wrong or empty', () => {
     const history = historyOf('w x 1; w x 2', 'r x 0; r x 1');
     const judge = (hint: number[]) =>
       checkSync(history, { initial: 0, models: ['sequential'], hint, budget: {} }).verdicts.get('sequential')?.valid;
@@ -197,11 +197,11 @@ describe('a hint', () => {
 });
 
 test.each<[string, Script, boolean | 'unknown']>([
-  ['a write that was not done', new Script().does(0, 'write', 1, false).does(0, 'read', null, null), true],
-  ['an append that was not done', new Script().does(0, 'append', 1, false).does(0, 'read', null, []), true],
-  ['a cas that was refused', new Script().does(0, 'cas', [1, 2], false).does(0, 'read', null, null), true],
+  ['a rejected write', new Script().does(0, 'write', 1, false).does(0, 'read', null, null), true],
+  ['a rejected append', new Script().does(0, 'append', 1, false).does(0, 'read', null, []), true],
+  ['a failed cas', new Script().does(0, 'cas', [1, 2], false).does(0, 'read', null, null), true],
   [
-    'a write that met nothing and was not done',
+    'a rejected write that reported an empty register',
     new Script().does(0, 'write', 1, null).does(0, 'write', 2, { written: false, current: null }),
     false,
   ],
@@ -211,7 +211,7 @@ test.each<[string, Script, boolean | 'unknown']>([
     'unknown',
   ],
   [
-    'a function that no register has',
+    'an unsupported function',
     new Script().does(0, 'write', 1, null).does(0, 'swap', 2, 1).does(0, 'read', null, 2),
     'unknown',
   ],

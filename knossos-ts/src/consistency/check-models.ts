@@ -1,38 +1,407 @@
 /** Checks which consistency models a history satisfies. */
-import { setImmediate as breathe } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { check, checkSync } from '../check/check.ts';
-import type { HistoryEvent } from '../history/operation.ts';
-import type { ModelsOptions } from './options.ts';
-import { Run } from './run.ts';
-import type { ModelsAnalysis } from './verdict.ts';
+import { defaultBudget, type Budget, type SyncCheckOptions } from '../check/options.ts';
+import { unlessTimeUp, createWatch, TimeUp } from '../check/watch.ts';
+import { hasOverlappingCalls } from '../history/markers.ts';
+import type { HistoryEvent, Operation } from '../history/operation.ts';
+import { pairWithTies } from '../history/pair-operations.ts';
+import { isList } from '../history/value.ts';
+import type { TieRule } from '../intake/time-ties.ts';
+import type { TransactionAnalysis } from '../transactions/analysis.ts';
+import { peek } from '../transactions/history-kind.ts';
+import type { Analysis } from '../verdict.ts';
+import { Deciders } from './deciders.ts';
+import { buildCounterexample, impossibleCounterexample } from './evidence/counterexample.ts';
+import { preferDoubleSwap, useFirstCounterexamples } from './first-counterexample.ts';
+import { buildIndex } from './index/build-index.ts';
+import type { HistoryIndex, Indexed } from './index/history-index.ts';
+import { normalizeResults } from './index/normalize-results.ts';
+import { levelsSummary, levelVerdict } from './level-verdicts.ts';
+import { consistencyModels, type ConsistencyModel } from './models.ts';
+import { type ModelsOptions, requestedLevels, requestedModels, wantsRealTime } from './options.ts';
+import { shrinkToCounterexample } from './sequential/shrink.ts';
+import { addVerdicts, judgeTransactional, notForTransactions, transactionOptions } from './transactional.ts';
+import { type ModelsAnalysis, type ModelVerdict, Verdicts, withoutSessions } from './verdict.ts';
 
 /**
- * @throws HistoryError when the part of the history that was read within the budget is malformed, and Error when a
- * model is unknown. All later problems lead to the verdict `unknown`. `signal` is checked between models.
+ * Checks the history against the requested models. `signal` is polled between models. Failures other than those below
+ * yield the verdict `unknown`.
+ * @throws HistoryError if the part of the history that was read within the budget is malformed.
+ * @throws Error if a model name is unknown.
  */
 export async function checkModels(history: Iterable<HistoryEvent>, options: ModelsOptions): Promise<ModelsAnalysis> {
-  const run = new Run(options);
-  for (const _ of run.judgeWeakest(history)) await breathe();
+  const run = new ModelsCheck(options);
+  for (const _ of run.judgeWeakest(history)) await yieldToEventLoop();
   if (run.wantsLinearizability()) {
     const { workers, signal } = options;
     const threads = { ...(workers === undefined ? {} : { workers }), ...(signal === undefined ? {} : { signal }) };
     for (const ties of run.tieRules()) {
-      run.judgeLinearizable(ties, await check(run.events, { ...run.linearizability(), ties, ...threads }));
+      run.judgeLinearizable(ties, await check(run.events, { ...run.linearizabilityOptions(), ties, ...threads }));
     }
   }
-  for (const _ of run.judgeRest()) await breathe();
+  for (const _ of run.judgeRest()) await yieldToEventLoop();
   return run.finish();
 }
 
-/** The same without promises and threads. */
+/** Synchronous, single-threaded version of `checkModels`. */
 export function checkModelsSync(history: Iterable<HistoryEvent>, options: ModelsOptions): ModelsAnalysis {
-  const run = new Run(options);
+  const run = new ModelsCheck(options);
   for (const _ of run.judgeWeakest(history));
   if (run.wantsLinearizability()) {
     for (const ties of run.tieRules()) {
-      run.judgeLinearizable(ties, checkSync(run.events, { ...run.linearizability(), ties }));
+      run.judgeLinearizable(ties, checkSync(run.events, { ...run.linearizabilityOptions(), ties }));
     }
   }
   for (const _ of run.judgeRest());
   return run.finish();
+}
+
+// Runs one check of consistency models. Linearizability is delegated to `check`. The other models are checked on a
+// shared history index, weakest first. A violation of a model also refutes all stronger models, and a model that holds
+// proves all weaker ones. Before the expensive checks, a fast path looks for a sequential order of all operations,
+// which would make them unnecessary.
+
+export class ModelsCheck {
+  readonly #options: ModelsOptions;
+  readonly #budget: Budget;
+  readonly #time: TimeLimit;
+  readonly #wanted: ReadonlySet<ConsistencyModel>;
+  readonly #verdicts = new Verdicts();
+  events: readonly HistoryEvent[] = [];
+  #operations: readonly Operation[] = [];
+  /** Whether some events have equal timestamps that the linearizability check may treat as concurrent. */
+  #hasTies = false;
+  #tied = 0;
+  /** Whether each process is a session. False if calls of one client overlapped. */
+  #hasSessions = true;
+  /** Whether the history is linearizable only if tied events are treated as concurrent. */
+  #onlyWithTies = false;
+  /** The history index or, if it cannot be built, the verdict for all models that need it. */
+  #indexed: Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } | undefined;
+  #analysis: Analysis | undefined;
+  #transactions: TransactionAnalysis | undefined;
+  #shared: Deciders | undefined;
+
+  constructor(options: ModelsOptions) {
+    this.#options = options;
+    this.#budget = { ...defaultBudget, ...options.budget };
+    this.#time = new TimeLimit(this.#budget.milliseconds, options.signal);
+    // For single operations, the levels follow from sequential consistency and linearizability.
+    const forLevels = requestedLevels(options).length > 0 ? (['sequential'] as const) : [];
+    this.#wanted = new Set([...requestedModels(options), ...forLevels]);
+  }
+
+  /**
+   * Checks the models weaker than sequential consistency, which are cheap, and everything else that needs no search.
+   * Yields between steps.
+   */
+  *judgeWeakest(history: Iterable<HistoryEvent>): Generator<void> {
+    if (!this.#readHistory(history)) return;
+    this.#hasSessions = !hasOverlappingCalls(this.events);
+    if (!this.#hasSessions) {
+      for (const model of consistencyModels) if (model !== 'linearizable') this.#verdicts.put(model, withoutSessions);
+      return;
+    }
+    yield;
+    if (this.#operations.some(({ f }) => f === 'txn')) {
+      this.#judgeTransactions();
+      return;
+    }
+    const indexed = (this.#indexed = this.#index());
+    yield;
+    if (indexed.kind === 'impossible') {
+      for (const model of consistencyModels) {
+        const counterexample = impossibleCounterexample(
+          model,
+          indexed.impossible,
+          this.#operations,
+          this.#options.initial ?? null,
+        );
+        this.#verdicts.put(model, { valid: false, counterexample });
+      }
+    }
+    if (indexed.kind !== 'indexed') return;
+    const deciders = this.#deciders(indexed.index);
+    const causalModels = modelsInStage('causal').filter((model) => this.#wanted.has(model));
+    for (const model of modelsInStage('sessions')) {
+      if (!this.#wanted.has(model)) continue;
+      this.#decide(model, deciders, indexed.index);
+      yield;
+    }
+    if (causalModels.length > 0) this.#tryOrder(deciders);
+    yield;
+    for (const model of causalModels) {
+      this.#decide(model, deciders, indexed.index);
+      yield;
+    }
+  }
+
+  #judgeTransactions(): void {
+    this.#transactions = judgeTransactional(this.events, transactionOptions(this.#options, this.#time.left()));
+    if (this.#transactions !== undefined) addVerdicts(this.#verdicts, this.#transactions);
+  }
+
+  /** Reads the history. Returns false on timeout, because nothing can be concluded from a partial history. */
+  #readHistory(history: Iterable<HistoryEvent>): boolean {
+    const read = unlessTimeUp(() => pairWithTies(history, 'ordered', createWatch(this.#time.isLate)));
+    if (read === undefined) {
+      for (const model of this.#wanted) this.#verdicts.set(model, this.#time.late('stopped while reading the history'));
+      return false;
+    }
+    this.events = read.events;
+    this.#operations = read.operations;
+    this.#tied = read.tied;
+    this.#hasTies = read.tied > 0 && this.#options.ties !== 'ordered';
+    return true;
+  }
+
+  #index(): Indexed | { readonly kind: 'none'; readonly verdict: ModelVerdict } {
+    try {
+      this.#operations = normalizeResults(this.#operations);
+      return buildIndex(this.#operations, this.#options.initial ?? null, createWatch(this.#time.isLate));
+    } catch (error) {
+      return { kind: 'none', verdict: this.#time.undecided(error) };
+    }
+  }
+
+  /**
+   * Tries the fast path: a sequential order proves all weaker models, and finding one is usually faster than checking
+   * any of them.
+   */
+  #tryOrder(deciders: Deciders): void {
+    if (this.#verdicts.has('sequential') || this.#time.isLate()) return;
+    try {
+      if (deciders.hasOrder()) this.#verdicts.set('sequential', { valid: true });
+    } catch (error) {
+      this.#verdicts.set('sequential', this.#time.undecided(error));
+    }
+  }
+
+  #deciders(index: HistoryIndex): Deciders {
+    if (this.#shared !== undefined) return this.#shared;
+    const { hint } = this.#options;
+    const { bytes } = this.#budget;
+    const limits = { isLate: this.#time.isLate, bytes };
+    this.#shared = new Deciders(index, this.#operations, hint === undefined ? limits : { ...limits, hint });
+    return this.#shared;
+  }
+
+  #decide(model: Exclude<ConsistencyModel, 'linearizable'>, deciders: Deciders, index: HistoryIndex): void {
+    if (this.#verdicts.has(model)) return;
+    if (this.#time.isLate()) {
+      this.#verdicts.set(model, this.#time.late('time ran out before this check started'));
+      return;
+    }
+    this.#verdicts.set(model, this.#computeVerdict(model, deciders, index));
+  }
+
+  #computeVerdict(
+    model: Exclude<ConsistencyModel, 'linearizable'>,
+    deciders: Deciders,
+    index: HistoryIndex,
+  ): ModelVerdict {
+    try {
+      const outcome = deciders.decide(model);
+      if (outcome.valid === 'unknown') return outcome;
+      if (!outcome.valid) {
+        const counterexample =
+          outcome.cycle.length > 0
+            ? buildCounterexample(model, outcome.cycle, index, this.#operations)
+            : shrinkToCounterexample(index, this.#operations, this.#time.isLate);
+        return { valid: false, counterexample };
+      }
+      if (model === 'sequential' || index.absences.length === 0) return outcome;
+      const [absence] = index.absences;
+      const detail = `a failed cas of process ${absence?.operation.process} did not report the current value, so it only shows that the expected value was absent`;
+      return { valid: 'unknown', reason: 'absence', detail };
+    } catch (error) {
+      return this.#time.undecided(error);
+    }
+  }
+
+  /**
+   * Whether linearizability is still undecided and needs checking. Besides being requested, it may decide an isolation
+   * level, or prove the weaker models when writers are ambiguous or sessions are unknown.
+   */
+  wantsLinearizability(): boolean {
+    const isUseful = this.#wanted.has('linearizable') || this.#indexed?.kind === 'ambiguous' || !this.#hasSessions;
+    const isOpen = requestedLevels(this.#options).some(
+      (level) => levelVerdict(level, this.#verdicts, this.#transactions).valid === 'unknown',
+    );
+    return (isUseful || isOpen) && !this.#verdicts.has('linearizable');
+  }
+
+  linearizabilityOptions(): SyncCheckOptions {
+    const areLists = peek(this.events).kind === 'lists';
+    const { initial } = this.#options;
+    const isTransactional = this.#operations.some(({ f }) => f === 'txn');
+    const model = areLists ? 'list-append' : isTransactional ? 'key-value' : 'cas-register';
+    // Reserve half of the time for sequential consistency, which is checked if linearizability is violated or times
+    // out.
+    const budget = { milliseconds: Math.max(this.#time.left() / 2, 1), bytes: this.#budget.bytes };
+    return { model, budget, ...(initial === undefined || (areLists && !isList(initial)) ? {} : { initial }) };
+  }
+
+  /**
+   * Yields the tie rules to try. A history that is linearizable in event order is also sequentially consistent. With
+   * concurrent ties it need not be, because a read that ties with its process's own write may return the older value.
+   * Event order is therefore tried first, and concurrent ties only if that fails.
+   */
+  *tieRules(): Generator<TieRule> {
+    yield 'ordered';
+    if (this.#hasTies && this.#verdicts.get('linearizable')?.valid !== true) yield 'concurrent';
+  }
+
+  judgeLinearizable(ties: TieRule, analysis: Analysis): void {
+    this.#analysis = analysis;
+    const { verdict } = analysis;
+    if (verdict.valid === 'unknown' || (verdict.valid && (ties === 'ordered' || !this.#hasTies))) {
+      this.#verdicts.set('linearizable', verdict);
+      return;
+    }
+    if (verdict.valid) {
+      this.#onlyWithTies = true;
+      return;
+    }
+    // With concurrent ties the history may still be legal.
+    if (ties === 'ordered' && this.#hasTies) return;
+    const { sentence, operations, verified, impossible } = verdict.counterexample;
+    const counterexample = { model: 'linearizable', sentence, operations, cycle: [], verified, impossible } as const;
+    this.#verdicts.set('linearizable', { valid: false, counterexample });
+  }
+
+  /** Checks the remaining models and refines the counterexamples. Yields between steps. Call `finish` afterward. */
+  *judgeRest(): Generator<void> {
+    const indexed = this.#indexed;
+    // If linearizability is undecided, a violation of a weaker model decides it.
+    const isOpen = this.#wanted.has('linearizable') && typeof this.#verdicts.get('linearizable')?.valid !== 'boolean';
+    if (indexed?.kind === 'indexed' && (this.#wanted.has('sequential') || isOpen)) {
+      const deciders = this.#deciders(indexed.index);
+      this.#tryOrder(deciders);
+      this.#decide('sequential', deciders, indexed.index);
+    }
+    if (this.#onlyWithTies) this.#judgeTies();
+    yield;
+    if (indexed === undefined) return;
+    const context = {
+      initial: this.#options.initial ?? null,
+      bytes: this.#budget.bytes,
+      isLate: this.#time.refinementDeadline(),
+    };
+    yield* useFirstCounterexamples(
+      this.#verdicts,
+      [...this.#verdicts.of(this.#wanted).keys()],
+      this.#operations,
+      context,
+    );
+    if (indexed.kind === 'indexed') preferDoubleSwap(this.#verdicts, indexed.index, this.#operations);
+  }
+
+  finish(): ModelsAnalysis {
+    const indexed = this.#indexed;
+    for (const model of consistencyModels) {
+      if (this.#verdicts.has(model)) continue;
+      if (indexed?.kind === 'none') this.#verdicts.set(model, indexed.verdict);
+      if (indexed === undefined) this.#verdicts.set(model, notForTransactions);
+      if (indexed?.kind === 'ambiguous') {
+        this.#verdicts.set(model, { valid: 'unknown', reason: 'ambiguous', detail: indexed.detail });
+      }
+    }
+    return {
+      ...this.#verdicts.summary(requestedModels(this.#options)),
+      linearizability: this.#analysis,
+      ...(wantsRealTime(this.#options) ? { tied: this.#tied } : {}),
+      milliseconds: clock() - this.#time.startedAt,
+      ...levelsSummary(requestedLevels(this.#options), this.#verdicts, this.#transactions),
+    };
+  }
+
+  /**
+   * Decides a history that is linearizable only with concurrent ties. It passes if it is also sequentially consistent,
+   * which shows that the order within each process can be respected.
+   */
+  #judgeTies(): void {
+    const known = this.#verdicts.get('linearizable')?.valid;
+    if (known === true || known === false) return;
+    const { valid } = this.#verdicts.get('sequential') ?? { valid: 'unknown' };
+    this.#verdicts.put(
+      'linearizable',
+      valid === true
+        ? { valid }
+        : {
+            valid: 'unknown',
+            reason: 'ties',
+            detail:
+              'the history is linearizable if events with equal timestamps may be reordered, but that may violate the order within a process',
+          },
+    );
+  }
+}
+
+type Staged = Exclude<ConsistencyModel, 'sequential' | 'linearizable'>;
+
+/** `sessions` models need one pass over the operations of each process. `causal` models need the causal order. */
+type Stage = 'sessions' | 'causal';
+
+/**
+ * The stage of each model, in the order in which they are checked. PRAM comes after causal memory, which usually
+ * decides it. The type makes a missing model a compile error. Sequential consistency and linearizability need their own
+ * searches, which run last.
+ */
+const stages: { readonly [model in Staged]: Stage } = {
+  'read-your-writes': 'sessions',
+  'monotonic-reads': 'sessions',
+  'monotonic-writes': 'sessions',
+  'writes-follow-reads': 'causal',
+  causal: 'causal',
+  'causal-convergence': 'causal',
+  'causal-memory': 'causal',
+  pram: 'causal',
+};
+
+const modelsInStage = (stage: Stage): readonly Staged[] =>
+  (Object.keys(stages) as Staged[]).filter((model) => stages[model] === stage);
+
+// Tracks the time budget of a check, and builds the `unknown` verdicts for models that it could not decide.
+
+const clock = (): number => performance.now();
+
+/** The minimum time allowed for finding the first impossible operation. */
+const minRefinementMs = 1_000;
+
+export class TimeLimit {
+  readonly startedAt: number = clock();
+  readonly #milliseconds: number;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(milliseconds: number, signal: AbortSignal | undefined) {
+    this.#milliseconds = milliseconds;
+    this.#signal = signal;
+  }
+
+  readonly isLate = (): boolean => this.left() <= 0;
+
+  /** Returns the remaining time in milliseconds. */
+  left(): number {
+    return this.#signal?.aborted === true ? 0 : this.startedAt + this.#milliseconds - clock();
+  }
+
+  /**
+   * Returns the `isLate` function for the search for the first impossible operation. That search may take as long as
+   * the check has taken so far.
+   */
+  refinementDeadline(): () => boolean {
+    const until = clock() + Math.max(clock() - this.startedAt, minRefinementMs);
+    return () => this.isLate() || clock() >= until;
+  }
+
+  late(detail: string): ModelVerdict {
+    return { valid: 'unknown', reason: this.#signal?.aborted === true ? 'aborted' : 'time', detail };
+  }
+
+  undecided(error: unknown): ModelVerdict {
+    const detail = error instanceof Error ? error.message : String(error);
+    return error instanceof TimeUp ? this.late(detail) : { valid: 'unknown', reason: 'error', detail };
+  }
 }

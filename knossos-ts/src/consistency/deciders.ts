@@ -1,14 +1,16 @@
-/** How each model is decided, based on one index and shared results such as the clocks of the causal order. */
+/**
+ * Maps each model to its check. The checks share one history index and intermediate results such as the vector clocks.
+ */
 import type { Operation } from '../history/operation.ts';
-import { clocksOf, type Clocked } from './causal/clocks.ts';
+import { computeClocks, type ClocksResult } from './causal/clocks.ts';
 import { checkCausalLists } from './causal/lists.ts';
 import { checkViewsOfLists } from './causal/list-views.ts';
 import { checkMemoryOfRegisters } from './causal/memory.ts';
 import { checkCausalRegisters, circularCausality, type CausalOutcomes } from './causal/registers.ts';
 import { isList, type HistoryIndex } from './index/history-index.ts';
 import type { ConsistencyModel } from './models.ts';
-import { holds, type Outcome } from './outcome.ts';
-import { hasOrder } from './sequential/attempt.ts';
+import { holds, type Outcome } from './verdict.ts';
+import { hasOrder } from './sequential/fast-path.ts';
 import { checkSequential } from './sequential/sequential.ts';
 import {
   checkMonotonicReadsOfLists,
@@ -22,9 +24,9 @@ import { checkWritesFollowReadsOfLists } from './sessions/writes-follow-reads.ts
 
 export interface DecidersOptions {
   readonly isLate: () => boolean;
-  /** The memory limit for the table of clocks. */
+  /** The memory limit for the clock table. */
   readonly bytes: number;
-  /** Ids of operations in the order in which the store reports that they took effect. Optional. */
+  /** Operation ids in the order in which the store claims to have applied them. */
   readonly hint?: readonly number[];
 }
 
@@ -33,7 +35,7 @@ export class Deciders {
   readonly #history: readonly Operation[];
   readonly #options: DecidersOptions;
   readonly #watch: Watch;
-  #clocks: Clocked | undefined;
+  #clocks: ClocksResult | undefined;
   #causal: CausalOutcomes | undefined;
   #hasOrder: boolean | undefined;
 
@@ -44,12 +46,15 @@ export class Deciders {
     this.#watch = createWatch(options.isLate);
   }
 
-  /** Whether the first attempt found an order of all operations, which proves every model. @throws TimeUp */
+  /**
+   * Whether the fast path finds a sequential order of all operations, which proves every model checked here. @throws
+   * TimeUp
+   */
   hasOrder(): boolean {
     return (this.#hasOrder ??= hasOrder(this.#index, this.#history, this.#options.hint, this.#watch));
   }
 
-  /** For sequential consistency: what remains after the first attempt. @throws TimeUp */
+  /** Checks one model. For sequential consistency this skips the fast path, so call `hasOrder` first. @throws TimeUp */
   decide(model: Exclude<ConsistencyModel, 'linearizable'>): Outcome {
     const index = this.#index;
     const list = isList(index);
@@ -75,19 +80,19 @@ export class Deciders {
     return deciders[model]();
   }
 
-  #acyclic(decide: (clocked: Clocked & { readonly kind: 'clocks' }) => Outcome): Outcome {
+  #acyclic(decide: (clocked: ClocksResult & { readonly kind: 'clocks' }) => Outcome): Outcome {
     const clocked = this.#clocked();
     if (clocked.kind === 'cycle') return circularCausality(this.#index);
     if (clocked.kind === 'clocks') return decide(clocked);
-    const detail = 'the clocks of this many sessions need more than the memory budget';
+    const detail = 'the vector clocks for this many sessions exceed the memory budget';
     return { valid: 'unknown', reason: 'memory', detail };
   }
 
-  #clocked(): Clocked {
-    return (this.#clocks ??= clocksOf(this.#index, this.#options.bytes, this.#watch));
+  #clocked(): ClocksResult {
+    return (this.#clocks ??= computeClocks(this.#index, this.#options.bytes, this.#watch));
   }
 
-  #causalOutcomes(clocks: (Clocked & { readonly kind: 'clocks' })['clocks']): CausalOutcomes {
+  #causalOutcomes(clocks: (ClocksResult & { readonly kind: 'clocks' })['clocks']): CausalOutcomes {
     return (this.#causal ??= isList(this.#index)
       ? checkCausalLists(this.#index, clocks, this.#watch)
       : checkCausalRegisters(this.#index, clocks, this.#watch));

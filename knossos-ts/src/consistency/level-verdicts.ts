@@ -1,6 +1,7 @@
 /**
- * Verdicts of isolation levels, from everything that a check of models has decided. Linearizability is strict
- * serializability and sequential consistency is strong session serializability, so each also decides levels.
+ * Derives the verdicts for isolation levels from the results of a model check. Linearizability corresponds to strict
+ * serializability and sequential consistency to strong session serializability, so their verdicts also decide isolation
+ * levels.
  */
 import { needsRealTime } from '../history/markers.ts';
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
@@ -14,8 +15,7 @@ import {
   type IsolationLevel,
 } from '../transactions/isolation/levels.ts';
 import { notForTransactions } from './transactional.ts';
-import type { IsolationVerdict, LevelCounterexample, ModelsAnalysis } from './verdict.ts';
-import type { Verdicts } from './verdicts.ts';
+import type { IsolationVerdict, LevelCounterexample, ModelsAnalysis, Verdicts } from './verdict.ts';
 
 /** The fields of an analysis that describe transactions and the requested levels. */
 export function levelsSummary(
@@ -60,7 +60,10 @@ function knownVerdicts(models: Verdicts, transactions: TransactionAnalysis | und
   });
 }
 
-/** Named anomalies come first, and among them the ones that need neither sessions nor real time. */
+/**
+ * Lists the counterexamples in order of preference: named anomalies first, starting with those that need neither
+ * sessions nor real time.
+ */
 function counterexamples(known: Known, transactions: TransactionAnalysis | undefined): readonly LevelCounterexample[] {
   const { anomalies = [], breaks = [] } = transactions?.isolation ?? {};
   const sentence = 'Every order of the writes leads to a cycle that this level forbids.';
@@ -84,7 +87,7 @@ function undecided(
     return {
       valid: 'unknown',
       reason: 'time',
-      detail: 'too many orders of the writes are possible, or the time ran out',
+      detail: 'there are too many possible write orders, or the check timed out',
     };
   const detail =
     'this level can only be decided for transactions that append to lists or write plain values to registers';

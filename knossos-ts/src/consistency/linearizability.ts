@@ -1,22 +1,25 @@
-/** Checks linearizability for operations whose positions were changed. */
+/** Checks linearizability for operations whose positions in the history were changed, as delta-atomicity requires. */
 import { checkSync } from '../check/check.ts';
 import type { Budget } from '../check/options.ts';
 import type { HistoryEvent, Operation, Value } from '../history/operation.ts';
 import { isList } from '../history/value.ts';
 import type { LinearizabilityDecision } from './staleness/delta.ts';
 
-/** Treats each operation as a separate process, because moved operations may overlap others of their session. */
+/**
+ * Returns a linearizability check that treats each operation as a separate process, because a moved operation may
+ * overlap others in its session.
+ */
 export const linearizability =
   (budget: Partial<Budget> = {}): LinearizabilityDecision =>
   (operations: readonly Operation[], initial: Value) => {
     const options = operations.some(({ f }) => f === 'append')
       ? ({ model: 'list-append', initial: isList(initial) ? initial : null } as const)
       : ({ model: 'cas-register', initial } as const);
-    const { valid } = checkSync(eventsOf(operations), { ...options, ties: 'ordered', budget }).verdict;
+    const { valid } = checkSync(toEvents(operations), { ...options, ties: 'ordered', budget }).verdict;
     return valid === 'unknown' ? undefined : valid;
   };
 
-function eventsOf(operations: readonly Operation[]): HistoryEvent[] {
+function toEvents(operations: readonly Operation[]): HistoryEvent[] {
   const events: (Omit<HistoryEvent, 'index'> | undefined)[] = [];
   operations.forEach(({ f, key, input, output, type, called, returned, invokedAt, completedAt }, process) => {
     events[called] = { time: invokedAt, process, type: 'invoke', f, key, value: input };

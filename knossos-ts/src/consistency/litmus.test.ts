@@ -34,19 +34,19 @@ describe('Bouajjani, Enea, Guerraoui & Hamza 2017, figure 3', () => {
     });
   });
 
-  test('d: causal memory and causal convergence, and not sequential: both read past the other', () => {
+  test('d: causal memory and causal convergence but not sequential, since each process misses a write of the other', () => {
     expect(judge('w x 1; r y 0; w y 1; r x 1', 'w x 2; r y 0; w y 2; r x 2')).toEqual({
       holds: ['causal-memory', 'causal-convergence'],
       breaks: ['sequential'],
     });
   });
 
-  test('e: not even causal, since the effect is seen and its cause is not', () => {
+  test('e: not causal, since an effect is visible without its cause', () => {
     expect(judge('w x 1; w y 1', 'r y 1; w x 2', 'r x 2; r x 1').breaks).toEqual(['causal']);
   });
 });
 
-test('store buffering (Lamport 1979): each process misses the other, which no order explains', () => {
+test("store buffering (Lamport 1979): neither process sees the other's write", () => {
   expect(judge('w x 1; r y 0', 'w y 1; r x 0')).toEqual({
     holds: ['causal-memory', 'causal-convergence'],
     breaks: ['sequential'],
@@ -57,7 +57,7 @@ test('stale reads in one order (Attiya & Welch 1994): sequential and not lineari
   expect(judge('w x 1; ; ', ' ; r x 0; r x 1')).toEqual({ holds: ['sequential'], breaks: ['linearizable'] });
 });
 
-test('each key is linearizable and so is the whole; each key is sequential and the whole is not (Herlihy & Wing 1990)', () => {
+test('linearizability is local, but sequential consistency is not (Herlihy & Wing 1990)', () => {
   expect(judge('w x 1; r x 1', 'w y 1; r y 1').holds).toEqual(['linearizable']);
   expect(judge('w x 1; r y 0', 'w y 1; r x 0').breaks).toEqual(['sequential']);
 });
@@ -69,14 +69,14 @@ test('independent reads of independent writes: two observers disagree on the ord
   });
 });
 
-test('PRAM and not causal: a reply is seen before what it replies to (Lipton & Sandberg 1988; Ahamad et al. 1995)', () => {
+test('PRAM but not causal: a reply is visible before the original message (Lipton & Sandberg 1988; Ahamad et al. 1995)', () => {
   expect(judge('w x 1', 'r x 1; w y 1', 'r y 1; r x 0')).toEqual({
     holds: ['pram', 'writes-follow-reads'],
     breaks: ['causal'],
   });
 });
 
-test('passes each session guarantee alone and fails PRAM', () => {
+test('a history can satisfy all four session guarantees and still violate PRAM', () => {
   const { holds, breaks } = judge('w x 1; w y 1', 'r y 1; r x 0');
   expect({ holds, breaks }).toEqual({
     holds: ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'],
@@ -85,20 +85,20 @@ test('passes each session guarantee alone and fails PRAM', () => {
 });
 
 describe('Terry et al. 1994', () => {
-  test('read your writes: an own write is not seen', () => {
+  test('read your writes: a process misses its own write', () => {
     expect(judge('w x 1; w x 2; r x 1').breaks).toEqual(['read-your-writes']);
     expect(judge('r x 9; w x 1; r x 9', 'w x 9').breaks).toEqual(['read-your-writes']);
   });
 
-  test('monotonic reads: a read goes back', () => {
+  test('monotonic reads: a read returns an older value than the previous read', () => {
     expect(judge('w x 1; w x 2', 'r x 2; r x 1').breaks).toEqual(['causal', 'monotonic-reads']);
   });
 
-  test('monotonic writes: of two appends of one process the later one is there alone', () => {
+  test("monotonic writes: only the second of a process's two appends is visible", () => {
     expect(judge('a x 1; a x 2', 'l x 2').breaks).toEqual(['monotonic-writes']);
   });
 
-  test('writes follow reads: an answer is there and the question is not', () => {
+  test('writes follow reads: a reply is visible without the original message', () => {
     expect(judge('a x 1', 'l x 1; a x 2', 'l x 2').breaks).toEqual(['writes-follow-reads']);
   });
 });
@@ -110,20 +110,20 @@ test('two cas from one value are a lost update: causal, and not sequential', () 
   });
 });
 
-test('lists whose readers disagree on the order are causal memory and do not converge', () => {
+test('lists read in different orders satisfy causal memory but not causal convergence', () => {
   expect(judge('a x 1', 'a x 2', 'l x 1,2', 'l x 2,1')).toEqual({
     holds: ['causal-memory'],
     breaks: ['causal-convergence'],
   });
 });
 
-test('an operation of unknown outcome happened if it was seen, and need not have if it was not', () => {
+test('an indeterminate operation took effect if it was observed, and is optional otherwise', () => {
   expect(judge('?w x 1', 'r x 1; r x 1').holds).toEqual(['linearizable']);
   expect(judge('?w x 1', 'r x 0; r x 0').holds).toEqual(['linearizable']);
   expect(judge('?w x 1', 'r x 1; r x 0').breaks).toEqual(['causal', 'monotonic-reads']);
 });
 
-describe('litmus tests of shared memory (Alglave, Maranget & Tautschnig 2014 have the names)', () => {
+describe('shared-memory litmus tests (named as in Alglave, Maranget & Tautschnig 2014)', () => {
   const sequentialAtMost = { holds: ['causal-memory', 'causal-convergence'], breaks: ['sequential'] };
 
   test('message passing: the flag is seen and the message is not', () => {
@@ -138,7 +138,7 @@ describe('litmus tests of shared memory (Alglave, Maranget & Tautschnig 2014 hav
     });
   });
 
-  test('write-to-read causality: what was read before a write is missing for its reader', () => {
+  test('write-to-read causality: a reader sees a write but not the value that its writer had read', () => {
     expect(judge('w x 1', 'r x 1; w y 1', 'r y 1; r x 0').breaks).toEqual(['causal']);
   });
 
@@ -149,24 +149,24 @@ describe('litmus tests of shared memory (Alglave, Maranget & Tautschnig 2014 hav
     });
   });
 
-  test('2+2W: two keys are written in opposite orders, and both of them keep the earlier write of a process', () => {
+  test('2+2W: two processes write two keys in opposite orders, and each key ends with a first write', () => {
     expect(judge('w x 1; w y 2', 'w y 1; w x 2', 'r x 2; r x 1', 'r y 2; r y 1')).toEqual({
       holds: ['causal-memory'],
       breaks: ['causal-convergence'],
     });
   });
 
-  test('R: a write comes after another process has written two keys, and its process does not see the first', () => {
+  test('R: a process overwrites the second write of another process but misses the first', () => {
     expect(judge('w x 1; w y 1', 'w y 2; r x 0', 'r y 1; r y 2')).toEqual(sequentialAtMost);
   });
 
-  test('S: a process reads what another wrote second, and yet writes before what that wrote first', () => {
+  test('S: a process reads the second write of another process, but its own write is ordered before the first', () => {
     expect(judge('w x 2; w y 1', 'r y 1; w x 1', 'r x 1; r x 2').breaks).toEqual(['causal']);
   });
 });
 
 describe('Hutto & Ahamad 1990; Ahamad, Neiger, Burns, Kohli & Hutto 1995', () => {
-  test('slow memory alone: each key is seen in the order of its writer, and two keys are not', () => {
+  test('slow memory: writes are seen in order per key, but not across keys', () => {
     expect(judge('w x 1; w x 2; w y 3', 'r y 3; r x 1; r x 2').breaks).toEqual(['pram', 'causal']);
   });
 
@@ -177,7 +177,7 @@ describe('Hutto & Ahamad 1990; Ahamad, Neiger, Burns, Kohli & Hutto 1995', () =>
     });
   });
 
-  test('not causal memory: a write is seen before the one that its process had read', () => {
+  test('not causal memory: a write is seen before the write that it depends on', () => {
     expect(judge('w x 1', 'r x 1; w x 2', 'r x 2; r x 1', 'r x 1; r x 2')).toEqual({
       holds: ['pram', 'writes-follow-reads'],
       breaks: ['causal'],
@@ -185,8 +185,8 @@ describe('Hutto & Ahamad 1990; Ahamad, Neiger, Burns, Kohli & Hutto 1995', () =>
   });
 });
 
-describe('Terry et al. 1994, of lists', () => {
-  test('each guarantee is broken without the three others', () => {
+describe('Terry et al. 1994, for lists', () => {
+  test('each guarantee can be violated independently of the other three', () => {
     expect(judge('a x 1; l x -')).toEqual({
       holds: ['monotonic-reads', 'monotonic-writes', 'writes-follow-reads'],
       breaks: ['read-your-writes'],
@@ -205,54 +205,54 @@ describe('Terry et al. 1994, of lists', () => {
     });
   });
 
-  test('read your writes: an own append stands before what its process had read', () => {
+  test('read your writes: an append precedes an element that its process had already read', () => {
     expect(judge('l x 1; a x 2; l x 2,1', 'a x 1').breaks).toEqual(['read-your-writes', 'writes-follow-reads']);
   });
 
-  test('writes follow reads of what was read by way of two others', () => {
+  test('writes follow reads is transitive across processes', () => {
     expect(judge('a x 1', 'l x 1; a y 1', 'l y 1; a z 1', 'l z 1; a x 2', 'l x 2').breaks).toEqual([
       'writes-follow-reads',
     ]);
     expect(judge('a x 1', 'l x 1; a y 1', 'a y 2', 'l y 1,2; a x 2', 'l x 2').breaks).toEqual(['writes-follow-reads']);
   });
 
-  test('writes follow reads by way of another key', () => {
+  test('writes follow reads is transitive across keys', () => {
     expect(judge('a x 1', 'l x 1; a y 1', 'l y 1; a x 2', 'l x 2').breaks).toEqual(['writes-follow-reads']);
   });
 });
 
-describe('what Burckhardt 2014 and Viotti & Vukolić 2016 distinguish', () => {
-  test('a long fork: two writes, and two readers each of whom sees one of them alone', () => {
+describe('anomalies from Burckhardt 2014 and Viotti & Vukolić 2016', () => {
+  test('long fork: two readers each see a different one of two writes', () => {
     expect(judge('a x 1', 'a y 1', 'l x 1; l y -', 'l y 1; l x -')).toEqual({
       holds: ['causal-memory', 'causal-convergence'],
       breaks: ['sequential'],
     });
   });
 
-  test('real time is nothing to sequential consistency: a read behind a completed write misses it', () => {
+  test('sequential consistency ignores real time: a read may miss a completed write', () => {
     expect(judge('a x 1', ' ; l x -; l x 1')).toEqual({ holds: ['sequential'], breaks: ['linearizable'] });
   });
 
-  test('a photo is added to an album of which everybody sees the photo and not the album', () => {
+  test('photo album: a comment on a photo is visible, but the album is not', () => {
     expect(judge('a album 1; a photos 1', 'l photos 1; a comments 1', 'l comments 1; l album -').breaks).toEqual([
       'causal',
     ]);
   });
 });
 
-describe('cas and unknown outcomes', () => {
-  test('a refused cas that says what it met is a read of it', () => {
+describe('cas and indeterminate operations', () => {
+  test('a failed cas that reports the current value counts as a read', () => {
     expect(judge('w x 1; w x 2', 'r x 2; f x 7 1').breaks).toEqual(['causal', 'monotonic-reads']);
     expect(judge('w x 1', 'f x 7 1; r x 1').holds).toEqual(['linearizable']);
   });
 
-  test('a cas of unknown outcome that was observed happened, and took its value', () => {
+  test('an observed indeterminate cas took effect and replaced its expected value', () => {
     expect(judge('?c x 0 1', 'r x 1; c x 0 2').breaks).toEqual(['causal', 'monotonic-reads']);
     expect(judge('?c x 0 1', 'c x 0 2; r x 2').holds).toEqual(['linearizable']);
     expect(judge('?c x 0 1', '?c x 1 2', 'r x 2; r x 0').breaks).toEqual(['causal', 'monotonic-reads']);
   });
 
-  test('two keys swapped in opposite orders: each is sequential and both together are not', () => {
+  test('cas operations on two keys can be sequential per key but not together', () => {
     expect(judge('c x 0 1; r y 0', 'c y 0 1; r x 0')).toEqual({
       holds: ['causal-memory', 'causal-convergence'],
       breaks: ['sequential'],

@@ -5,21 +5,21 @@ import { seeded } from '../testing/seeded.ts';
 import { seesAbsence } from '../data-types/register-values.ts';
 import { checkSync } from '../check-history.ts';
 import { consistencyModels, implies, maximal, weakerThan } from './models.ts';
-import { eventsOf } from './testing/events-of.ts';
-import { oracleOf } from './testing/oracle.ts';
+import { toEvents } from './testing/events-of.ts';
+import { createOracle } from './testing/oracle.ts';
 import { decidedModels, generators, type DecidedModel } from './testing/trial.ts';
 
 const enough = sampleSize(50, 150, 600);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
 
-describe('the order of the models', () => {
-  test('is one: no model implies itself, and each comes before all that it implies', () => {
-    for (const [place, model] of consistencyModels.entries()) {
-      for (const weaker of implies[model]) expect(consistencyModels.indexOf(weaker)).toBeGreaterThan(place);
+describe('the implication order of the models', () => {
+  test('is acyclic, and lists each model before the models that it implies', () => {
+    for (const [position, model] of consistencyModels.entries()) {
+      for (const weaker of implies[model]) expect(consistencyModels.indexOf(weaker)).toBeGreaterThan(position);
     }
   });
 
-  test('leaves causal memory and causal convergence, and causal and PRAM, side by side', () => {
+  test('leaves causal memory and causal convergence incomparable, as well as causal and PRAM', () => {
     expect(maximal(['causal-memory', 'causal-convergence', 'causal', 'pram', 'read-your-writes'])).toEqual([
       'causal-memory',
       'causal-convergence',
@@ -28,14 +28,14 @@ describe('the order of the models', () => {
   });
 
   test.each(Object.entries(generators))(
-    `is that of the definitions, on small histories of %s (seed ${seed})`,
+    `agrees with the definitions on small histories of %s (seed ${seed})`,
     (_, make) => {
       const random = seeded(seed);
       let runs = 0;
       for (; runs < enough; runs++) {
         const history = make(random);
         const initial = history.some(({ output }) => Array.isArray(output)) ? [] : 0;
-        const held = new Set(decidedModels.filter(oracleOf(history, initial)));
+        const held = new Set(decidedModels.filter(createOracle(history, initial)));
         const wrong = [...held].flatMap((model) =>
           [...weakerThan(model)].filter((weaker) => !held.has(weaker as DecidedModel)),
         );
@@ -45,7 +45,7 @@ describe('the order of the models', () => {
     },
   );
 
-  test(`is complete: for every missing implication some history keeps one model and violates the other (seed ${seed})`, () => {
+  test(`is complete: for every missing implication some history satisfies one model and violates the other (seed ${seed})`, () => {
     const random = seeded(seed + 2);
     const together = new Set(
       decidedModels.flatMap((one) =>
@@ -55,30 +55,30 @@ describe('the order of the models', () => {
     // Some models are distinguished by only one in thousands of histories.
     for (let run = 0; run < 100_000 && together.size > 0; run++) {
       const history = run % 2 === 0 ? generators['lists']!(random) : generators['registers']!(random);
-      const oracle = oracleOf(history, run % 2 === 0 ? [] : 0);
+      const oracle = createOracle(history, run % 2 === 0 ? [] : 0);
       const held = decidedModels.filter(oracle);
-      const broken = decidedModels.filter((model) => !held.includes(model));
-      for (const one of held) for (const other of broken) together.delete(`${one} ${other}`);
+      const violated = decidedModels.filter((model) => !held.includes(model));
+      for (const one of held) for (const other of violated) together.delete(`${one} ${other}`);
     }
     expect([...together]).toEqual([]);
   });
 });
 
-describe('one check of all models', () => {
+describe('checking all models at once', () => {
   test.each(Object.entries(generators))(
-    `answers as the definitions do, on small histories of %s (seed ${seed})`,
+    `agrees with the definitions on small histories of %s (seed ${seed})`,
     (_, make) => {
       const random = seeded(seed + 1);
       let runs = 0;
       for (; runs < enough; runs++) {
         const history = make(random);
         const initial = history.some(({ output }) => Array.isArray(output)) ? [] : 0;
-        const { verdicts, holds } = checkSync(eventsOf(history), { models: 'all', initial: 0 });
-        const keeps = oracleOf(history, initial);
-        const isMute = history.some(seesAbsence);
+        const { verdicts, holds } = checkSync(toEvents(history), { models: 'all', initial: 0 });
+        const satisfies = createOracle(history, initial);
+        const hasAbsences = history.some(seesAbsence);
         for (const [model, verdict] of verdicts) {
-          const answer = model === 'linearizable' ? verdict.valid : keeps(model);
-          const isOpen = verdict.valid === 'unknown' && isMute && verdict.reason === 'absence';
+          const answer = model === 'linearizable' ? verdict.valid : satisfies(model);
+          const isOpen = verdict.valid === 'unknown' && hasAbsences && verdict.reason === 'absence';
           must(
             isOpen || verdict.valid === answer,
             () => `${model} is not ${verdict.valid}: ${JSON.stringify(history)}`,

@@ -15,12 +15,13 @@ export type ConsistencyModel =
   | 'monotonic-writes'
   | 'writes-follow-reads';
 
-/** The models directly below each one. Strongest first; each name comes after all models that imply it. */
+/** The models that each model directly implies. Every key comes after all models that imply it. */
 export const implies: { readonly [model in ConsistencyModel]: readonly ConsistencyModel[] } = {
   linearizable: ['sequential'],
   sequential: ['causal-memory', 'causal-convergence'],
   'causal-memory': ['pram', 'causal'],
-  // The knowledge of a process only grows, and all agree on one order of the writes, so its reads never go back.
+  // The set of writes visible to a process only grows, and all processes agree on the write order, so reads are
+  // monotonic.
   'causal-convergence': ['causal', 'monotonic-reads'],
   pram: ['read-your-writes', 'monotonic-reads', 'monotonic-writes'],
   causal: ['read-your-writes', 'monotonic-writes', 'writes-follow-reads'],
@@ -30,17 +31,17 @@ export const implies: { readonly [model in ConsistencyModel]: readonly Consisten
   'writes-follow-reads': [],
 };
 
-/** Strongest first. */
+/** All consistency models, strongest first. */
 export const consistencyModels = Object.keys(implies) as readonly ConsistencyModel[];
 
-/** All models that this one implies, except itself, nearest first. */
+/** Returns all other models that `model` implies, nearest first. */
 export function weakerThan(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   const found = new Set<ConsistencyModel>(implies[model]);
   for (const weaker of found) for (const next of implies[weaker]) found.add(next);
   return found;
 }
 
-/** The given models that none of the others implies. */
+/** Returns the models in the list that no other model in the list implies. */
 export function maximal(models: readonly ConsistencyModel[]): ConsistencyModel[] {
   const implied = new Set(models.flatMap((model) => [...weakerThan(model)]));
   return models.filter((model) => !implied.has(model));

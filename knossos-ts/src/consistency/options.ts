@@ -6,21 +6,20 @@ import { impliesLevel, isolationLevels, type IsolationLevel } from '../transacti
 import { consistencyModels, type ConsistencyModel } from './models.ts';
 
 export interface ModelsOptions {
-  /** The consistency models and isolation levels to check. Others are only decided as far as these need them. */
+  /** The consistency models and isolation levels to check. Other models are checked only if these depend on them. */
   readonly models: 'all' | readonly (ConsistencyModel | IsolationLevel)[];
   /** The initial value of every key. Default: null. Lists start empty. */
   readonly initial?: Value;
   /**
-   * As for `check`. Only affects linearizability and the strong isolation levels, because the operations of one process are ordered by their events.
+   * How to treat events with equal timestamps, as in `check`. Affects only linearizability and the strong isolation
+   * levels, because the order within a process does not depend on timestamps.
    */
   readonly ties?: TieRule;
-  /** For all models together. */
+  /** The total budget for all models. */
   readonly budget?: Partial<Budget>;
-  /**
-   * Ids of operations in the order in which the store reports that they took effect. Optional; the order is verified.
-   */
+  /** Operation ids in the order in which the store claims to have applied them. The order is verified, not trusted. */
   readonly hint?: readonly number[];
-  /** For the check of linearizability. */
+  /** The number of worker threads for the linearizability check. */
   readonly workers?: number;
   readonly signal?: AbortSignal;
 }
@@ -32,7 +31,7 @@ export const modelsAndLevels: readonly (ConsistencyModel | IsolationLevel)[] = [
 ];
 
 /** The requested consistency models. @throws Error when a name is unknown; the message lists the known ones. */
-export function wantedBy({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet<ConsistencyModel> {
+export function requestedModels({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet<ConsistencyModel> {
   if (models === 'all') return new Set(consistencyModels);
   const unknown = models.find((model) => !modelsAndLevels.includes(model));
   if (unknown === undefined) return new Set(consistencyModels.filter((model) => models.includes(model)));
@@ -40,10 +39,10 @@ export function wantedBy({ models }: Pick<ModelsOptions, 'models'>): ReadonlySet
 }
 
 /** The isolation levels that are requested by name, strongest first. */
-export const levelsWantedBy = ({ models }: Pick<ModelsOptions, 'models'>): readonly IsolationLevel[] =>
+export const requestedLevels = ({ models }: Pick<ModelsOptions, 'models'>): readonly IsolationLevel[] =>
   models === 'all' ? [] : isolationLevels.filter((level) => models.includes(level));
 
 /** Whether a requested model or level depends on real time. */
 export const wantsRealTime = (options: Pick<ModelsOptions, 'models'>): boolean =>
-  wantedBy(options).has('linearizable') ||
-  levelsWantedBy(options).some((level) => impliesLevel(level, 'strong-read-uncommitted'));
+  requestedModels(options).has('linearizable') ||
+  requestedLevels(options).some((level) => impliesLevel(level, 'strong-read-uncommitted'));

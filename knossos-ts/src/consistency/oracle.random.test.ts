@@ -7,7 +7,7 @@ import { isLargeSample, sampleSize } from '../testing/sample-size.ts';
 const runs = sampleSize(100, 300, 10_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
 
-/** The kinds of violation that must occur for this model and such histories. */
+/** The kinds of violation that the generator must produce for this model. */
 function kindsOf(model: DecidedModel, kind: string): readonly string[] {
   if (kind === 'lists') return ['in-list', 'list-order', 'not-in-list', 'session', 'duplicate', 'thin-air'];
   if (kind === 'views') return ofViews[model];
@@ -47,13 +47,13 @@ describe.each(Object.entries(generators))('on random small histories of %s', (ki
     expect(isLargeSample ? missing : []).toEqual([]);
   });
 
-  test(`the accused operation completes the shortest violated prefix (seed ${seed})`, () => {
+  test(`the offending operation completes the shortest violated prefix (seed ${seed})`, () => {
     const random = seeded(seed);
-    let accused = 0;
+    let violations = 0;
     for (let run = 0; run < Math.ceil(runs / 3); run++) {
       const trial = new Trial(generate(random));
-      for (const model of decidedModels) accused += Number(trial.accuses(model));
+      for (const model of decidedModels) violations += Number(trial.checkOffendingOperation(model));
     }
-    expect(accused).toBeGreaterThan(runs / 10);
+    expect(violations).toBeGreaterThan(runs / 10);
   });
 });

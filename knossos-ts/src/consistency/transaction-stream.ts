@@ -1,35 +1,34 @@
 /**
- * Decides the models of transactions that arrive one event at a time, without keeping the events. That covers most
- * histories of transactions. The others must be read again, for `checkModels`.
+ * Checks transactions as a stream, without storing the events. This decides most transactional histories. The rest must
+ * be read again and passed to `checkModels`.
  */
 import { defaultBudget } from '../check/options.ts';
 import { HistoryError } from '../history/history-error.ts';
-import type { HistoryEvent } from '../history/operation.ts';
 import { marksOverlap } from '../history/markers.ts';
+import type { HistoryEvent } from '../history/operation.ts';
 import { EventColumns } from '../intake/event-columns.ts';
 import type { TransactionAnalysis, TransactionOptions } from '../transactions/analysis.ts';
+import type { Peeked } from '../transactions/history-kind.ts';
 import { checkListColumns } from '../transactions/isolation/lists/check-lists.ts';
 import { ListTransactions } from '../transactions/isolation/lists/list-transactions.ts';
 import { checkRegisterColumns } from '../transactions/isolation/registers/check-register-transactions.ts';
 import { RegisterTransactions } from '../transactions/isolation/registers/register-transactions.ts';
-import type { Peeked } from '../transactions/history-kind.ts';
 import { levelsSummary } from './level-verdicts.ts';
 import { consistencyModels } from './models.ts';
-import { levelsWantedBy, wantedBy, wantsRealTime, type ModelsOptions } from './options.ts';
+import { requestedLevels, requestedModels, wantsRealTime, type ModelsOptions } from './options.ts';
 import { addVerdicts, notForTransactions, transactionOptions } from './transactional.ts';
-import type { ModelsAnalysis, ModelVerdict } from './verdict.ts';
-import { Verdicts } from './verdicts.ts';
+import { type ModelsAnalysis, type ModelVerdict, Verdicts } from './verdict.ts';
 
 export interface Streamed {
   readonly analysis: ModelsAnalysis;
-  /** Whether `checkModels` would say the same. Otherwise it may decide more. */
+  /** Whether `checkModels` would return the same result. If false, it may decide more models. */
   readonly isFinal: boolean;
 }
 
 const unsearched: ModelVerdict = {
   valid: 'unknown',
   reason: 'time',
-  detail: 'only a search can decide it, which did not fit into the time or the memory',
+  detail: 'deciding it requires a search, which exceeded the time or memory budget',
 };
 
 export class TransactionStream {
@@ -53,31 +52,33 @@ export class TransactionStream {
     }
   }
 
-  /** Undefined if nothing can be said without the events. */
+  /** Returns undefined if no verdict is possible without the stored events. */
   judge(options: ModelsOptions): Streamed | undefined {
-    const begun = performance.now();
-    const wanted = wantedBy(options);
+    const startedAt = performance.now();
+    const wanted = requestedModels(options);
     const { milliseconds } = { ...defaultBudget, ...options.budget };
-    const transactions = this.#isJudgeable ? this.#check(transactionOptions(options, milliseconds), begun) : undefined;
+    const transactions = this.#isJudgeable
+      ? this.#check(transactionOptions(options, milliseconds), startedAt)
+      : undefined;
     if (transactions === undefined) return undefined;
     const verdicts = new Verdicts();
     addVerdicts(verdicts, transactions);
-    const levels = levelsSummary(levelsWantedBy(options), verdicts, transactions);
+    const levels = levelsSummary(requestedLevels(options), verdicts, transactions);
     const hasModels = wanted.size === 0 || (!wanted.has('linearizable') && verdicts.has('sequential'));
     const hasLevels = [...(levels.levels?.values() ?? [])].every(({ valid }) => valid !== 'unknown');
     const isFinal = verdicts.has('linearizable') || (hasModels && hasLevels);
     if (!isFinal) verdicts.set('linearizable', unsearched);
     for (const model of consistencyModels) if (!verdicts.has(model)) verdicts.set(model, notForTransactions);
     const summary = { ...verdicts.summary(wanted), ...(wantsRealTime(options) ? { tied: this.#columns.tied } : {}) };
-    const analysis = { ...summary, linearizability: undefined, milliseconds: performance.now() - begun, ...levels };
+    const analysis = { ...summary, linearizability: undefined, milliseconds: performance.now() - startedAt, ...levels };
     return { analysis, isFinal };
   }
 
-  #check(options: TransactionOptions, begun: number): TransactionAnalysis | undefined {
+  #check(options: TransactionOptions, startedAt: number): TransactionAnalysis | undefined {
     try {
       return this.#reader instanceof ListTransactions
-        ? checkListColumns(this.#reader, this.#columns, options, begun)
-        : checkRegisterColumns(this.#reader, this.#columns, options, begun);
+        ? checkListColumns(this.#reader, this.#columns, options, startedAt)
+        : checkRegisterColumns(this.#reader, this.#columns, options, startedAt);
     } catch (error) {
       if (error instanceof HistoryError) return undefined;
       throw error;

@@ -1,27 +1,30 @@
 /**
- * The consistency models of a history with transactions. For these, linearizability is strict serializability, and
- * sequential consistency keeps the order of each process. The weaker models are defined for single operations.
+ * Checks consistency models for a transactional history. Here linearizability means strict serializability, and
+ * sequential consistency means serializability that respects the order within each process. The weaker models are
+ * defined only for single operations.
  */
 import { HistoryError } from '../history/history-error.ts';
 import { needsRealTime } from '../history/markers.ts';
 import type { HistoryEvent } from '../history/operation.ts';
 import type { TransactionAnalysis, TransactionOptions, TransactionVerdict } from '../transactions/analysis.ts';
 import { checkTransactions } from '../transactions/check-transactions.ts';
-import { checkRegisterTransactions } from '../transactions/isolation/registers/check-register-transactions.ts';
 import { hasCompare, peek } from '../transactions/history-kind.ts';
+import { checkRegisterTransactions } from '../transactions/isolation/registers/check-register-transactions.ts';
 import type { ConsistencyModel } from './models.ts';
-import { levelsWantedBy, wantedBy, type ModelsOptions } from './options.ts';
-import type { ModelVerdict } from './verdict.ts';
-import type { Verdicts } from './verdicts.ts';
+import { requestedLevels, requestedModels, type ModelsOptions } from './options.ts';
+import type { ModelVerdict, Verdicts } from './verdict.ts';
 
-/** `left`: milliseconds. Half of them are kept for the search, which is needed if this check decides nothing. */
+/**
+ * `left` is the remaining time in milliseconds. Half of it is reserved for the search, in case this check is
+ * inconclusive.
+ */
 export function transactionOptions(options: ModelsOptions, left: number): TransactionOptions {
   const { initial = null, ties = 'concurrent' } = options;
   const common = { milliseconds: left / 2, initial, ties };
-  return wantedBy(options).size > 0 ? common : { ...common, levels: levelsWantedBy(options) };
+  return requestedModels(options).size > 0 ? common : { ...common, levels: requestedLevels(options) };
 }
 
-/** Undefined if the transactions cannot be judged by their dependencies. */
+/** Returns undefined if the transactions cannot be checked by dependency analysis. */
 export function judgeTransactional(
   events: readonly HistoryEvent[],
   options: TransactionOptions,
@@ -35,7 +38,7 @@ export function judgeTransactional(
   }
 }
 
-/** Adds the models that the check of transactions has decided. */
+/** Copies the verdicts of the transaction check to the corresponding consistency models. */
 export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): void {
   for (const [model, name] of [
     ['linearizable', 'strict-serializable'],
@@ -51,7 +54,7 @@ export function addVerdicts(verdicts: Verdicts, analysis: TransactionAnalysis): 
 function asModel(model: ConsistencyModel, verdict: Exclude<TransactionVerdict, { valid: 'unknown' }>): ModelVerdict {
   if (verdict.valid) return { valid: true };
   const { sentence, operations, verified, impossible } = verdict.counterexample;
-  // The sentence has the steps. The edges of these models are those of single operations.
+  // The sentence already lists the steps. `cycle` stays empty because its edges describe single operations.
   const counterexample = { model, sentence, operations, cycle: [], verified };
   return {
     valid: false,
@@ -62,5 +65,5 @@ function asModel(model: ConsistencyModel, verdict: Exclude<TransactionVerdict, {
 export const notForTransactions: ModelVerdict = {
   valid: 'unknown',
   reason: 'error',
-  detail: 'it is defined for single operations, and these are transactions',
+  detail: 'this model is defined only for single operations, but the history contains transactions',
 };

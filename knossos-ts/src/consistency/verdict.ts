@@ -2,14 +2,16 @@
 import type { TransactionAnalysis } from '../transactions/analysis.ts';
 import type { IsolationAnomaly, IsolationLevel } from '../transactions/isolation/levels.ts';
 import type { Analysis, UnknownReason } from '../verdict.ts';
-import type { ModelCounterexample } from './evidence/edges.ts';
-import type { ConsistencyModel } from './models.ts';
+import type { ModelCounterexample, Edge } from './evidence/edges.ts';
+import { type ConsistencyModel, consistencyModels, maximal, weakerThan } from './models.ts';
 
 /**
- * `ambiguous`: several operations may have written an observed value. `absence`: a cas was refused without the current
- * value, and the rest of the history satisfies the model. `ties`: linearizable only if events with the same time may be
- * exchanged; whether that respects the order within each process is unknown. `sessions`: calls of one client overlapped,
- * so its session is unknown.
+ * Why a model could not be decided.
+ * - `ambiguous`: several operations may have written an observed value.
+ * - `absence`: a cas failed without reporting the current value, and the rest of the history satisfies the model.
+ * - `ties`: the history is linearizable only if events with equal timestamps are reordered, which may violate the order
+ *   within a process.
+ * - `sessions`: calls of one client overlapped, so its session order is unknown.
  */
 export type UnknownModelReason = UnknownReason | 'ambiguous' | 'absence' | 'ties' | 'sessions';
 
@@ -36,26 +38,111 @@ export type IsolationVerdict =
   | Extract<ModelVerdict, { valid: 'unknown' }>;
 
 export interface ModelsAnalysis {
-  /** For each model that was requested. */
+  /** The verdict for each requested model. */
   readonly verdicts: ReadonlyMap<ConsistencyModel, ModelVerdict>;
   /** For each isolation level that was requested by name, strongest first. Absent if none was. */
   readonly levels?: ReadonlyMap<IsolationLevel, IsolationVerdict>;
-  /** The models that hold, without those that another one of them implies. */
+  /** The strongest models that hold. */
   readonly holds: readonly ConsistencyModel[];
-  /** The models that are violated, without those that imply another violated one: the weakest violated promises. */
+  /** The weakest models that are violated. */
   readonly breaks: readonly ConsistencyModel[];
-  /** By key, if linearizability was checked. */
+  /** The per-key linearizability analysis, if linearizability was checked. */
   readonly linearizability: Analysis | undefined;
-  /** What the transactions keep, if the history has any that could be judged. */
+  /** The analysis of the transactions, if the history has any that could be checked. */
   readonly transactions?: TransactionAnalysis;
-  /** The number of events that share their time with another. Absent if nothing that was requested uses real time. */
+  /**
+   * The number of events whose timestamp equals another event's. Absent if no requested model or level uses real time.
+   */
   readonly tied?: number;
   readonly milliseconds: number;
 }
 
-/** The verdict on all requested models and levels: a violation outweighs all others, and `unknown` outweighs `true`. */
+/**
+ * Combines the verdicts of all requested models and levels: false if any is violated, otherwise `unknown` if any is
+ * undecided, otherwise true.
+ */
 export function overallVerdict({ verdicts, levels }: Pick<ModelsAnalysis, 'verdicts' | 'levels'>): boolean | 'unknown' {
   const all = [...verdicts.values(), ...(levels?.values() ?? [])].map(({ valid }) => valid);
   if (all.includes(false)) return false;
   return all.includes('unknown') ? 'unknown' : true;
+}
+
+// The result of checking one model, before it becomes a verdict.
+
+export type Outcome =
+  | { readonly valid: true }
+  | { readonly valid: false; readonly cycle: readonly Edge[] }
+  | { readonly valid: 'unknown'; readonly reason: UnknownModelReason; readonly detail: string };
+
+export const holds: Outcome = { valid: true };
+
+// Stores the verdict of each model and propagates it along the implications between models.
+
+/** The verdict for histories whose processes are not client sessions. */
+export const withoutSessions: ModelVerdict = {
+  valid: 'unknown',
+  reason: 'sessions',
+  detail:
+    'calls of one client overlapped, so its session order is unknown; use one recorder per client, and wait for each call to finish before starting the next',
+};
+
+export class Verdicts {
+  readonly #verdicts = new Map<ConsistencyModel, ModelVerdict>();
+
+  has(model: ConsistencyModel): boolean {
+    return this.#verdicts.has(model);
+  }
+
+  get(model: ConsistencyModel): ModelVerdict | undefined {
+    return this.#verdicts.get(model);
+  }
+
+  /** Sets this verdict only, without its consequences. */
+  put(model: ConsistencyModel, verdict: ModelVerdict): void {
+    this.#verdicts.set(model, verdict);
+  }
+
+  /**
+   * Sets a verdict and propagates it. A model that holds proves all weaker models, and a violated model refutes all
+   * stronger ones. Propagated verdicts replace `unknown`.
+   */
+  set(model: ConsistencyModel, verdict: ModelVerdict): void {
+    this.#verdicts.set(model, verdict);
+    if (verdict.valid === 'unknown') return;
+    for (const other of consistencyModels) {
+      const follows = verdict.valid ? weakerThan(model).has(other) : weakerThan(other).has(model);
+      const known = this.#verdicts.get(other);
+      if (!follows || (known !== undefined && known.valid !== 'unknown')) continue;
+      this.#verdicts.set(other, { ...verdict, impliedBy: verdict.impliedBy ?? model });
+    }
+  }
+
+  /** Replaces the counterexample of a violated model, also for the models that it refutes. */
+  explain(model: ConsistencyModel, counterexample: ModelCounterexample): void {
+    for (const [other, verdict] of this.#verdicts) {
+      if (verdict.valid === false && (other === model || verdict.impliedBy === model)) {
+        this.#verdicts.set(other, { ...verdict, counterexample });
+      }
+    }
+  }
+
+  /** The verdicts of these models, strongest first. */
+  of(wanted: ReadonlySet<ConsistencyModel>): Map<ConsistencyModel, ModelVerdict> {
+    return new Map(
+      consistencyModels.flatMap((model) => {
+        const verdict = this.#verdicts.get(model);
+        return wanted.has(model) && verdict !== undefined ? [[model, verdict] as const] : [];
+      }),
+    );
+  }
+
+  /** Returns the requested verdicts, along with the strongest models that hold and the weakest that are violated. */
+  summary(wanted: ReadonlySet<ConsistencyModel>): Pick<ModelsAnalysis, 'verdicts' | 'holds' | 'breaks'> {
+    const verdicts = this.of(wanted);
+    const which = (valid: boolean): ConsistencyModel[] =>
+      [...verdicts].flatMap(([model, verdict]) => (verdict.valid === valid ? [model] : []));
+    const violated = which(false);
+    const breaks = violated.filter((model) => !violated.some((other) => weakerThan(model).has(other)));
+    return { verdicts, holds: maximal(which(true)), breaks };
+  }
 }

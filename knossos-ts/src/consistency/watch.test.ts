@@ -1,4 +1,4 @@
-/** Long checks look at the clock regularly, so they hardly exceed their time limit. */
+/** Long checks poll the clock regularly, so they barely overrun their time limit. */
 import { describe, expect, test } from 'vitest';
 import { Script } from '../testing/script.ts';
 import { pairWithTies, pairOperations } from '../history/pair-operations.ts';
@@ -18,8 +18,8 @@ function turns(mutator: 'write' | 'append', rounds: number): Script {
   return script;
 }
 
-/** How often the clock was checked during `act`; or `late` if it stopped because of the time. */
-function asked(act: (isLate: () => boolean) => void, isLate: boolean): number | 'late' {
+/** Returns how often `act` polled the clock, or `late` if it timed out. */
+function countPolls(act: (isLate: () => boolean) => void, isLate: boolean): number | 'late' {
   let times = 0;
   const done = unlessTimeUp(() => {
     act(() => (++times, isLate));
@@ -44,39 +44,39 @@ describe.each([
   ['write', views],
   // For registers the guarantees take one pass over the history, which is as fast as reading it.
   ['append', [...views, ...guarantees]],
-] as const)('of histories that %s', (mutator, models) => {
+] as const)('for %s histories', (mutator, models) => {
   const rounds = 200;
   const script = turns(mutator, rounds);
 
-  test.each(models)('%s is decided with an eye on the clock', (model) => {
+  test.each(models)('the %s check polls the clock', (model) => {
     const act = deciding(script, (deciders) => deciders.decide(model));
-    expect(asked(act, false)).toBeGreaterThanOrEqual(rounds - 2);
-    expect(asked(act, true)).toBe('late');
+    expect(countPolls(act, false)).toBeGreaterThanOrEqual(rounds - 2);
+    expect(countPolls(act, true)).toBe('late');
   });
 
-  test('the index is built with an eye on the clock', () => {
+  test('building the index polls the clock', () => {
     const operations = pairOperations(script.events);
     const act = (isLate: () => boolean) => buildIndex(operations, null, createWatch(isLate));
-    // In each pass over the operations.
-    expect(asked(act, false)).toBeGreaterThanOrEqual(3 * operations.length);
-    expect(asked(act, true)).toBe('late');
+    // Every pass over the operations polls it.
+    expect(countPolls(act, false)).toBeGreaterThanOrEqual(3 * operations.length);
+    expect(countPolls(act, true)).toBe('late');
   });
 });
 
-describe('with an eye on the clock, a thousand times less often,', () => {
+describe('the clock is polled at least once per thousand events', () => {
   const { events } = turns('write', 5_000);
 
-  test('events are gathered and joined', () => {
+  test('while events are read and paired', () => {
     for (const history of [events, new Set(events)]) {
       const act = (isLate: () => boolean) => pairWithTies(history, 'ordered', createWatch(isLate));
-      expect(asked(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
-      expect(asked(act, true)).toBe('late');
+      expect(countPolls(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
+      expect(countPolls(act, true)).toBe('late');
     }
   });
 
-  test('an order of everything is attempted', () => {
+  test('during the fast path', () => {
     const act = deciding(turns('write', 5_000), (deciders) => deciders.hasOrder());
-    expect(asked(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
-    expect(asked(act, true)).toBe('late');
+    expect(countPolls(act, false)).toBeGreaterThanOrEqual(events.length / 1_000);
+    expect(countPolls(act, true)).toBe('late');
   });
 });

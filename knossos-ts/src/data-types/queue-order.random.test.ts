@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { guessedOrder } from '../engines/guessed.ts';
+import { tryGuessedOrder } from '../engines/guessed-order.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import { checkSync } from '../check/check.ts';
 import { findDirectViolation } from '../explain/direct/find-violation.ts';
@@ -114,7 +114,7 @@ test('contents whose strings look the same when joined have different keys', () 
 });
 
 function guessed(dataType: DataType<unknown>, operations: readonly Operation[]): readonly Operation[] | undefined {
-  const pieces = guessedOrder(dataType, operations, dataType.outlook?.(operations));
+  const pieces = tryGuessedOrder(dataType, operations, dataType.outlook?.(operations));
   for (let piece = pieces.next(); ; piece = pieces.next()) if (piece.done === true) return piece.value;
 }
 

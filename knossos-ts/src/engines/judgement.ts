@@ -1,10 +1,8 @@
-/**
- * The result of an engine for histories with a special structure, for one key. Undecided keys go to the general search.
- */
+/** The result of a specialized engine for one key. Undecided keys go to the general search. */
 import type { Counterexample } from '../verdict.ts';
 
 export type Judgement =
-  /** `witness`: the numbers of the operations in a legal order. Computed on demand; call it at most once. */
+  /** `witness` computes a legal order of the operation numbers. Call it at most once. */
   | { readonly kind: 'legal'; readonly witness: () => readonly number[] }
   | Violation
   /** No violation was found, but the operations that the engine ignored may contain one. */
@@ -13,9 +11,9 @@ export type Judgement =
 export interface Violation {
   readonly kind: 'violated';
   /** The engine's name for the violation. */
-  readonly flaw: string;
-  /** Looks for the first impossible operation. It may be stopped at any time. */
+  readonly anomaly: string;
+  /** Searches for the first impossible operation. The search may be stopped at any time. */
   readonly search: () => Generator<void>;
-  /** Accuses the first impossible operation that is known so far. */
+  /** Builds the counterexample for the earliest impossible operation found so far. */
   readonly explain: () => Counterexample;
 }

@@ -3,26 +3,26 @@ import type { Operation } from '../history/operation.ts';
 
 export type SearchResult =
   | { readonly legal: true }
-  /** No order of the operations called before `at` returned is legal. */
+  /** The operations that were called before `at` returned have no legal order. */
   | { readonly legal: false; readonly at: Operation };
 
 export interface Search {
-  /** Continues for about this much work (see `Meter`). Undefined if it needs more. */
+  /** Runs for about `work` units (see `Meter`). Returns undefined if there is no result yet. */
   advance(work: number): SearchResult | undefined;
   /** The total work so far. */
   readonly work: number;
-  /** An estimate of the memory for remembered configurations. */
+  /** An estimate of the memory used by memoized configurations. */
   readonly bytes: number;
   /** Undefined while the history is still being prepared. */
   readonly reached: Reached | undefined;
   /**
-   * The longest order that was found; complete if the history is legal. Undefined if reconstructing it exceeds `work`:
-   * it costs as much as a search without wrong choices.
+   * Returns the longest legal order found, which is complete if the history is legal. Returns undefined if
+   * reconstructing it exceeds `work`. Reconstruction costs as much as a search without backtracking.
    */
   order(work?: number): Operation[] | undefined;
 }
 
-/** The largest number of return events for which an order was found, and the operation that returns next. */
+/** The progress of a search: `events` out of `of` return events have a legal order, and `next` returns next. */
 export interface Reached {
   readonly events: number;
   readonly of: number;

@@ -28,7 +28,7 @@ test('the search finds an order for a long legal history, and each of its steps 
   mustBeLegalOrder(casRegister(null), history, search.order() ?? []);
 });
 
-test('there may be more pending operations than a number has bits', () => {
+test('supports more pending operations than fit into one word of a bit set', () => {
   const script = new Script();
   for (let process = 0; process < 80; process++) script.invoke(process, 'write', process);
   script.does(100, 'read', null, 71).does(100, 'read', null, 13);
@@ -49,13 +49,13 @@ test('operations at the same position are concurrent', () => {
 });
 
 test.each([0, 1])(
-  'the order of enqueues that nobody sees the end of is not searched (%i dequeues unsure)',
-  (unsure) => {
+  'does not search the order of enqueues that are never dequeued (%i indeterminate dequeues)',
+  (indeterminate) => {
     const script = new Script();
     for (let process = 0; process < 12; process++) script.invoke(process, 'enqueue', process);
-    for (let process = 0; process < unsure; process++)
+    for (let process = 0; process < indeterminate; process++)
       script.invoke(30 + process, 'dequeue').info(30 + process, 'dequeue');
-    script.does(20, 'dequeue', null, 'what nobody put there');
+    script.does(20, 'dequeue', null, 'never enqueued');
     for (let process = 0; process < 12; process++) script.ok(process, 'enqueue');
     const search = searchFor(fifoQueue(null), pairOperations(script.events));
 
@@ -63,14 +63,14 @@ test.each([0, 1])(
   },
 );
 
-test('an info write that a refused cas shows to have happened is not dropped', () => {
+test('an indeterminate write is kept if a failed cas depends on it', () => {
   const script = new Script().does(1, 'write', 0, null).invoke(2, 'write', 1).info(2, 'write');
   script.does(3, 'cas', [0, 5], { swapped: false });
 
   expect(legal(pairOperations(script.events))).toBe(true);
 });
 
-test('a write of the value that is there already is a write: it can still come last', () => {
+test('a write of the current value is not read-only, so it can be linearized later', () => {
   // The second write of 5 is needed after the write of 6. If it counted as read-only, it would be used up before.
   const script = new Script().does(1, 'write', 5, null).invoke(2, 'write', 5);
   script.does(3, 'write', 6, null).does(4, 'read', null, 6).does(4, 'read', null, 5).ok(2, 'write');
@@ -90,7 +90,7 @@ test('a stopped search reports its progress, and can continue', () => {
   expect(search.advance(1_000_000)).toEqual({ legal: true });
 });
 
-test('a piece of work stays small, regardless of the number of pending operations', () => {
+test('a time slice stays small, regardless of the number of pending operations', () => {
   const width = 10_000;
   const script = new Script();
   for (let process = 0; process < width; process++) script.invoke(process, 'write', process);
@@ -154,7 +154,7 @@ test(`a data type whose operations accumulate is judged correctly (seed ${seed})
   expect(Math.min(seen.true, seen.false)).toBeGreaterThan(runs / 50);
 });
 
-test.each([8, 9, 10])('a state that can be reached in two ways keeps both: 6 and then %i', (sum) => {
+test.each([8, 9, 10])('keeps both paths to the same state: reads of 6 and then %i', (sum) => {
   // 6 is 2 + 4 or 3 + 3; the rest is then 3 and 3, or 2 and 4.
   const script = new Script();
   for (const [process, amount] of [2, 4, 3, 3].entries()) script.invoke(process, 'add', amount).info(process, 'add');
@@ -171,7 +171,7 @@ test('a data type that wrongly claims `overwrites` leads to a wrong verdict, whi
   expect(legal(history, counter(true) as DataType<never>)).toBe(false);
 });
 
-test('an info write that changes nothing may be needed to hide another, for a text and for a register', () => {
+test('an indeterminate write that changes nothing may be needed to hide another write', () => {
   const text = new Script().invoke(1, 'append', 'b').invoke(2, 'put', 'a').info(2, 'put').does(3, 'append', 'a', null);
   text.invoke(4, 'put', 'b').ok(1, 'append').ok(4, 'put').does(5, 'get', null, 'ab');
   const lock = new Script().invoke(2, 'write', 2);

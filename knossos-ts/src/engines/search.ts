@@ -1,37 +1,37 @@
 /**
- * Searches for a legal order: a depth-first search over return events that adds an operation to the order no earlier
- * than a return requires it. It builds on Wing & Gong, "Testing and verifying concurrent objects" (1993), and Lowe,
- * "Testing for linearizability" (2017), who remembers configurations. Here a configuration only contains the pending
- * operations, so each step of a long history costs no more than one of a short history. The worst case remains
- * exponential in the concurrency of a key and in the number of its indeterminate operations, so searches run in slices
- * and can be stopped in between.
+ * The general search for a linearization. It walks the return events and linearizes an operation only when a return
+ * requires it. It builds on Wing & Gong, "Testing and verifying concurrent objects" (1993), and on Lowe, "Testing for
+ * linearizability" (2017), who added memoization of configurations. Here a configuration covers only the pending
+ * operations, so the cost of a step does not grow with the length of the history. The worst case is still exponential
+ * in a key's concurrency and in its number of indeterminate operations, so searches run in slices and can be stopped
+ * between them.
  */
 import type { Operation } from '../history/operation.ts';
 import type { DataType } from '../data-types/data-type.ts';
-import { BothWays } from './general/both-ways.ts';
-import { planOf } from './general/plan.ts';
-import { guessedOrder } from './guessed.ts';
+import { PortfolioSearch } from './general/portfolio.ts';
+import { buildPlan } from './general/plan.ts';
+import { tryGuessedOrder } from './guessed-order.ts';
 import type { SearchResult, Search, Reached } from './resumable-search.ts';
 
 export function searchFor<S>(dataType: DataType<S>, history: readonly Operation[]): Search {
   // The search never inspects a state; only the data type does.
-  return new Planned(dataType, history);
+  return new LazySearch(dataType, history);
 }
 
-/** Prepares the history, and then searches it. */
-class Planned implements Search {
-  readonly #begun: Generator<number, Search>;
+/** Builds the plan incrementally, then delegates to the search. */
+class LazySearch implements Search {
+  readonly #preparation: Generator<number, Search>;
   #search: Search | undefined;
   #planned = 0;
 
   constructor(dataType: DataType<unknown>, history: readonly Operation[]) {
-    this.#begun = begin(history, dataType);
+    this.#preparation = prepare(history, dataType);
   }
 
   advance(work: number): SearchResult | undefined {
     const until = this.#planned + work;
     while (this.#search === undefined) {
-      const step = this.#begun.next();
+      const step = this.#preparation.next();
       if (step.done === true) this.#search = step.value;
       else this.#planned += step.value;
       if (this.#planned >= until) return undefined;
@@ -56,15 +56,15 @@ class Planned implements Search {
   }
 }
 
-/** Yields the work of each piece. */
-function* begin(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Search> {
-  const plan = yield* planOf(history, dataType);
-  const order = yield* guessedOrder(dataType, plan.operations, plan.outlook);
-  return order === undefined ? new BothWays(dataType, plan) : new Found(order, plan.returns.length);
+/** Builds the plan and tries the data type's guess. Yields the amount of work done after each step. */
+function* prepare(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Search> {
+  const plan = yield* buildPlan(history, dataType);
+  const order = yield* tryGuessedOrder(dataType, plan.operations, plan.outlook);
+  return order === undefined ? new PortfolioSearch(dataType, plan) : new CompletedSearch(order, plan.returns.length);
 }
 
-/** A search that is decided before it starts. */
-class Found implements Search {
+/** A search that is already complete, because the guessed order was legal. */
+class CompletedSearch implements Search {
   readonly work = 0;
   readonly bytes = 0;
   readonly reached: Reached;

@@ -3,7 +3,7 @@
  * not independent for these models.
  */
 import { checkModels } from '../consistency/check-models.ts';
-import { levelsWantedBy, wantedBy, type ModelsOptions } from '../consistency/options.ts';
+import { requestedLevels, requestedModels, type ModelsOptions } from '../consistency/options.ts';
 import { TransactionStream } from '../consistency/transaction-stream.ts';
 import type { ModelsAnalysis } from '../consistency/verdict.ts';
 import { renamer, vocabularies } from '../data-types/function-names.ts';
@@ -161,8 +161,8 @@ export const checkModelsStream = (
 function unreadAnalysis(options: ModelsOptions, { events }: ReadCounts, reason: UnknownReason): ModelsAnalysis {
   const detail = `stopped while reading the file, after ${count(events)} events`;
   const verdict = { valid: 'unknown', reason, detail } as const;
-  const verdicts = new Map([...wantedBy(options)].map((model) => [model, verdict] as const));
-  const levels = new Map(levelsWantedBy(options).map((level) => [level, verdict] as const));
+  const verdicts = new Map([...requestedModels(options)].map((model) => [model, verdict] as const));
+  const levels = new Map(requestedLevels(options).map((level) => [level, verdict] as const));
   return {
     verdicts,
     ...(levels.size === 0 ? {} : { levels }),

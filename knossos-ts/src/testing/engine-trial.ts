@@ -2,11 +2,11 @@
  * Compares a structural engine with brute force on a small history. The engine must agree whenever it decides, its
  * witness must be legal, and its counterexample must be a proof on its own.
  */
-import { placeOf } from '../engines/chain-zone/from-operations.ts';
+import { toRegisterSlice } from '../engines/chain-zone/register-slice.ts';
 import { RegisterJudge } from '../engines/chain-zone/judge.ts';
 import { registerFunctions } from '../engines/chain-zone/register-columns.ts';
 import type { Judgement } from '../engines/judgement.ts';
-import { listPlaceOf } from '../engines/list-append/from-operations.ts';
+import { toListSlice } from '../engines/list-append/list-slice.ts';
 import { judgeListAppend } from '../engines/list-append/judge.ts';
 import { hasLegalOrder } from '../explain/brute-force.ts';
 import type { Operation, Value } from '../history/operation.ts';
@@ -71,18 +71,18 @@ export const contestants: { readonly [name: string]: Contestant } = {
     flaws: ['thin-air', 'lost-beginning', 'duplicate', 'incompatible', 'order'],
     draw: listHistory,
     dataType: dataTypes['list-append'],
-    judge: (dataType, { initial, operations }) => finish(judgeListAppend(listPlaceOf(dataType, initial, operations))),
+    judge: (dataType, { initial, operations }) => finish(judgeListAppend(toListSlice(dataType, initial, operations))),
   },
 };
 
 function judgeRegister(dataType: DataType<Value>, name: string, history: readonly Operation[]): Judgement {
-  const { place, initial } = placeOf(dataType, registerFunctions[name] ?? new Set(), history);
+  const { slice: place, initial } = toRegisterSlice(dataType, registerFunctions[name] ?? new Set(), history);
   return finish(new RegisterJudge().judge(place, initial));
 }
 
 /** Passes what the chain-zone engine leaves undecided to `tryOrder`. */
 export function tryRegister(dataType: DataType<Value>, name: string, history: readonly Operation[]): Judgement {
-  const { place, initial } = placeOf(dataType, registerFunctions[name] ?? new Set(), history);
+  const { slice: place, initial } = toRegisterSlice(dataType, registerFunctions[name] ?? new Set(), history);
   const judge = new RegisterJudge();
   const judgement = finish(judge.judge(place, initial));
   return judgement.kind === 'undecided' ? finish(judge.tryOrder(place)) : judgement;
@@ -115,7 +115,7 @@ export function runTrial(contestant: Contestant, random: Random): Trial {
   const counterexample = judgement.explain();
   mustBeFirst(dataType, operations, counterexample.impossible);
   mustBeProof(dataType, operations, counterexample);
-  return { legal, decided: false, flaw: judgement.flaw, sentence: counterexample.sentence };
+  return { legal, decided: false, flaw: judgement.anomaly, sentence: counterexample.sentence };
 }
 
 function mustBeProof(dataType: DataType<unknown>, history: readonly Operation[], counterexample: Counterexample): void {

@@ -66,7 +66,7 @@ test('a process that misses its own write violates the claim, and the result nam
 
   expect(found.get('sequential')).toMatchObject({ valid: false, impliedBy: 'read-your-writes' });
   expect(found.get('sequential')?.refutation?.sentence).toContain(
-    'although the same process had already done its write of 2',
+    'although it had already completed its own write of 2',
   );
 });
 

@@ -59,7 +59,7 @@ test('is violated if one node has a different value, and the message names that 
   });
   expect(outcome).toMatchObject({ exitCode: 1, headline: 'Ledger violated eventual consistency.' });
   expect(models.find(({ model }) => model === 'eventual')?.refutation?.sentence).toBe(
-    'Replica n1 ended with 2 for key k and replica n3 with 1.',
+    'Replicas diverged on key k: n1 ended with 2 and n3 with 1.',
   );
 });
 
@@ -116,7 +116,7 @@ test('is violated by a node that keeps changing to values that were never writte
   const { outcome, models } = await reportOf({ peek: (node) => ({ ok: true, value: node === 'n3' ? made++ : 2 }) });
   expect(outcome.exitCode).toBe(1);
   expect(models.find(({ model }) => model === 'eventual')?.refutation?.sentence).toMatch(
-    /^Replica n3 ended with (\d+) for key k, but no operation ever tried to put \1 there\.$/,
+    /^Replica n3 ended with (\d+) for key k, but no operation ever tried to write \1\.$/,
   );
 });
 

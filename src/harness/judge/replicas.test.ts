@@ -42,7 +42,7 @@ test('replicas that differ in the last round have not converged, and the message
   const found = judged(healed, peek(1, 'n1', 2), peek(1, 'n2', 1));
 
   expect(found?.report).toMatchObject({ valid: false, agreed: 0, after: null });
-  expect(found?.found.refutation?.sentence).toBe('Replica n1 ended with 2 for key x and replica n2 with 1.');
+  expect(found?.found.refutation?.sentence).toBe('Replicas diverged on key x: n1 ended with 2 and n2 with 1.');
 });
 
 test('convergence is unknown if a node did not respond in the last round', () => {

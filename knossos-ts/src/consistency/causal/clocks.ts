@@ -1,13 +1,14 @@
 /**
- * Vector clocks over the causal order (session order and reads-from), which answer "does this write precede that
- * operation?" with one comparison. The textbook uses one entry per session. But a session ends with every operation of
- * unknown outcome, so a long run has thousands of sessions. Here each entry belongs to a *chain*: writes each of which
- * precedes the next in the causal order. A session is a chain, and a session that starts after the end of another one
- * continues its chain (a greedy path cover). A write that nobody read and that ends its session precedes nothing, so it
- * needs no chain.
+ * Vector clocks over the causal order (session order and reads-from). They decide with one comparison whether a write
+ * precedes an operation.
+ *
+ * Textbook vector clocks have one entry per session, but every indeterminate operation ends its session, so a long run
+ * has thousands of sessions. Here each entry belongs to a *chain*, a sequence of causally ordered writes. Each session
+ * is a chain, and a session that starts after another has ended extends that chain (a greedy path cover). An unread
+ * write at the end of its session precedes nothing and needs no chain.
  */
-import { nothing, sessionsOf, type HistoryIndex } from '../index/history-index.ts';
-import { successorsOf, topological } from '../index/graph.ts';
+import { nothing, countSessions, type HistoryIndex } from '../index/history-index.ts';
+import { buildGraph, topologicalSort } from '../index/graph.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
 export interface Clocks {
@@ -16,65 +17,66 @@ export interface Clocks {
   readonly chains: number;
   /** The number of entries per vertex, at least `chains`. */
   readonly stride: number;
-  /** `at[v * stride + c]`: the number of writes of chain c that precede v or are v. */
+  /** `at[v * stride + c]` is the number of writes in chain c that precede or equal vertex v. */
   readonly at: Uint16Array;
-  /** By vertex: the chain of a write, and its position there, from 1; -1 and 0 if it has none. */
+  /** The chain of each vertex and its 1-based position in that chain. Vertices outside any chain have -1 and 0. */
   readonly chain: Int32Array;
-  readonly place: Int32Array;
-  /** By key: its writes in each chain that contains any, in chain order. */
+  readonly position: Int32Array;
+  /** The writes to each key, grouped by chain and in chain order. */
   readonly writesOf: readonly (readonly ChainWrites[])[];
-  /** By key: the chains in `writesOf`. */
+  /** For each key, the ids of the chains in `writesOf`. */
   readonly chainsOf: readonly Int32Array[];
 }
 
 /** The maximum length of a chain, because clocks have 16-bit entries. Longer chains are split. */
-const longest = 2 ** 16 - 1;
+const maxChainLength = 2 ** 16 - 1;
 
 export interface ChainWrites {
   readonly chain: number;
   readonly vertices: Int32Array;
   /** The positions of the vertices in the chain, ascending. */
-  readonly places: Int32Array;
+  readonly positions: Int32Array;
 }
 
-export type Clocked =
+export type ClocksResult =
   | { readonly kind: 'clocks'; readonly clocks: Clocks }
-  /** The causal order has a cycle: the vertices that could not be ordered. */
+  /** The causal order has a cycle. */
   | { readonly kind: 'cycle' }
   | { readonly kind: 'memory' };
 
-/** Whether the write precedes the other vertex in the order of the clocks, or is the same. */
-export const isBefore = ({ at, stride, chain, place }: Clocks, write: number, other: number): boolean => {
+/** Whether `write` precedes or equals `other` according to the clocks. */
+export const isBefore = ({ at, stride, chain, position }: Clocks, write: number, other: number): boolean => {
   const column = chain[write] as number;
-  return column >= 0 && (at[other * stride + column] as number) >= (place[write] as number);
+  return column >= 0 && (at[other * stride + column] as number) >= (position[write] as number);
 };
 
-/** The number of these writes with a position of at most `limit`. */
-export function upTo({ places }: ChainWrites, limit: number): number {
+/** Counts the writes whose position in the chain is at most `limit`. */
+export function countUpTo({ positions }: ChainWrites, limit: number): number {
   let low = 0;
-  let high = places.length;
+  let high = positions.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((places[middle] as number) <= limit) low = middle + 1;
+    if ((positions[middle] as number) <= limit) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
-/** `bytes`: the memory limit for the table of clocks. */
-export function clocksOf(index: HistoryIndex, bytes: number = 2 ** 30, watch: Watch = unwatched): Clocked {
-  const { order, acyclic } = topological(index.vertices, successorsOf(index));
-  return acyclic ? new Assignment(index, order, bytes).run(watch) : { kind: 'cycle' };
+/** Computes the clock of every vertex. `bytes` limits the size of the clock table. */
+export function computeClocks(index: HistoryIndex, bytes: number = 2 ** 30, watch: Watch = unwatched): ClocksResult {
+  const { order, acyclic } = topologicalSort(index.vertices, buildGraph(index));
+  return acyclic ? new ClockBuilder(index, order, bytes).run(watch) : { kind: 'cycle' };
 }
 
-class Assignment {
+class ClockBuilder {
   readonly #index: HistoryIndex;
   readonly #order: Int32Array;
   readonly #bytes: number;
   readonly #chain: Int32Array;
-  readonly #place: Int32Array;
-  /** By chain: its length. By session: the chain of its latest write. */
+  readonly #position: Int32Array;
+  /** The length of each chain. */
   readonly #lengths: number[] = [];
+  /** The chain of each session's latest write. */
   readonly #latest: Int32Array;
   #stride: number;
   readonly #fits: boolean;
@@ -85,20 +87,20 @@ class Assignment {
     this.#order = order;
     this.#bytes = bytes;
     this.#chain = new Int32Array(index.vertices).fill(-1);
-    this.#place = new Int32Array(index.vertices);
+    this.#position = new Int32Array(index.vertices);
     this.#latest = new Int32Array(index.sessionStart.length).fill(-1);
     // Each session that starts with a write starts a chain.
-    const begun = index.sessionStart.reduce(
+    const initialChains = index.sessionStart.reduce(
       (count, first) => count + (index.writes[first] === 1 && index.source[first] === nothing ? 1 : 0),
       0,
     );
-    this.#stride = Math.max(Math.min(sessionsOf(index), begun + 32), 16);
+    this.#stride = Math.max(Math.min(countSessions(index), initialChains + 32), 16);
     const entries = index.vertices * this.#stride;
     this.#fits = entries * this.#at.BYTES_PER_ELEMENT <= bytes;
     if (this.#fits) this.#at = new Uint16Array(entries);
   }
 
-  run(watch: Watch): Clocked {
+  run(watch: Watch): ClocksResult {
     if (!this.#fits) return { kind: 'memory' };
     const needed = neededWrites(this.#index);
     for (const vertex of this.#order) {
@@ -113,7 +115,7 @@ class Assignment {
       stride: this.#stride,
       at: this.#at,
       chain: this.#chain,
-      place: this.#place,
+      position: this.#position,
     };
     const writesOf = this.#writesOf();
     return { kind: 'clocks', clocks: { ...clocks, writesOf, chainsOf: writesOf.map(chainsIn) } };
@@ -127,39 +129,39 @@ class Assignment {
   }
 
   /**
-   * Skips predecessors that the vertex already includes, because most reads return something that their session has
-   * already passed.
+   * Merges the predecessor's clock into the vertex's clock, unless it is already included. That is the common case,
+   * because most reads return a write that their session has already seen.
    */
   #join(vertex: number, predecessor: number): void {
     if (predecessor < 0) return;
     const column = this.#chain[predecessor] as number;
-    if (column >= 0 && (this.#at[vertex * this.#stride + column] as number) >= (this.#place[predecessor] as number))
+    if (column >= 0 && (this.#at[vertex * this.#stride + column] as number) >= (this.#position[predecessor] as number))
       return;
     joinClocks(this.#at, this.#stride, this.#lengths.length, vertex, predecessor);
   }
 
-  /** False if the table of clocks would exceed its limit. */
+  /** Appends the vertex to a chain. Returns false if the clock table would exceed its memory limit. */
   #append(vertex: number): boolean {
     let chain = this.#chainFor(vertex);
     if (chain < 0) {
       chain = this.#lengths.push(0) - 1;
       if (chain === this.#stride && !this.#widen()) return false;
     }
-    const place = (this.#lengths[chain] as number) + 1;
-    this.#lengths[chain] = place;
+    const position = (this.#lengths[chain] as number) + 1;
+    this.#lengths[chain] = position;
     this.#chain[vertex] = chain;
-    this.#place[vertex] = place;
+    this.#position[vertex] = position;
     this.#latest[this.#index.session[vertex] as number] = chain;
-    this.#at[vertex * this.#stride + chain] = place;
+    this.#at[vertex * this.#stride + chain] = position;
     return true;
   }
 
-  /** A chain whose end precedes the vertex; preferably the chain of its session. */
+  /** Returns a chain whose last write precedes the vertex, preferably its session's chain, or -1 if there is none. */
   #chainFor(vertex: number): number {
     const row = vertex * this.#stride;
     const own = this.#latest[this.#index.session[vertex] as number] as number;
     const isOpen = (chain: number): boolean =>
-      this.#at[row + chain] === this.#lengths[chain] && (this.#lengths[chain] as number) < longest;
+      this.#at[row + chain] === this.#lengths[chain] && (this.#lengths[chain] as number) < maxChainLength;
     if (own >= 0 && isOpen(own)) return own;
     for (let chain = 0; chain < this.#lengths.length; chain++) if (isOpen(chain)) return chain;
     return -1;
@@ -189,8 +191,10 @@ class Assignment {
         else members.push(vertex);
       }
       return [...byChain].map(([chain, members]) => {
-        const vertices = Int32Array.from(members.toSorted((one, other) => this.#place[one]! - this.#place[other]!));
-        return { chain, vertices, places: vertices.map((vertex) => this.#place[vertex] as number) };
+        const vertices = Int32Array.from(
+          members.toSorted((one, other) => this.#position[one]! - this.#position[other]!),
+        );
+        return { chain, vertices, positions: vertices.map((vertex) => this.#position[vertex] as number) };
       });
     });
   }
@@ -199,8 +203,8 @@ class Assignment {
 export const chainsIn = (columns: readonly ChainWrites[]): Int32Array => Int32Array.from(columns, ({ chain }) => chain);
 
 /**
- * Replaces the clock of `vertex` by the entry-wise maximum of itself and that of `predecessor`. True if that changed
- * it.
+ * Sets the clock of `vertex` to the element-wise maximum of its own clock and the clock of `predecessor`. Returns true
+ * if it changed.
  */
 export function joinClocks(
   at: Uint16Array,
@@ -222,7 +226,9 @@ export function joinClocks(
   return changed;
 }
 
-/** 1 for the writes that precede something: someone read them, their session continues, or they are a cas. */
+/**
+ * Marks the writes that need a chain: writes that were read, writes that do not end their session, and cas operations.
+ */
 function neededWrites({ writes, source, session, operations, versions }: HistoryIndex): Uint8Array {
   const needed = new Uint8Array(source.length + versions.count);
   for (let vertex = 0; vertex < source.length; vertex++) {

@@ -1,36 +1,37 @@
 /**
- * Checks what one process can have seen of lists, for causal memory and PRAM. It needs an order of the appends and its
- * own reads in which each read follows the appends that it shows and precedes the others, and the appends of a list are
- * in list order. For lists nothing else has to be derived: the order exists if and only if these edges and the base
- * order have no cycle.
+ * Checks causal memory and PRAM for lists. Each process needs a view: an order of all appends and its own reads in
+ * which every read follows exactly the appends that it returned, and appends appear in list order. For lists, no
+ * further edges have to be derived. The view exists if and only if these edges and the base order are acyclic.
  */
-import { DerivedEdges, successorsOf, topological } from '../index/graph.ts';
-import { sessionsOf, type HistoryIndex } from '../index/history-index.ts';
+import { DerivedEdges, buildGraph, topologicalSort } from '../index/graph.ts';
+import { countSessions, type HistoryIndex } from '../index/history-index.ts';
 import { shortestCycle } from '../evidence/shortest-cycle.ts';
 import { Explainer } from '../evidence/explainer.ts';
-import { holds, type Outcome } from '../outcome.ts';
-import { fromOwnFuture } from '../sessions/lists.ts';
+import { holds, type Outcome } from '../verdict.ts';
+import { findReadOfOwnFuture } from '../sessions/lists.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 import { elementsIn } from './lists.ts';
 
-/** `alone`: a process learns nothing from the reads of others (PRAM). Otherwise causal memory. */
-export function checkViewsOfLists(index: HistoryIndex, alone: boolean, watch: Watch = unwatched): Outcome {
-  for (let session = 0; session < sessionsOf(index); session++) {
+/**
+ * Checks PRAM if `isPram` is set, where the reads of other processes impose no order. Otherwise checks causal memory.
+ */
+export function checkViewsOfLists(index: HistoryIndex, isPram: boolean, watch: Watch = unwatched): Outcome {
+  for (let session = 0; session < countSessions(index); session++) {
     watch();
-    const early = fromOwnFuture(index, session);
+    const early = findReadOfOwnFuture(index, session);
     if (early !== undefined) return { valid: false, cycle: early };
-    const edges = edgesOf(index, session, watch);
+    const edges = deriveSessionEdges(index, session, watch);
     if (edges.count === 0) continue;
-    const successors = successorsOf(index, edges, alone ? session : undefined);
-    if (topological(index.vertices, successors).acyclic) continue;
+    const successors = buildGraph(index, edges, isPram ? session : undefined);
+    if (topologicalSort(index.vertices, successors).acyclic) continue;
     const explainer = new Explainer(index, successors, edges, true);
     return { valid: false, cycle: shortestCycle(index, successors, edges, explainer) };
   }
   return holds;
 }
 
-/** The edges that follow from the reads of one session. */
-function edgesOf(index: HistoryIndex, session: number, watch: Watch): DerivedEdges {
+/** Derives the edges that follow from the reads of one session. */
+function deriveSessionEdges(index: HistoryIndex, session: number, watch: Watch): DerivedEdges {
   const { sessionStart, operations, key, versions, source } = index;
   const edges = new DerivedEdges();
   const last = new Map<number, number>();
@@ -50,7 +51,7 @@ function edgesOf(index: HistoryIndex, session: number, watch: Watch): DerivedEdg
       at = parent;
     }
     const previous = last.get(key[read] as number);
-    if (previous !== undefined) between(index, previous, read, edges);
+    if (previous !== undefined) addDifferenceEdges(index, previous, read, edges);
     last.set(key[read] as number, read);
   }
   for (const [of, read] of last) {
@@ -62,10 +63,10 @@ function edgesOf(index: HistoryIndex, session: number, watch: Watch): DerivedEdg
 }
 
 /**
- * The elements that one of two consecutive reads shows and the other does not. If one list continues the other, its
- * first new element is enough.
+ * Adds edges for the elements that only one of two consecutive reads returned. If the second list extends the first, an
+ * edge to its first new element is enough.
  */
-function between(index: HistoryIndex, first: number, second: number, edges: DerivedEdges): void {
+function addDifferenceEdges(index: HistoryIndex, first: number, second: number, edges: DerivedEdges): void {
   const { source, versions, operations } = index;
   const older = source[first] as number;
   let next = -1;

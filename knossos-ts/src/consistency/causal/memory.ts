@@ -1,18 +1,17 @@
 /**
  * Causal memory (CM; Ahamad et al. 1995) of registers: every process has a legal view that respects the causal order.
  */
-import { successorsOf } from '../index/graph.ts';
-import { initially, sessionsOf, type HistoryIndex } from '../index/history-index.ts';
-import { shortestCycle } from '../evidence/shortest-cycle.ts';
-import { Explainer } from '../evidence/explainer.ts';
-import type { Edge } from '../evidence/edges.ts';
-import { holds, type Outcome } from '../outcome.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
+import type { Edge } from '../evidence/edges.ts';
+import { Explainer } from '../evidence/explainer.ts';
+import { shortestCycle } from '../evidence/shortest-cycle.ts';
+import { buildGraph } from '../index/graph.ts';
+import { initially, countSessions, type HistoryIndex } from '../index/history-index.ts';
+import { holds, type Outcome } from '../verdict.ts';
 import { isBefore, type Clocks } from './clocks.ts';
-import { View, type CausalFindings } from './view.ts';
-import { type BaseOrder } from './base-order.ts';
+import { View, type CausalFindings, type BaseOrder } from './view.ts';
 
-/** For an index whose causal order has no cycle, and that is causally consistent. */
+/** Requires a history that is causally consistent, which implies an acyclic causal order. */
 export function checkMemoryOfRegisters(
   index: HistoryIndex,
   clocks: Clocks,
@@ -20,17 +19,17 @@ export function checkMemoryOfRegisters(
   watch: Watch = unwatched,
 ): Outcome {
   const base = causalBase(index, clocks);
-  for (let session = 0; session < sessionsOf(index); session++) {
+  for (let session = 0; session < countSessions(index); session++) {
     watch();
     const view = new View(index, base, session, watch);
-    if (!view.isLegal(known)) return { valid: false, cycle: cycleOf(index, view) };
+    if (!view.isLegal(known)) return { valid: false, cycle: findViewCycle(index, view) };
   }
   return holds;
 }
 
-/** `observer`: the session, if observations of other sessions do not count. */
-export function cycleOf(index: HistoryIndex, view: View, observer?: number): Edge[] {
-  const successors = successorsOf(index, view.edges, observer);
+/** Extracts the cycle from an illegal view. If `observer` is given, the reads of all other sessions are ignored. */
+export function findViewCycle(index: HistoryIndex, view: View, observer?: number): Edge[] {
+  const successors = buildGraph(index, view.edges, observer);
   const explainer = new Explainer(index, successors, view.edges, true);
   const { initialRead } = view;
   if (initialRead === undefined) return shortestCycle(index, successors, view.edges, explainer);
@@ -41,16 +40,16 @@ export function cycleOf(index: HistoryIndex, view: View, observer?: number): Edg
 const noColumns = new Int32Array(0);
 
 function causalBase(index: HistoryIndex, clocks: Clocks): BaseOrder {
-  const { chains, stride, at, chain, place, writesOf, chainsOf } = clocks;
+  const { chains, stride, at, chain, position, writesOf, chainsOf } = clocks;
   let longest = 0;
-  for (let session = 0; session < sessionsOf(index); session++)
+  for (let session = 0; session < countSessions(index); session++)
     longest = Math.max(longest, index.sessionStart[session + 1]! - index.sessionStart[session]!);
-  // One array for all sessions, because the first access to new memory is slow.
+  // All sessions share one array, because touching fresh memory is slow.
   const scratch = new Int32Array(longest * chains);
   return {
     columns: () => chains,
     columnOf: (write) => chain[write] as number,
-    place,
+    position,
     writesOf: (key) => writesOf[key] ?? [],
     columnsOf: (key) => chainsOf[key] ?? noColumns,
     rows: (session) => {
@@ -64,7 +63,7 @@ function causalBase(index: HistoryIndex, clocks: Clocks): BaseOrder {
     },
     join: (rows, row, write) => joinRow(rows, row, at, write * stride, chains),
     before: (write, column) => at[write * stride + column] as number,
-    learns: () => true,
+    hasForeignPredecessors: () => true,
     reaches: (write, other) => write === other || isBefore(clocks, write, other),
   };
 }

@@ -1,34 +1,32 @@
 /**
- * Checks what one process can have seen of registers, for causal memory (CM, Bouajjani et al. 2017, "HB_o" in section
- * 5) and PRAM. Consider the smallest order that contains the base order and, for each read of w1 by the process and
- * each write w2 to the same key before that read, w2 before w1. The process has a legal view if and only if this order
- * is acyclic and no write precedes its reads of the initial value. The two models differ only in the base order: the
- * causal order, or the orders of all sessions together with the observations of this process.
+ * Checks the view of one process for registers, as needed by causal memory (CM; Bouajjani et al. 2017, "HB_o" in
+ * section 5) and PRAM. Take the smallest order that contains the base order and satisfies this rule: if the process
+ * reads w1, and a write w2 to the same key precedes that read, then w2 precedes w1. The process has a legal view if and
+ * only if this order is acyclic and no write precedes a read of the initial value. The two models differ only in the
+ * base order. CM uses the causal order, and PRAM uses all session orders plus the reads of this process.
  *
- * Clocks are kept for the operations of this process only. There are few edges, because most writes that a read has
- * seen already precede its source. If an edge adds something before an earlier read, that read's clock is updated and
- * the read is checked again, until nothing changes. The edges that follow from the causal order alone are the conflicts
- * of causal convergence. If these are known, only their consequences remain to be checked.
+ * Clocks are stored only for the operations of this process. There are few edges, because most writes that precede a
+ * read already precede its source. When an edge gives an earlier read a new predecessor, that read's clock is updated
+ * and the read is checked again, until a fixed point is reached. The edges that follow from the causal order alone are
+ * the conflict edges of causal convergence. If they have already been computed, only their consequences are checked.
  */
-import { DerivedEdges } from '../index/graph.ts';
-import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
-import { upTo, type ChainWrites } from './clocks.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
-import { formsCycle } from './view-cycle.ts';
-import type { BaseOrder } from './base-order.ts';
+import { DerivedEdges, type EdgeColumns } from '../index/graph.ts';
+import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
+import { countUpTo, type ChainWrites } from './clocks.ts';
 
-/** What is already known about the causal order. */
+/** Results of the causal consistency check that a view can reuse. */
 export interface CausalFindings {
-  /** For each read in turn: the writes before it that its source does not follow. They must precede the source. */
+  /** The conflict edges, sorted by read. Each leads from a write that precedes the read to the read's source. */
   readonly conflicts: DerivedEdges;
-  /** The positions of the writes in an order that respects the base order and the conflicts, if there is one. */
+  /** The position of each write in an order that respects the base order and the conflict edges, if one exists. */
   readonly rank?: Int32Array;
 }
 
 export class View {
   /** Each edge follows from the base order and the edges before it. */
   readonly edges: DerivedEdges = new DerivedEdges();
-  /** A read of the initial value, and a write before it. */
+  /** Set if a write precedes a read of the initial value, which makes the view illegal. */
   initialRead: { readonly read: number; readonly write: number } | undefined;
   readonly #index: HistoryIndex;
   readonly #base: BaseOrder;
@@ -51,15 +49,15 @@ export class View {
   }
 
   /**
-   * True if there is a legal view. Otherwise `edges` contain a cycle, or `initialRead` is set. `known`: only if the
-   * base is the causal order; edges that respect its rank need no search for cycles.
+   * Returns true if the process has a legal view. Otherwise `edges` contains a cycle or `initialRead` is set. Pass
+   * `known` only if the base order is the causal order. If all edges respect `known.rank`, cycle detection is skipped.
    */
   isLegal(known?: CausalFindings): boolean {
     if (known === undefined) this.#scanAll();
     else this.#adopt(known.conflicts);
     const rank = known?.rank;
-    while (!this.#isBroken && this.#propagate());
-    if (this.#isBroken) return false;
+    while (!this.#isViolated && this.#propagate());
+    if (this.#isViolated) return false;
     const { count, from, to } = this.edges;
     const isAgainst = (edge: number): boolean =>
       rank === undefined || (rank[from[edge] as number] as number) > (rank[to[edge] as number] as number);
@@ -68,11 +66,11 @@ export class View {
     return true;
   }
 
-  get #isBroken(): boolean {
+  get #isViolated(): boolean {
     return this.#contradicts || this.initialRead !== undefined;
   }
 
-  /** The conflicts of one session's reads are contiguous. */
+  /** Copies the conflict edges of this session's reads, which are contiguous. */
   #adopt({ read, count, from, to }: DerivedEdges): void {
     let edge = firstAtLeast(read, count, this.#first);
     for (; edge < count && (read[edge] as number) < this.#end; edge++) {
@@ -84,13 +82,13 @@ export class View {
   }
 
   /**
-   * Everything that preceded an earlier read of the key precedes that read's source, and that source now precedes this
-   * one's.
+   * Derives the edges of every read. Writes that precede the previous read of the key already precede that read's
+   * source, so a single edge between the two sources covers them.
    */
   #scanAll(): void {
     const { source, key } = this.#index;
     const earlier = new Map<number, number>();
-    for (let read = this.#first; read < this.#end && !this.#isBroken; read++) {
+    for (let read = this.#first; read < this.#end && !this.#isViolated; read++) {
       this.#watch();
       const own = source[read] as number;
       if (own === nothing) continue;
@@ -103,7 +101,7 @@ export class View {
     }
   }
 
-  /** `before`: the previous read of the key. Writes that it had already seen are skipped. */
+  /** Derives the edges of one read. Skips writes that already precede `before`, the previous read of the same key. */
   #scan(read: number, before: number): void {
     const rows = this.#rows;
     const own = this.#index.source[read] as number;
@@ -124,7 +122,7 @@ export class View {
   }
 
   #see(read: number, writes: ChainWrites, limit: number): void {
-    let last = upTo(writes, limit) - 1;
+    let last = countUpTo(writes, limit) - 1;
     if (last >= 0 && writes.vertices[last] === read) last--;
     if (last >= 0) this.#add(writes.vertices[last] as number, read);
   }
@@ -146,17 +144,20 @@ export class View {
     if (contradicts) this.#contradicts = true;
   }
 
-  /** Every operation after the end of an edge is also after its start. False if nothing changed. */
+  /**
+   * Updates the clocks so that every operation after an edge's target also follows its origin. Returns false if no
+   * clock changed.
+   */
   #propagate(): boolean {
     const columns = this.#columns;
-    const { place } = this.#base;
+    const { position } = this.#base;
     const changed = new Set<number>();
     for (let edge = 0; edge < this.edges.count; edge++) {
       this.#watch();
       const from = this.edges.from[edge] as number;
-      const end = this.#firstWith(this.#base.columnOf(from), place[from] as number);
+      const end = this.#firstWith(this.#base.columnOf(from), position[from] as number);
       const to = this.edges.to[edge] as number;
-      for (let at = this.#firstWith(this.#base.columnOf(to), place[to] as number); at < end; at++) {
+      for (let at = this.#firstWith(this.#base.columnOf(to), position[to] as number); at < end; at++) {
         // Rows only grow along a session, so later operations include this already.
         if (!this.#base.join(this.#rows, at * columns, from)) break;
         changed.add(at);
@@ -169,27 +170,148 @@ export class View {
     return changed.size > 0;
   }
 
-  /** The first operation of the session that the write precedes. Rows only grow along a session. */
-  #firstWith(column: number, place: number): number {
+  /**
+   * Finds the session's first operation that follows the given write. Binary search works because clocks only grow
+   * along a session.
+   */
+  #firstWith(column: number, position: number): number {
     let low = 0;
     let high = this.#end - this.#first;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#rows[middle * this.#columns + column] as number) >= place) high = middle;
+      if ((this.#rows[middle * this.#columns + column] as number) >= position) high = middle;
       else low = middle + 1;
     }
     return low;
   }
 }
 
-/** The index of the first of `count` ascending numbers that is at least `least`. */
-function firstAtLeast(numbers: Int32Array, count: number, least: number): number {
+/** Returns the index of the first of `count` ascending numbers that is at least `min`. */
+function firstAtLeast(numbers: Int32Array, count: number, min: number): number {
   let low = 0;
   let high = count;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((numbers[middle] as number) >= least) high = middle;
+    if ((numbers[middle] as number) >= min) high = middle;
     else low = middle + 1;
   }
   return low;
+}
+
+/**
+ * The order that is known before any read is considered, from which the view of each session starts. It is stored as
+ * vector clocks: each column is a chain of totally ordered writes, and each row is the clock of an operation.
+ */
+export interface BaseOrder {
+  /**
+   * Returns one row per operation of the session, covering the operation and all its predecessors. The caller may
+   * modify the rows. They are valid until the next call.
+   */
+  rows(session: number): Int32Array;
+  /** The number of columns per row. This and the members below refer to the session that was last passed to `rows`. */
+  columns(): number;
+  columnOf(write: number): number;
+  /** The 1-based position of each write in its column. */
+  readonly position: Int32Array;
+  writesOf(key: number): readonly ChainWrites[];
+  /** The columns that contain writes to the key. */
+  columnsOf(key: number): Int32Array;
+  /** Merges the clock of a write into a row. Returns true if the row changed. */
+  join(rows: Int32Array, at: number, write: number): boolean;
+  /** Counts the writes in `column` that precede or equal `write`. This is the entry in the write's own row. */
+  before(write: number, column: number): number;
+  /** Returns false if no write in another column precedes `write`. */
+  hasForeignPredecessors(write: number): boolean;
+  /** Whether `write` precedes or equals `other`. */
+  reaches(write: number, other: number): boolean;
+}
+
+// Checks whether the edges of a view form a cycle with its base order. Only the endpoints of the edges are considered.
+// Endpoints in one column are totally ordered, so each endpoint needs a link only from its last predecessor in every
+// other column.
+
+function formsCycle(edges: EdgeColumns, base: BaseOrder, watch: Watch): boolean {
+  const ends = new EndpointGraph(base);
+  for (let edge = 0; edge < edges.count; edge++) {
+    ends.add(edges.from[edge] as number);
+    ends.add(edges.to[edge] as number);
+  }
+  ends.order(watch);
+  for (let edge = 0; edge < edges.count; edge++) ends.link(edges.from[edge] as number, edges.to[edge] as number);
+  return ends.hasCycle();
+}
+
+class EndpointGraph {
+  readonly #base: BaseOrder;
+  readonly #number = new Map<number, number>();
+  readonly #writes: number[] = [];
+  readonly #columns = new Map<number, number[]>();
+  readonly #next: number[][] = [];
+  readonly #incoming: number[] = [];
+
+  constructor(base: BaseOrder) {
+    this.#base = base;
+  }
+
+  add(write: number): void {
+    if (this.#number.has(write)) return;
+    this.#number.set(write, this.#writes.push(write) - 1);
+    this.#next.push([]);
+    this.#incoming.push(0);
+    const column = this.#base.columnOf(write);
+    const members = this.#columns.get(column);
+    if (members === undefined) this.#columns.set(column, [write]);
+    else members.push(write);
+  }
+
+  /** Links each endpoint to its direct predecessors in the base order. */
+  order(watch: Watch): void {
+    const { position } = this.#base;
+    for (const members of this.#columns.values()) {
+      members.sort((one, other) => (position[one] as number) - (position[other] as number));
+      for (let at = 1; at < members.length; at++) this.link(members[at - 1] as number, members[at] as number);
+    }
+    for (const write of this.#writes) {
+      watch();
+      if (!this.#base.hasForeignPredecessors(write)) continue;
+      const own = this.#base.columnOf(write);
+      for (const [column, members] of this.#columns) {
+        if (column === own) continue;
+        const last = this.#lastBefore(members, write);
+        if (last !== undefined) this.link(last, write);
+      }
+    }
+  }
+
+  #lastBefore(members: readonly number[], write: number): number | undefined {
+    let low = 0;
+    let high = members.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#base.reaches(members[middle] as number, write)) low = middle + 1;
+      else high = middle;
+    }
+    return members[low - 1];
+  }
+
+  link(from: number, to: number): void {
+    const target = this.#number.get(to) as number;
+    this.#next[this.#number.get(from) as number]?.push(target);
+    this.#incoming[target] = (this.#incoming[target] as number) + 1;
+  }
+
+  /** Kahn's algorithm. */
+  hasCycle(): boolean {
+    const free = this.#incoming.flatMap((count, number) => (count === 0 ? [number] : []));
+    let left = this.#incoming.length;
+    for (let number = free.pop(); number !== undefined; number = free.pop()) {
+      left--;
+      for (const target of this.#next[number] ?? []) {
+        const count = (this.#incoming[target] as number) - 1;
+        this.#incoming[target] = count;
+        if (count === 0) free.push(target);
+      }
+    }
+    return left > 0;
+  }
 }

@@ -2,13 +2,12 @@ import { expect, test } from 'vitest';
 import type { Value } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
 import { Script } from '../../testing/script.ts';
-import { CatchingUp, type Peek } from './catching-up.ts';
-import { judgeConvergence } from './convergence.ts';
+import { CatchingUp, type Peek, judgeConvergence } from './convergence.ts';
 
 const peek = (replica: string, value: Value, time = 100): Peek => ({ replica, key: 'x', value, time });
 const twoWrites = pairOperations(new Script('x').does(1, 'write', 1, null).does(2, 'write', 2, null).events);
 
-test('replicas that agree on an issued value have converged, at the time at which the last one reached it', () => {
+test('replicas that agree on a written value converge when the last one reaches it', () => {
   const peeks = [peek('n1', 2, 110), peek('n2', 1, 110), peek('n1', 2, 130), peek('n2', 2, 130), peek('n2', 2, 150)];
 
   const { verdict, timeToConverge, lost } = judgeConvergence(twoWrites, peeks, { since: 100 });
@@ -20,12 +19,12 @@ test('replicas that end with different values have not converged', () => {
   const { verdict, timeToConverge } = judgeConvergence(twoWrites, [peek('n1', 1), peek('n2', 2)], { since: 100 });
   expect(verdict).toMatchObject({
     valid: false,
-    sentence: 'Replica n1 ended with 1 for key x and replica n2 with 2.',
+    sentence: 'Replicas diverged on key x: n1 ended with 1 and n2 with 2.',
   });
   expect(timeToConverge).toBeUndefined();
 });
 
-test('a replica that reaches new values until the end has not diverged, and one that alternates between values has', () => {
+test('a replica that keeps reaching new values is catching up, but a replica that alternates has diverged', () => {
   const script = new Script('x');
   for (let value = 1; value <= 9; value++) script.does(1, 'write', value, null);
   const operations = pairOperations(script.events);
@@ -44,7 +43,7 @@ test('a replica that reaches new values until the end has not diverged, and one 
   expect(judge([1, 3, 5, 7, 9])).toEqual({ valid: true });
 });
 
-test('a value that was never written does not count as catching up, and one of a failed write may', () => {
+test('a lagging replica may hold the value of a failed write, but not a value that was never written', () => {
   const script = new Script('x').does(1, 'write', 1, null).does(2, 'write', 9, null);
   for (let value = 2; value <= 5; value++) script.invoke(1, 'write', value).fail(1, 'write');
   const operations = pairOperations(script.events);
@@ -55,11 +54,11 @@ test('a value that was never written does not count as catching up, and one of a
   expect(judge(5).valid).toBe('unknown');
   expect(judge(6)).toMatchObject({
     valid: false,
-    sentence: 'Replica n2 ended with 6 for key x, but no operation ever tried to put 6 there.',
+    sentence: 'Replica n2 ended with 6 for key x, but no operation ever tried to write 6.',
   });
 });
 
-test('the time after the last peek does not count, so that the end of the observation and its verdict agree', () => {
+test('the checker agrees with CatchingUp about when the replicas have settled', () => {
   const script = new Script('x');
   for (let value = 0; value <= 9; value++) script.does(1, 'write', value, null);
   const operations = pairOperations(script.events);
@@ -76,7 +75,7 @@ test('the time after the last peek does not count, so that the end of the observ
   }
 });
 
-test('a new value on one key shows that the replica is catching up, and two others that differ are still judged', () => {
+test('progress on any key counts as catching up, but settled replicas are still compared', () => {
   const script = new Script('y');
   for (let value = 0; value <= 400; value += 100) script.does(1, 'write', value, null);
   const operations = [...twoWrites, ...pairOperations(script.events)];
@@ -91,17 +90,17 @@ test('a new value on one key shows that the replica is catching up, and two othe
   const third = [...rounds, of('n3', 'x', 1, 0), of('n3', 'x', 1, 400)];
   expect(judgeConvergence(operations, third, { since: 0 }).verdict).toMatchObject({
     valid: false,
-    sentence: 'Replica n1 ended with 2 for key x and replica n3 with 1.',
+    sentence: 'Replicas diverged on key x: n1 ended with 2 and n3 with 1.',
   });
 });
 
-test('a final value that only a failed operation tried to write breaks the model, one of unknown outcome does not', () => {
+test('a final value from a failed write is a violation, but a value from an indeterminate write is not', () => {
   const failed = new Script('x').invoke(1, 'write', 1).fail(1, 'write').invoke(2, 'write', 2).info(2, 'write');
   const judge = (value: Value) =>
     judgeConvergence(pairOperations(failed.events), [peek('n1', value), peek('n2', value)], { since: 0 }).verdict;
   expect(judge(1)).toMatchObject({
     valid: false,
-    sentence: 'All replicas ended with 1 for key x, but no operation that may have taken effect put 1 there.',
+    sentence: 'All replicas ended with 1 for key x, but no successful or indeterminate operation wrote 1.',
   });
   expect([judge(2), judge(null)]).toEqual([{ valid: true }, { valid: true }]);
 });
@@ -111,28 +110,28 @@ test('an acknowledged write that disappeared without a successor is lost, and th
   expect({ verdict, lost: lost.map(({ input }) => input) }).toEqual({ verdict: { valid: true }, lost: [2] });
 });
 
-test('an append that no replica shows is lost, and an order of appends is a value to agree on', () => {
+test('an append missing from all replicas is lost, and replicas must agree on the order of appends', () => {
   const appends = pairOperations(new Script('x').does(1, 'append', 1, null).does(2, 'append', 2, null).events);
   const { lost } = judgeConvergence(appends, [peek('n1', [2]), peek('n2', [2])], { since: 0 });
   const { verdict } = judgeConvergence(appends, [peek('n1', [1, 2]), peek('n2', [2, 1])], { since: 0 });
   expect([lost.map(({ input }) => input), verdict.valid]).toEqual([[1], false]);
 });
 
-test('a write that overlapped the one that is left was not lost, whichever of them began first', () => {
+test('a write that overlaps the surviving write is not lost, whichever started first', () => {
   const script = new Script('x').invoke(1, 'write', 1).does(2, 'write', 2, null).ok(1, 'write');
   const lost = (value: Value) =>
     judgeConvergence(pairOperations(script.events), [peek('n1', value)], { since: 0 }).lost.length;
   expect([lost(1), lost(2), lost(null)]).toEqual([0, 0, 1]);
 });
 
-test('a write of a value that was there before is not lost while that value is there', () => {
+test('a repeated write is not lost if its value is the final value', () => {
   const again = new Script('x').does(1, 'write', 1, null).does(1, 'write', 2, null).does(1, 'write', 1, null);
   const lost = (value: Value) =>
     judgeConvergence(pairOperations(again.events), [peek('n1', value)], { since: 0 }).lost.map(({ input }) => input);
   expect([lost(1), lost(2), lost(null)]).toEqual([[], [1], [1]]);
 });
 
-test('a cas that took the value of a write is its successor, even one of unknown outcome', () => {
+test('a write is not lost if a cas replaced its value, even an indeterminate cas', () => {
   const cas = (type: 'ok' | 'info') => {
     const script = new Script('x').does(1, 'cas', [null, 1], { swapped: true });
     return type === 'ok'
@@ -152,23 +151,23 @@ test('a register may hold a list, which is one value', () => {
   expect([judge([1, 2]), judge([2]), judge([])]).toEqual([true, false, false]);
 });
 
-test('a key that was written to and never read leaves it unknown, however well the others agree', () => {
+test('the verdict is unknown if a written key was never read, even if all other keys agree', () => {
   const other = new Script('y').does(3, 'write', 3, null).events.map((event) => ({ ...event, index: event.index + 4 }));
   const both = [...new Script('x').does(1, 'write', 1, null).does(2, 'write', 2, null).events, ...other];
   expect(judgeConvergence(pairOperations(both), [peek('n1', 2), peek('n2', 2)], { since: 0 }).verdict)
     .toMatchInlineSnapshot(`
-    {
-      "detail": "key y was written to, and no replica was read for it after the run",
-      "valid": "unknown",
-    }
-  `);
+      {
+        "detail": "key y was written but not read from any replica after the run",
+        "valid": "unknown",
+      }
+    `);
 });
 
-test('a replica that was never read, and a run without any peek, leave it unknown', () => {
+test('the verdict is unknown if a replica was never read or there are no peeks', () => {
   const options = { since: 0, replicas: ['n1', 'n2'] };
   expect(judgeConvergence(twoWrites, [peek('n1', 2)], options).verdict).toMatchInlineSnapshot(`
     {
-      "detail": "replica n2 was not read for key x after the run",
+      "detail": "key x was not read from replica n2 after the run",
       "valid": "unknown",
     }
   `);

@@ -1,16 +1,16 @@
 /**
- * Checks a finished run for eventual consistency. After the writes have ended and all faults are healed, every key is
- * read repeatedly at every replica (`peek`). The replicas have converged when all of them agree on every key. The model
- * holds if they do and every final value was issued by an operation that completed or whose outcome is unknown, not by
- * one that failed. Replicas that differ while one of them is still catching up prove nothing, unless one has a value
- * that nobody ever tried to write. Acknowledged writes that disappeared without a successor are only counted, because a
- * last-writer-wins store loses some by design.
+ * Checks a finished run for eventual consistency. After the writes have stopped and all faults are healed, every key is
+ * read repeatedly from every replica (`peek`). The model holds if all replicas agree on every key, and every final
+ * value was written by an operation that succeeded or was indeterminate.
+ *
+ * A difference between replicas is inconclusive while one of them is still catching up, unless a replica has a value
+ * that no operation tried to write. Lost writes are counted but are not a violation, because a last-writer-wins store
+ * loses some writes by design.
  */
+import { attemptedValue, observedValue, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../history/operations-in.ts';
 import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
-import { attemptedValue, observedValue, producedValue } from '../../data-types/register-values.ts';
-import { CatchingUp, type Peek } from './catching-up.ts';
 
 export type ConvergenceVerdict =
   | { readonly valid: true }
@@ -19,28 +19,30 @@ export type ConvergenceVerdict =
 
 export interface Convergence {
   readonly verdict: ConvergenceVerdict;
-  /** By key: the final value of all replicas, for the keys on which they agree. */
+  /** The final value of each key on which all replicas agree. */
   readonly agreed: ReadonlyMap<ValueKey, Value>;
   /** Nanoseconds from `since` until the last replica reached its final value; undefined if they do not agree. */
   readonly timeToConverge: number | undefined;
-  /** Acknowledged writes to agreed keys that disappeared, although no operation that happened came after them. */
+  /**
+   * Acknowledged writes to the keys in `agreed` that disappeared, although no later operation can have replaced them.
+   */
   readonly lost: readonly Operation[];
 }
 
 export interface ConvergenceOptions {
   readonly initial?: Value;
-  /** When the writes had ended and all faults were healed, in nanoseconds since the start of the run. */
+  /** The time at which the writes had stopped and all faults were healed, in nanoseconds since the start of the run. */
   readonly since: number;
   /** Replicas that must have been read for every key. Default: all replicas that occur in the peeks. */
   readonly replicas?: readonly string[];
   /**
-   * Only compares the replicas, and not their values with those that operations wrote. For objects that are stored in
-   * another form.
+   * Compares the replicas only with each other, not with the written values. Use this for objects that are stored in a
+   * different representation.
    */
   readonly onlyCompare?: true;
 }
 
-/** `operations`: the operations of the clients. `peeks`: ordered by time. */
+/** Checks that the replicas converged. `operations` are the client operations. `peeks` must be sorted by time. */
 export function judgeConvergence(
   operations: readonly Operation[],
   peeks: readonly Peek[],
@@ -51,14 +53,14 @@ export function judgeConvergence(
   const keys = finalPeeks(peeks);
   const catchingUp = new CatchingUp();
   for (const peek of peeks) catchingUp.note(peek);
-  const isOnItsWay = (replica: string): boolean => catchingUp.includes(replica);
+  const isCatchingUp = (replica: string): boolean => catchingUp.includes(replica);
   const { onlyCompare = false } = options;
-  const judging: Judging = { replicas, initial, isOnItsWay, onlyCompare };
+  const judging: KeyCheckOptions = { replicas, initial, isCatchingUp, onlyCompare };
   const judged = new Map<ValueKey, JudgedKey>();
   let unread: Writes | undefined;
-  // Key by key, because the writes of a long run do not fit into memory together.
+  // Process one key at a time, because all the writes of a long run do not fit in memory.
   for (const ofKey of onlyCompare ? [] : operationsByKey(operations)) {
-    const writes = writesAmong(ofKey);
+    const writes = collectWrites(ofKey);
     const name = valueKey(ofKey[0]?.key ?? null);
     const finals = keys.get(name);
     if (finals !== undefined) judged.set(name, judgeKey(finals, judging, writes));
@@ -83,7 +85,7 @@ export function judgeConvergence(
   }
   const [unseen] = verdict.valid === true ? (unread?.all ?? []) : [];
   if (unseen !== undefined) {
-    const detail = `key ${showKey(unseen.key)} was written to, and no replica was read for it after the run`;
+    const detail = `key ${showKey(unseen.key)} was written but not read from any replica after the run`;
     verdict = { valid: 'unknown', detail };
   }
   const isConverged = agreed.size === keys.size && keys.size > 0;
@@ -95,7 +97,7 @@ export function judgeConvergence(
   };
 }
 
-/** The last peek by key and replica. */
+/** Returns the last peek of each key and replica. */
 function finalPeeks(peeks: readonly Peek[]): Map<ValueKey, Map<string, Peek>> {
   const keys = new Map<ValueKey, Map<string, Peek>>();
   for (const peek of peeks) {
@@ -106,47 +108,47 @@ function finalPeeks(peeks: readonly Peek[]): Map<ValueKey, Map<string, Peek>> {
   return keys;
 }
 
-/** The operations on one key. */
+/** The writes to one key. */
 interface Writes {
-  /** The position of the first of them; Infinity if there are none. */
+  /** The history position of the first write, or Infinity if there is none. */
   from: number;
-  /** Without operations that certainly failed. */
+  /** All writes except definite failures. */
   readonly all: Operation[];
   /** The values that operations tried to write, including failed ones. */
   readonly tried: Set<ValueKey>;
   /** The values that the operations in `all` write. */
   readonly values: Set<ValueKey>;
   /** The values that a cas replaced or may have replaced. */
-  readonly taken: Set<ValueKey>;
-  /** The value is a list of appended elements, not a single value. */
+  readonly replaced: Set<ValueKey>;
+  /** Whether the key holds a list of appended elements instead of a single value. */
   isList: boolean;
 }
 
-const none = (): Writes => ({
+const emptyWrites = (): Writes => ({
   from: Infinity,
   all: [],
   tried: new Set(),
   values: new Set(),
-  taken: new Set(),
+  replaced: new Set(),
   isList: false,
 });
-const noWrites = none();
+const noWrites = emptyWrites();
 
-/** `operations`: those of one key, by invocation. */
-function writesAmong(operations: readonly Operation[]): Writes {
-  const writes = none();
+/** `operations` must belong to one key and be sorted by invocation. */
+function collectWrites(operations: readonly Operation[]): Writes {
+  const writes = emptyWrites();
   for (const operation of operations) {
     const wanted = operation.f === 'append' ? operation.input : attemptedValue(operation);
     if (wanted === undefined) continue;
     writes.from = Math.min(writes.from, operation.called);
     writes.tried.add(valueKey(wanted));
     writes.isList ||= operation.f === 'append';
-    const made = operation.type === 'fail' ? undefined : producedBy(operation);
-    if (made === undefined) continue;
+    const produced = operation.type === 'fail' ? undefined : producedBy(operation);
+    if (produced === undefined) continue;
     writes.all.push(operation);
-    writes.values.add(valueKey(made));
+    writes.values.add(valueKey(produced));
     const seen = operation.f === 'cas' ? observedValue(operation) : undefined;
-    if (seen !== undefined) writes.taken.add(valueKey(seen));
+    if (seen !== undefined) writes.replaced.add(valueKey(seen));
   }
   return writes;
 }
@@ -154,10 +156,10 @@ function writesAmong(operations: readonly Operation[]): Writes {
 const producedBy = (operation: Operation): Value | undefined =>
   operation.f === 'append' ? operation.input : producedValue(operation);
 
-interface Judging {
+interface KeyCheckOptions {
   readonly replicas: readonly string[];
   readonly initial: Value;
-  readonly isOnItsWay: (replica: string) => boolean;
+  readonly isCatchingUp: (replica: string) => boolean;
   readonly onlyCompare: boolean;
 }
 
@@ -169,60 +171,66 @@ interface JudgedKey {
 
 function judgeKey(
   finals: ReadonlyMap<string, Peek>,
-  { replicas, initial, isOnItsWay, onlyCompare }: Judging,
+  { replicas, initial, isCatchingUp, onlyCompare }: KeyCheckOptions,
   writes: Writes,
 ): JudgedKey {
   const all = [...finals.values()];
   const [first] = all;
   const lost: readonly Operation[] = [];
   if (first === undefined) return { verdict: { valid: true }, lost };
-  const settled = all.filter(({ replica }) => !isOnItsWay(replica));
-  const apart = pairOf(settled);
-  if (apart !== undefined) {
-    const [one, other] = apart;
-    const sentence = `Replica ${one.replica} ended with ${showValue(one.value)} for key ${showKey(one.key)} and replica ${other.replica} with ${showValue(other.value)}.`;
-    return { verdict: { valid: false, sentence, peeks: apart }, lost };
+  const settled = all.filter(({ replica }) => !isCatchingUp(replica));
+  const diverged = findDifferingPair(settled);
+  if (diverged !== undefined) {
+    const [one, other] = diverged;
+    const sentence = `Replicas diverged on key ${showKey(one.key)}: ${one.replica} ended with ${showValue(one.value)} and ${other.replica} with ${showValue(other.value)}.`;
+    return { verdict: { valid: false, sentence, peeks: diverged }, lost };
   }
-  const late = pairOf(all)?.find(({ replica }) => isOnItsWay(replica));
+  const late = findDifferingPair(all)?.find(({ replica }) => isCatchingUp(replica));
   if (late !== undefined) {
-    // A replica may still pass through values of failed writes, but not reach a value that nobody tried to write.
+    // A lagging replica may pass through the values of failed writes, but never through a value that no operation tried
+    // to write.
     for (const peek of onlyCompare ? [] : all) {
-      const invented = strangeIn(peek.value, writes, writes.tried, initial);
+      const invented = findUnwritten(peek.value, writes, writes.tried, initial);
       if (invented === undefined) continue;
-      const sentence = `Replica ${peek.replica} ended with ${showValue(peek.value)} for key ${showKey(peek.key)}, but no operation ever tried to put ${showValue(invented)} there.`;
+      const sentence = `Replica ${peek.replica} ended with ${showValue(peek.value)} for key ${showKey(peek.key)}, but no operation ever tried to write ${showValue(invented)}.`;
       return { verdict: { valid: false, sentence, peeks: [peek] }, lost };
     }
     const detail = `replica ${late.replica} was still catching up at the last read`;
     return { verdict: { valid: 'unknown', detail }, lost };
   }
-  const strange = onlyCompare ? undefined : strangeIn(first.value, writes, writes.values, initial);
-  if (strange !== undefined) {
-    const sentence = `All replicas ended with ${showValue(first.value)} for key ${showKey(first.key)}, but no operation that may have taken effect put ${showValue(strange)} there.`;
+  const unwritten = onlyCompare ? undefined : findUnwritten(first.value, writes, writes.values, initial);
+  if (unwritten !== undefined) {
+    const sentence = `All replicas ended with ${showValue(first.value)} for key ${showKey(first.key)}, but no successful or indeterminate operation wrote ${showValue(unwritten)}.`;
     return { verdict: { valid: false, sentence, peeks: [first] }, lost };
   }
   const unseen = replicas.find((replica) => !finals.has(replica));
   if (unseen === undefined)
     return { verdict: { valid: true }, agreed: first, lost: onlyCompare ? [] : lostWrites(writes, first.value) };
-  const detail = `replica ${unseen} was not read for key ${showKey(first.key)} after the run`;
+  const detail = `key ${showKey(first.key)} was not read from replica ${unseen} after the run`;
   return { verdict: { valid: 'unknown', detail }, lost };
 }
 
-/** A part of the value that is not in `put`. */
-const strangeIn = (value: Value, writes: Writes, put: ReadonlySet<ValueKey>, initial: Value): Value | undefined =>
+/** Returns the value, or an element of it, that is neither the initial value nor in `written`. */
+const findUnwritten = (
+  value: Value,
+  writes: Writes,
+  written: ReadonlySet<ValueKey>,
+  initial: Value,
+): Value | undefined =>
   sameValue(value, initial)
     ? undefined
-    : partsOf(value, writes).find((part) => !sameValue(part, initial) && !put.has(valueKey(part)));
+    : toElements(value, writes).find((part) => !sameValue(part, initial) && !written.has(valueKey(part)));
 
-/** Two peeks with different values. */
-function pairOf([first, ...others]: readonly Peek[]): readonly [Peek, Peek] | undefined {
+/** Returns two peeks with different values, if there are any. */
+function findDifferingPair([first, ...others]: readonly Peek[]): readonly [Peek, Peek] | undefined {
   const other = others.find(({ value }) => first !== undefined && !sameValue(value, first.value));
   return first === undefined || other === undefined ? undefined : [first, other];
 }
 
-const partsOf = (value: Value, { isList: isMadeOfParts }: Writes): readonly Value[] =>
-  isMadeOfParts && isList(value) ? value : [value];
+const toElements = (value: Value, { isList: holdsList }: Writes): readonly Value[] =>
+  holdsList && isList(value) ? value : [value];
 
-/** When the last replica first had its final value. */
+/** Returns the time at which the last replica reached its final value. */
 function settledAt(peeks: readonly Peek[], agreed: ReadonlyMap<ValueKey, Value>): number {
   let settled = 0;
   const since = new Map<string, number>();
@@ -235,27 +243,83 @@ function settledAt(peeks: readonly Peek[], agreed: ReadonlyMap<ValueKey, Value>)
   return settled;
 }
 
-/** The key of the value that the write produced. */
-const nameOf = (write: Operation): ValueKey => valueKey(producedBy(write) as Value);
+const producedKey = (write: Operation): ValueKey => valueKey(producedBy(write) as Value);
 
 /**
- * Finds lost writes. A write is lost if it was acknowledged, its value is not the final one, and no operation that may
- * have happened can have replaced it: no other write ended after it began, and no cas took its value. An append is lost
- * if it is not in the final list. If several writes may have replaced each other and none is left, one of them counts
- * as lost.
+ * Finds lost writes. An acknowledged write is lost if its value is not the final value and no operation can have
+ * replaced it: no other write completed after it started, and no cas observed its value. An append is lost if it is
+ * missing from the final list. If several writes may have replaced each other but none of their values survived, one of
+ * them counts as lost.
  */
 function lostWrites(writes: Writes, final: Value): Operation[] {
-  const there = new Set(partsOf(final, writes).map(valueKey));
+  const surviving = new Set(toElements(final, writes).map(valueKey));
   const latest = writes.all.toSorted((one, other) => other.returned - one.returned).slice(0, 2);
   const lost = writes.all.filter((write) => {
-    if (write.type !== 'ok' || there.has(nameOf(write))) return false;
+    if (write.type !== 'ok' || surviving.has(producedKey(write))) return false;
     if (write.f === 'append') return true;
     const isReplaced = latest.some((other) => other !== write && other.returned > write.called);
-    return !isReplaced && !writes.taken.has(nameOf(write));
+    return !isReplaced && !writes.replaced.has(producedKey(write));
   });
   if (lost.length > 0 || writes.isList || writes.all.some(({ type }) => type === 'info')) return lost;
   // The final value may have been written several times, the last time after all other writes.
-  const left = Math.max(...writes.all.map((write) => (there.has(nameOf(write)) ? write.returned : -Infinity)));
-  const newer = writes.all.filter((write) => write.called > left && !writes.taken.has(nameOf(write)));
+  const left = Math.max(...writes.all.map((write) => (surviving.has(producedKey(write)) ? write.returned : -Infinity)));
+  const newer = writes.all.filter((write) => write.called > left && !writes.replaced.has(producedKey(write)));
   return newer.toSorted((one, other) => other.returned - one.returned).slice(0, 1);
+}
+
+// Detects replicas that are still catching up. Replicating a log entry by entry may outlast the observation period, and
+// a replica that is only behind has not diverged. A replica is catching up as long as it reaches values that it has not
+// had before. Alternating between earlier values does not count.
+
+/** A sample of one replica's value for one key. */
+export interface Peek {
+  readonly replica: string;
+  readonly key: Value;
+  readonly value: Value;
+  /** Nanoseconds since the start of the run. */
+  readonly time: number;
+}
+
+/** The fraction of the observation period that must pass without a new value before a replica counts as settled. */
+const quietFraction = 1 / 4;
+
+interface ReplicaProgress {
+  readonly since: number;
+  /** When the replica last reached a new value. */
+  lastProgress: number;
+  readonly seen: Map<ValueKey, Set<ValueKey>>;
+}
+
+export class CatchingUp {
+  readonly #replicas = new Map<string, ReplicaProgress>();
+  #now = -Infinity;
+
+  /** Records a peek. Peeks must be recorded in time order. */
+  note({ replica, key, value, time }: Peek): void {
+    this.#now = time;
+    let watched = this.#replicas.get(replica);
+    if (watched === undefined)
+      this.#replicas.set(replica, (watched = { since: time, lastProgress: -Infinity, seen: new Map() }));
+    const name = valueKey(key);
+    const values = watched.seen.get(name);
+    if (values === undefined) watched.seen.set(name, new Set([valueKey(value)]));
+    else if (!values.has(valueKey(value))) {
+      values.add(valueKey(value));
+      watched.lastProgress = time;
+    }
+  }
+
+  /**
+   * Whether the replica reached a new value in the last quarter of the observation period. The period ends at the
+   * latest peek, not at the current time, so the code that stops observing and the checker reach the same result.
+   */
+  includes(replica: string): boolean {
+    const watched = this.#replicas.get(replica);
+    return watched !== undefined && this.#now - watched.lastProgress < (this.#now - watched.since) * quietFraction;
+  }
+
+  /** Whether any replica is still catching up. */
+  goesOn(): boolean {
+    return [...this.#replicas.keys()].some((replica) => this.includes(replica));
+  }
 }

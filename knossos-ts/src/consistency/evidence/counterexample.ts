@@ -1,44 +1,41 @@
-/** Assembles a counterexample: its operations, its sentence, and its verification. */
+/** Assembles a counterexample from a cycle: collects its operations, explains it and verifies it. */
 import type { Operation, Value } from '../../history/operation.ts';
 import type { HistoryIndex, Impossible } from '../index/history-index.ts';
 import type { ConsistencyModel } from '../models.ts';
 import type { Edge, ModelCounterexample } from './edges.ts';
-import { sentenceOf } from './sentence.ts';
-import { flattened, verifyCycle } from './verify.ts';
-import { verifyImpossible } from './verify-impossible.ts';
+import { explainCycle } from './sentence.ts';
+import { flattenEdges, verifyCycle, verifyImpossible } from './verify.ts';
 
-/**
- * `history`: everything that was given to the check, so that verification includes the operations that the index omits.
- */
-export function counterexampleOf(
+/** `history` must be the full history, so that verification also covers the operations that the index omits. */
+export function buildCounterexample(
   model: ConsistencyModel,
   cycle: readonly Edge[],
   index: HistoryIndex,
   history: readonly Operation[],
 ): ModelCounterexample {
   const byId = new Map(index.operations.map((operation) => [operation.id, operation]));
-  const ids = new Set(flattened(cycle).flatMap(({ from, to, read }) => [from, to, read ?? from]));
+  const ids = new Set(flattenEdges(cycle).flatMap(({ from, to, read }) => [from, to, read ?? from]));
   const involved = [...ids].flatMap((id) => (id === 'initial' ? [] : (byId.get(id) ?? [])));
   const operations = withWitnesses(index, involved);
   return {
     model,
-    sentence: sentenceOf(cycle, byId),
+    sentence: explainCycle(cycle, byId),
     operations: operations.toSorted((one, other) => one.called - other.called),
     cycle,
     verified: verifyCycle(model, cycle, history, index.kind === 'list' ? null : index.initial),
   };
 }
 
-/** Adds proof that each operation with an unknown outcome happened. */
+/** For each indeterminate operation, adds the operations that show that it took effect. */
 function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Operation[] {
-  const unsure = involved.filter(({ type }) => type === 'info');
-  if (unsure.length === 0) return [...involved];
+  const indeterminate = involved.filter(({ type }) => type === 'info');
+  if (indeterminate.length === 0) return [...involved];
   const { operations } = index;
   const all = new Set(involved);
   const vertexOf = new Map(operations.map((operation, vertex) => [operation, vertex]));
-  const witnesses = witnessesIn(index);
+  const witnesses = findWitnesses(index);
   const shown = new Set<number>();
-  for (const operation of unsure) {
+  for (const operation of indeterminate) {
     for (let at = vertexOf.get(operation) as number; operations[at]?.type === 'info' && !shown.has(at);) {
       shown.add(at);
       at = witnesses[at] as number;
@@ -49,12 +46,12 @@ function withWitnesses(index: HistoryIndex, involved: readonly Operation[]): Ope
 }
 
 /**
- * By operation with an unknown outcome: the next observer on the shortest path to an operation with a known outcome. An
- * arbitrary observer would not do, because some have an unknown outcome themselves, and may observe each other in a
- * cycle. All paths are found at once, backwards from the known outcomes, because a long counterexample may consist of
- * operations with unknown outcomes only.
+ * For each indeterminate operation, finds the next observer on the shortest path to a successful operation. An
+ * arbitrary observer is not enough, because indeterminate operations may observe each other in a cycle. One backward
+ * search from the successful operations finds all paths at once, since a long counterexample may consist entirely of
+ * indeterminate operations.
  */
-function witnessesIn({ source, operations, versions }: HistoryIndex): Int32Array {
+function findWitnesses({ source, operations, versions }: HistoryIndex): Int32Array {
   const witnesses = new Int32Array(operations.length).fill(-1);
   const isShown = new Uint8Array(versions.count);
   const observers = Array.from(operations.keys()).filter((vertex) => operations[vertex]?.type === 'ok');
@@ -75,8 +72,8 @@ function witnessesIn({ source, operations, versions }: HistoryIndex): Int32Array
   return witnesses;
 }
 
-/** A single operation that no order could explain. `history`: all operations. */
-export const impossibleIn = (
+/** Builds the counterexample for a single operation that no order can explain. `history` is the full history. */
+export const impossibleCounterexample = (
   model: ConsistencyModel,
   { rule, operation, others, sentence }: Impossible,
   history: readonly Operation[],

@@ -1,51 +1,52 @@
 /**
- * The parts of a counterexample for a weak model: operations each of which must precede the next, in a cycle. Every
- * edge names the rule from which it follows. An edge that depends on others contains them, so it can be verified
- * independently. `initial` is the write of the initial value, before everything else.
+ * Counterexamples for the weak models. A counterexample is a cycle of operations, each of which must precede the next.
+ * Every edge names the rule that justifies it and includes the edges that it depends on, so it can be verified
+ * independently. `initial` stands for the write of the initial value, which precedes all operations.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ConsistencyModel } from '../models.ts';
 
 export type EdgeRule =
-  /** One process executed them in this order. */
+  /** One process executed both operations in this order. */
   | 'session'
-  /** The second observed the value that the first wrote. */
+  /** `to` observed the value that `from` wrote. */
   | 'reads-from'
-  /** The second read a list that contains the first's append. */
+  /** `to` read a list that contains the element that `from` appended. */
   | 'in-list'
-  /** The initial value was there before any write. */
+  /** The initial value precedes every write. */
   | 'initial'
-  /** A read of the second's value came after the first, on the same key, so the first is the older write. */
+  /** `from` is a write that precedes a read of `to`'s value on the same key, so `from` is the older write. */
   | 'seen-before-source'
-  /** The first observed a value, and the second is a later write to its key. */
+  /** `from` observed a value that `to` overwrote. */
   | 'read-before-overwrite'
-  /** Someone read a list that contains the first's element before the second's. */
+  /** A read returned a list in which `from`'s element precedes `to`'s element. */
   | 'list-order'
-  /** The first read a list without the element that the second appended. */
+  /** `from` read a list that lacks the element that `to` appended. */
   | 'not-in-list';
 
 export interface Edge {
-  /** Ids of operations. */
+  /** Operation ids. */
   readonly from: number | 'initial';
   readonly to: number | 'initial';
   readonly rule: EdgeRule;
-  /** The reason for people: a clause without a full stop. */
+  /** A human-readable reason, as a clause without a final period. */
   readonly why: string;
-  /** The read from which a derived edge follows. */
+  /** The id of the read that a derived edge follows from. */
   readonly read?: number;
-  /** The path on which a derived edge depends: see `EdgeRule`. */
+  /** The path that a derived edge depends on. See `EdgeRule`. */
   readonly because: readonly Edge[];
 }
 
 export interface ModelCounterexample {
   readonly model: ConsistencyModel;
-  /** One English sentence. */
+  /** A one-sentence explanation of the violation. */
   readonly sentence: string;
-  /** The operations that show the violation, by invocation. */
+  /** The operations involved in the violation, sorted by invocation. */
   readonly operations: readonly Operation[];
   /**
-   * The id of the first impossible operation, which is one of `operations`: the history violates the model from its
-   * return on, whatever else may have happened. If the time was up before it was found, it is a later one.
+   * The id of the first impossible operation, which is one of `operations`. Once it returns, the history violates the
+   * model, regardless of how the pending operations end. If the search for it timed out, this is a later impossible
+   * operation.
    */
   readonly impossible?: number;
   /**
@@ -53,6 +54,6 @@ export interface ModelCounterexample {
    * is the violation.
    */
   readonly cycle: readonly Edge[];
-  /** Every edge was derived again from its rule, by code that shares nothing with the check. */
+  /** Whether every edge was rederived from its rule by code that is independent of the checker. */
   readonly verified: boolean;
 }

@@ -1,4 +1,4 @@
-/** Converts paths through the graph to edges with reasons. */
+/** Converts paths in the graph into edges with human-readable reasons. */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, showKey, showValue } from '../../history/value.ts';
 import type { DerivedEdges, Successors } from '../index/graph.ts';
@@ -6,21 +6,21 @@ import { initially, type HistoryIndex } from '../index/history-index.ts';
 import type { Edge, EdgeRule } from './edges.ts';
 import { shortestPath, type Step } from './shortest-path.ts';
 
-/** "process 3's write of 5 to x". */
-export function nameOf({ process, f, key, input, output }: Operation): string {
+/** Describes an operation, for example "process 3's write of 5 to x". */
+export function describeOperation({ process, f, key, input, output }: Operation): string {
   const of = (preposition: string): string => (key === null ? '' : ` ${preposition} ${showKey(key)}`);
   if (f === 'read') return `process ${process}'s read of ${showValue(output)}${of('from')}`;
   if (f === 'cas' && isList(input)) {
     const swapped = `process ${process}'s cas of ${showValue(input[0] ?? null)} to ${showValue(input[1] ?? null)}${of('on')}`;
-    const current = refusedFor(output);
+    const current = valueSeenByFailedCas(output);
     return current === undefined
       ? swapped
-      : `process ${process}'s refused cas, which saw ${showValue(current)}${of('on')}`;
+      : `process ${process}'s failed cas that saw ${showValue(current)}${of('on')}`;
   }
   return `process ${process}'s ${f} of ${showValue(input)}${of('to')}`;
 }
 
-function refusedFor(output: Value): Value | undefined {
+function valueSeenByFailedCas(output: Value): Value | undefined {
   return typeof output === 'object' && output !== null && !isList(output) && output['swapped'] === false
     ? (output['current'] ?? null)
     : undefined;
@@ -36,7 +36,7 @@ export class Explainer {
   readonly #cumulative: boolean;
   readonly #edges = new Map<number, Edge>();
 
-  /** `successors`: the part of the causal order that the model includes, and the derived edges. */
+  /** `successors` holds the derived edges and the part of the causal order that the model includes. */
   constructor(index: HistoryIndex, successors: Successors, derived: DerivedEdges | undefined, cumulative: boolean) {
     this.#index = index;
     this.#successors = successors;
@@ -44,54 +44,66 @@ export class Explainer {
     this.#cumulative = cumulative;
   }
 
-  /** The shortest path, as edges. Undefined if there is none. From a vertex to itself: the shortest cycle. */
-  way(from: number, to: number, limit: number = Infinity): Edge[] | undefined {
+  /**
+   * Returns the edges of the shortest path, or undefined if there is none. If `from` equals `to`, returns the shortest
+   * cycle.
+   */
+  path(from: number, to: number, limit: number = Infinity): Edge[] | undefined {
     const steps = shortestPath(this.#index, this.#successors, from, to, limit);
     return steps === undefined ? undefined : this.edgesFor(steps);
   }
 
   /** The edge from the write of the initial value to another write. */
   fromInitial(write: number): Edge {
-    const why = `the initial value was there before any write`;
+    const why = 'the initial value precedes every write';
     return { from: 'initial', to: this.id(write), rule: 'initial', why, because: [] };
   }
 
-  /** For a read whose source is older than another write that came before the read. */
+  /**
+   * Builds the edge from `older` to `source`, which holds because `older` precedes a read that returned the value of
+   * `source`.
+   */
   beforeSource(
     older: number,
     source: number,
     read: number,
     limit: number,
-    because: readonly Edge[] = this.way(older, read, limit) ?? [],
+    because: readonly Edge[] = this.path(older, read, limit) ?? [],
   ): Edge {
     const { operations } = this.#index;
     const to = source === initially ? 'initial' : this.id(source);
-    const why = `${nameOf(operations[read]!)} came after ${nameOf(operations[older]!)} and yet saw ${
-      source === initially ? 'the initial value' : 'the other value'
+    const why = `${describeOperation(operations[read]!)} came after ${describeOperation(operations[older]!)} but saw ${
+      source === initially ? 'the initial value' : "the other write's value"
     }`;
     return { from: this.id(older), to, rule: 'seen-before-source', why, read: this.id(read), because };
   }
 
-  /** For a read and a write that came after its source. `because`: the path from that source to the write. */
+  /**
+   * Builds the edge from a read to a write that follows the read's source. `because` is the path from the source to the
+   * write.
+   */
   beforeOverwrite(read: number, write: number, because: readonly Edge[]): Edge {
-    const why = `the value that was observed is older than what ${nameOf(this.#index.operations[write]!)} left`;
+    const why = `it observed a value older than ${describeOperation(this.#index.operations[write]!)}`;
     return { ...this.#ends(read, write), rule: 'read-before-overwrite', why, read: this.id(read), because };
   }
 
-  /** From a write via an operation that observed it to that operation or to a later one of the same process. */
-  byReading(write: number, observer: number, later: number): Edge[] {
-    const observed = this.#given(write, observer, true);
-    return observer === later ? [observed] : [observed, this.#given(observer, later)];
+  /**
+   * Builds the path from a write to its observer, and from there to `later`, which is the observer or a later operation
+   * of the same process.
+   */
+  pathViaObserver(write: number, observer: number, later: number): Edge[] {
+    const observed = this.#causalEdge(write, observer, true);
+    return observer === later ? [observed] : [observed, this.#causalEdge(observer, later)];
   }
 
-  /** `first` comes before `second` in the list that was read. */
+  /** Builds the edge for two appends that `read` returned in this order. */
   listOrder(first: number, second: number, read: number): Edge {
-    const why = `${nameOf(this.#index.operations[read]!)} shows them in this order`;
+    const why = `${describeOperation(this.#index.operations[read]!)} returned them in this order`;
     return { ...this.#ends(first, second), rule: 'list-order', why, read: this.id(read), because: [] };
   }
 
   notInList(read: number, append: number): Edge {
-    const why = `the list that was read does not show ${showValue(this.#index.operations[append]!.input)}`;
+    const why = `the read does not include ${showValue(this.#index.operations[append]!.input)}`;
     return { ...this.#ends(read, append), rule: 'not-in-list', why, read: this.id(read), because: [] };
   }
 
@@ -103,31 +115,33 @@ export class Explainer {
     return { from: this.id(from), to: this.id(to) };
   }
 
-  /** Converts steps to edges. Versions are skipped: an append and a reader of a list that contains it form one edge. */
+  /**
+   * Converts steps to edges. Skips version vertices, so an append and a read that contains it are joined by one edge.
+   */
   edgesFor(steps: readonly Step[]): Edge[] {
     const { operations } = this.#index;
     const edges: Edge[] = [];
     let from = steps[0]?.from ?? 0;
     for (const step of steps) {
       if (step.to >= operations.length) continue;
-      edges.push(step.edge >= 0 ? this.derived(step.edge) : this.#given(from, step.to));
+      edges.push(step.edge >= 0 ? this.derived(step.edge) : this.#causalEdge(from, step.to));
       from = step.to;
     }
     return edges;
   }
 
-  #given(from: number, to: number, observed: boolean = false): Edge {
+  #causalEdge(from: number, to: number, observed: boolean = false): Edge {
     const { session, operations, kind } = this.#index;
     const ends = this.#ends(from, to);
     if (!observed && session[from] === session[to] && from < to) {
-      const why = `process ${operations[from]?.process} did them in this order`;
+      const why = `process ${operations[from]?.process} executed them in this order`;
       return { ...ends, rule: 'session', why, because: [] };
     }
     const rule: EdgeRule = kind === 'list' ? 'in-list' : 'reads-from';
-    return { ...ends, rule, why: 'the second observed what the first had written', because: [] };
+    return { ...ends, rule, why: 'the latter observed the value that the former wrote', because: [] };
   }
 
-  /** The derived edge with this number. */
+  /** Returns the derived edge with the given index. */
   derived(number: number): Edge {
     const known = this.#edges.get(number);
     if (known !== undefined) return known;
@@ -147,7 +161,7 @@ export class Explainer {
     if (rule === 'list-order') return this.listOrder(from, to, read);
     if (rule === 'not-in-list') return this.notInList(from, to);
     const source = this.#index.source[from] as number;
-    const because = source < 0 ? noEdges : (this.way(source, to, limit) ?? noEdges);
+    const because = source < 0 ? noEdges : (this.path(source, to, limit) ?? noEdges);
     return this.beforeOverwrite(from, to, because);
   }
 }

@@ -5,24 +5,24 @@ import type { Edge } from './edges.ts';
 import { shortestPath, type Step } from './shortest-path.ts';
 import type { Explainer } from './explainer.ts';
 
-/** The number of start vertices. Each search visits the whole graph in the worst case. */
-const tries = 24;
+/** The maximum number of cycles to compare. Each search visits the whole graph in the worst case. */
+const maxTries = 24;
 
-/** Throws if there is no cycle. Call this only if no order could be found. */
+/** Returns the edges of a short cycle. Throws if the graph is acyclic. */
 export function shortestCycle(
   index: HistoryIndex,
   successors: Successors,
   derived: DerivedEdges | undefined,
   explainer: Explainer,
 ): Edge[] {
-  const core = coreOf(index.vertices, successors);
+  const core = findCyclicCore(index.vertices, successors);
   let best: Step[] | undefined;
   let found = 0;
   for (const vertex of candidates(core, derived)) {
     const steps = shortestPath(index, successors, vertex, vertex);
     if (steps === undefined) continue;
     if (best === undefined || steps.length < best.length) best = steps;
-    if (++found === tries || best.length === 2) break;
+    if (++found === maxTries || best.length === 2) break;
   }
   if (best === undefined) throw new Error('No order was found, although the graph has no cycle');
   // Start at an operation, because versions of lists are skipped.
@@ -31,7 +31,8 @@ export function shortestCycle(
 }
 
 /**
- * The sources of derived edges come first, because every cycle of a model stronger than the causal order contains one.
+ * Yields start vertices for the search. Origins of derived edges come first, because every cycle contains a derived
+ * edge unless the causal order itself is cyclic.
  */
 function* candidates(core: Uint8Array, derived: DerivedEdges | undefined): Generator<number> {
   const tried = new Set<number>();
@@ -45,10 +46,10 @@ function* candidates(core: Uint8Array, derived: DerivedEdges | undefined): Gener
 }
 
 /**
- * 1 for the vertices that remain after repeatedly removing those without a predecessor, and then those without a
- * successor.
+ * Marks the vertices that may lie on a cycle, by repeatedly removing vertices without predecessors and then vertices
+ * without successors.
  */
-export function coreOf(vertices: number, { start, to }: Successors): Uint8Array {
+export function findCyclicCore(vertices: number, { start, to }: Successors): Uint8Array {
   const incoming = new Int32Array(vertices);
   for (const target of to) incoming[target] = (incoming[target] as number) + 1;
   const core = new Uint8Array(vertices).fill(1);
@@ -56,26 +57,26 @@ export function coreOf(vertices: number, { start, to }: Successors): Uint8Array 
   for (let vertex = 0; vertex < vertices; vertex++) if (incoming[vertex] === 0) free.push(vertex);
   for (let vertex = free.pop(); vertex !== undefined; vertex = free.pop()) {
     core[vertex] = 0;
-    for (let place = start[vertex] as number; place < (start[vertex + 1] as number); place++) {
-      const target = to[place] as number;
+    for (let slot = start[vertex] as number; slot < (start[vertex + 1] as number); slot++) {
+      const target = to[slot] as number;
       const left = (incoming[target] as number) - 1;
       incoming[target] = left;
       if (left === 0) free.push(target);
     }
   }
-  trimBehind(core, start, to);
+  removeSinks(core, start, to);
   return core;
 }
 
 /** Repeatedly removes vertices without successors. */
-function trimBehind(core: Uint8Array, start: Int32Array, to: Int32Array): void {
+function removeSinks(core: Uint8Array, start: Int32Array, to: Int32Array): void {
   const sources: number[][] = [];
   const outgoing = new Int32Array(core.length);
   const free: number[] = [];
   for (let vertex = 0; vertex < core.length; vertex++) {
     if (core[vertex] === 0) continue;
-    for (let place = start[vertex] as number; place < (start[vertex + 1] as number); place++) {
-      const target = to[place] as number;
+    for (let slot = start[vertex] as number; slot < (start[vertex + 1] as number); slot++) {
+      const target = to[slot] as number;
       if (core[target] === 0) continue;
       outgoing[vertex] = (outgoing[vertex] as number) + 1;
       (sources[target] ??= []).push(vertex);

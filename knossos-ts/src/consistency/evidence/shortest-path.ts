@@ -1,8 +1,8 @@
 /**
- * Finds shortest paths through the order of a history. Any number of consecutive operations of one session counts as
- * one step, because readers see a single fact: "process 3 did this before that". Each vertex is therefore visited at
- * most twice: once via another edge, and once along its session. From the latter, only steps to other sessions
- * continue.
+ * Finds shortest paths in the graph of a history. Any number of consecutive operations in one session count as one
+ * step, because the explanation states them as one fact: "process 3 executed them in this order". Each vertex is
+ * therefore visited at most twice, once along its session and once via another edge. After a step along a session, the
+ * search follows only other edges.
  */
 import type { HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';
@@ -10,13 +10,13 @@ import type { Successors } from '../index/graph.ts';
 export interface Step {
   readonly from: number;
   readonly to: number;
-  /** The number of a derived edge; -1 for edges of the causal order. */
+  /** The index of a derived edge, or -1 for an edge of the causal order. */
   readonly edge: number;
 }
 
 /**
- * From one vertex to another, or to itself for a cycle. Only uses derived edges below `limit`. Undefined if there is no
- * path.
+ * Returns the shortest path, or undefined if there is none. If `from` equals `to`, returns the shortest cycle. Uses
+ * only the derived edges with an index below `limit`.
  */
 export function shortestPath(
   index: HistoryIndex,
@@ -33,10 +33,10 @@ class Search {
   readonly #successors: Successors;
   readonly #limit: number;
   /**
-   * By state, which is twice the vertex, plus one if it was reached along a session: the previous state, and the length
-   * of the path.
+   * The previous state and the path length of each state. A state is `2 * vertex`, plus 1 if the vertex was reached
+   * along its session.
    */
-  readonly #came: Int32Array;
+  readonly #previous: Int32Array;
   readonly #length: Int32Array;
   readonly #edge: Int32Array;
   #layer: number[] = [];
@@ -46,7 +46,7 @@ class Search {
     this.#index = index;
     this.#successors = successors;
     this.#limit = limit;
-    this.#came = new Int32Array(index.vertices * 2).fill(-1);
+    this.#previous = new Int32Array(index.vertices * 2).fill(-1);
     this.#length = new Int32Array(index.vertices * 2).fill(2 ** 30);
     this.#edge = new Int32Array(index.vertices * 2).fill(-1);
   }
@@ -57,12 +57,12 @@ class Search {
       for (let head = 0; head < this.#layer.length; head++) {
         const state = this.#layer[head] as number;
         const vertex = state >> 1;
-        if (this.#came[state] !== -1) {
-          if (vertex === to) return this.#wayTo(state, from);
+        if (this.#previous[state] !== -1) {
+          if (vertex === to) return this.#pathTo(state, from);
           if ((this.#length[state] as number) < length) continue;
         }
-        if ((state & 1) === 0) this.#along(vertex, state, length + 1);
-        this.#across(vertex, state, length);
+        if ((state & 1) === 0) this.#visitSession(vertex, state, length + 1);
+        this.#visitOtherEdges(vertex, state, length);
       }
       this.#layer = this.#nextLayer;
       this.#nextLayer = [];
@@ -70,7 +70,7 @@ class Search {
     return undefined;
   }
 
-  #along(vertex: number, state: number, length: number): void {
+  #visitSession(vertex: number, state: number, length: number): void {
     const { session, operations } = this.#index;
     if (vertex >= operations.length) return;
     for (let next = vertex + 1; next < operations.length && session[next] === session[vertex]; next++) {
@@ -79,17 +79,15 @@ class Search {
     }
   }
 
-  /**
-   * Steps from one version of a list to the next, and on to its readers, belong to the step that led to the version.
-   */
-  #across(vertex: number, state: number, length: number): void {
+  /** Follows all edges except session order. Edges that leave a list version add nothing to the path length. */
+  #visitOtherEdges(vertex: number, state: number, length: number): void {
     const { start, to, edge } = this.#successors;
     const { before, operations } = this.#index;
     const isVersion = vertex >= operations.length;
     const layer = isVersion ? this.#layer : this.#nextLayer;
-    for (let place = start[vertex] as number; place < (start[vertex + 1] as number); place++) {
-      const next = to[place] as number;
-      const number = edge[place] as number;
+    for (let slot = start[vertex] as number; slot < (start[vertex + 1] as number); slot++) {
+      const next = to[slot] as number;
+      const number = edge[slot] as number;
       if (number >= this.#limit) continue;
       if (number < 0 && next < operations.length && next === vertex + 1 && before[next] === vertex) continue;
       this.#visit(next * 2, state, number, isVersion ? length : length + 1, layer);
@@ -99,16 +97,16 @@ class Search {
   #visit(state: number, from: number, edge: number, length: number, layer: number[]): void {
     if ((this.#length[state] as number) <= length) return;
     this.#length[state] = length;
-    this.#came[state] = from;
+    this.#previous[state] = from;
     this.#edge[state] = edge;
     layer.push(state);
   }
 
-  #wayTo(end: number, from: number): Step[] {
+  #pathTo(end: number, from: number): Step[] {
     const steps: Step[] = [];
     let state = end;
     do {
-      const previous = this.#came[state] as number;
+      const previous = this.#previous[state] as number;
       steps.push({ from: previous >> 1, to: state >> 1, edge: this.#edge[state] as number });
       state = previous;
     } while (state !== from * 2);

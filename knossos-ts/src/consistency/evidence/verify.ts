@@ -1,13 +1,13 @@
 /**
- * Verifies a counterexample: derives each edge again, from the operations and their values alone, and checks that the
- * edges form a cycle that the model forbids. It shares no code with the checks.
+ * Verifies a counterexample. Rederives each edge from the operations and their values, and checks that the edges form a
+ * cycle that the model forbids. Shares no code with the checkers.
  */
+import { observedValue, expectedValue, refusal, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
-import { sameValue } from '../../history/value.ts';
-import { observedValue } from '../../data-types/register-values.ts';
+import { sameValue, isList, valueKey, type ValueKey } from '../../history/value.ts';
+import type { Impossible } from '../index/history-index.ts';
 import type { ConsistencyModel } from '../models.ts';
 import type { Edge } from './edges.ts';
-import { Sources, writtenBy } from './sources.ts';
 
 /** True if every edge follows from its rule and the cycle violates the model. `initial` is null for lists. */
 export function verifyCycle(
@@ -31,10 +31,10 @@ class Verification {
   }
 
   holds(model: ConsistencyModel, cycle: readonly Edge[]): boolean {
-    if (cycle.length < 2 || !isWay(cycle, cycle[0]?.from, cycle[0]?.from)) return false;
-    // Edges are created after those on which they depend, so no edge depends on itself.
-    const all = flattened(cycle);
-    return all.every((edge) => this.#isSound(edge)) && this.#isWithin(model, all);
+    if (cycle.length < 2 || !isPath(cycle, cycle[0]?.from, cycle[0]?.from)) return false;
+    // An edge is created after the edges that it depends on, so dependencies cannot be circular.
+    const all = flattenEdges(cycle);
+    return all.every((edge) => this.#isSound(edge)) && this.#usesAllowedEdges(model, all);
   }
 
   #isSound({ from, to, rule, read, because }: Edge): boolean {
@@ -44,24 +44,24 @@ class Verification {
     if (first === undefined || first.type === 'fail') return false;
     if (to === 'initial') {
       if (rule !== 'seen-before-source' || reader === undefined || !sameValue(first.key, reader.key)) return false;
-      return this.#sees(reader, undefined) && this.#writesTo(from) !== undefined && isWay(because, from, reader.id);
+      return this.#sees(reader, undefined) && this.#writesTo(from) !== undefined && isPath(because, from, reader.id);
     }
     const second = this.#byId.get(to);
     if (second === undefined || second.type === 'fail') return false;
     if (rule === 'session') return first.process === second.process && first.called < second.called;
     if (rule === 'reads-from') return this.#sees(second, first);
     if (from === to || rule === 'initial' || !sameValue(first.key, second.key)) return false;
-    if (rule === 'in-list') return this.#sources.placeIn(second, first) >= 0;
+    if (rule === 'in-list') return this.#sources.indexIn(second, first) >= 0;
     if (rule === 'read-before-overwrite') return this.#isOverwrittenBy(first, second, because);
     if (rule === 'not-in-list')
-      return first.f === 'read' && second.f === 'append' && this.#sources.placeIn(first, second) < 0;
+      return first.f === 'read' && second.f === 'append' && this.#sources.indexIn(first, second) < 0;
     if (reader === undefined || !sameValue(first.key, reader.key)) return false;
     if (rule === 'list-order') {
-      const place = this.#sources.placeIn(reader, first);
-      return place >= 0 && place < this.#sources.placeIn(reader, second);
+      const position = this.#sources.indexIn(reader, first);
+      return position >= 0 && position < this.#sources.indexIn(reader, second);
     }
     if (this.#writesTo(from) === undefined) return false;
-    return this.#sees(reader, second) && isWay(because, from, reader.id);
+    return this.#sees(reader, second) && isPath(because, from, reader.id);
   }
 
   #isOverwrittenBy(read: Operation, write: Operation, because: readonly Edge[]): boolean {
@@ -69,19 +69,19 @@ class Verification {
     const source = because[0]?.from;
     if (source === undefined) return this.#sees(read, undefined);
     const writer = source === 'initial' ? undefined : this.#byId.get(source);
-    return writer !== undefined && writer !== write && this.#sees(read, writer) && isWay(because, source, write.id);
+    return writer !== undefined && writer !== write && this.#sees(read, writer) && isPath(because, source, write.id);
   }
 
   /**
-   * The reader observed the value of the writer, and no other operation may have written it. Without a writer: the
-   * initial value.
+   * Whether `reader` observed the value of `writer` and no other operation can have written it. An undefined `writer`
+   * stands for the initial value.
    */
   #sees(reader: Operation, writer: Operation | undefined): boolean {
     const seen = observedValue(reader);
     if (seen === undefined || reader.type === 'fail') return false;
-    const makers = this.#sources.makers(reader.key, seen);
-    if (writer === undefined) return makers.length === 0 && sameValue(seen, this.#initial);
-    return makers.length === 1 && makers[0] === writer && !sameValue(seen, this.#initial);
+    const writers = this.#sources.writers(reader.key, seen);
+    if (writer === undefined) return writers.length === 0 && sameValue(seen, this.#initial);
+    return writers.length === 1 && writers[0] === writer && !sameValue(seen, this.#initial);
   }
 
   #writesTo(id: number | 'initial'): Value | undefined {
@@ -89,8 +89,8 @@ class Verification {
     return operation === undefined ? undefined : writtenBy(operation);
   }
 
-  /** Each model allows some derived edges, and forbids the cycles that contain no others. */
-  #isWithin(model: ConsistencyModel, all: readonly Edge[]): boolean {
+  /** Whether the cycle uses only the derived edges that the model allows. Only such a cycle violates the model. */
+  #usesAllowedEdges(model: ConsistencyModel, all: readonly Edge[]): boolean {
     const allowed = allowedBy[model];
     if (allowed === 'any') return true;
     const derived = all.filter(({ rule }) => isDerived(rule));
@@ -109,8 +109,12 @@ class Verification {
 }
 
 /**
- * The derived edges from which a cycle violates the model. `plain`: edges that rest on no other derived ones, and either
- * a single edge or none by what a list lacks. `of one observer`: no other process learns from what it has read.
+ * The derived edges that a cycle may use to refute a model.
+ * - `any`: no restriction. All other values exclude `read-before-overwrite` edges.
+ * - `one`: at most one derived edge, which depends on no other derived edge.
+ * - `plain`: no derived edge depends on another, and a `not-in-list` edge must be the only derived edge.
+ * - `of one reader`: all derived edges follow from the reads of one process.
+ * - `of one observer`: in addition, all reads-from edges lead to that process.
  */
 type Allowed = 'any' | 'one' | 'plain' | 'of one reader' | 'of one observer';
 
@@ -130,15 +134,113 @@ const allowedBy: { readonly [model in ConsistencyModel]: Allowed } = {
 const isDerived = (rule: Edge['rule']): boolean =>
   rule !== 'session' && rule !== 'reads-from' && rule !== 'in-list' && rule !== 'initial';
 
-const isWay = (edges: readonly Edge[], from: Edge['from'] | undefined, to: Edge['to'] | undefined): boolean =>
+const isPath = (edges: readonly Edge[], from: Edge['from'] | undefined, to: Edge['to'] | undefined): boolean =>
   edges.length > 0 &&
   edges[0]?.from === from &&
   edges.at(-1)?.to === to &&
   edges.every((edge, number) => number === 0 || edges[number - 1]?.to === edge.from);
 
-/** The edges and everything on which they depend, without duplicates. */
-export function flattened(edges: readonly Edge[]): Edge[] {
+/** Returns the edges and their transitive dependencies, without duplicates. */
+export function flattenEdges(edges: readonly Edge[]): Edge[] {
   const all = new Set(edges);
   for (const edge of all) for (const premise of edge.because) all.add(premise);
   return [...all];
+}
+
+// Verifies that an operation is impossible under every model, without using the history index.
+
+/** `history` must be the full history. */
+export function verifyImpossible(
+  rule: Impossible['rule'],
+  operation: Operation,
+  history: readonly Operation[],
+  initial: Value,
+): boolean {
+  const isOfLists =
+    history.some(({ f }) => f === 'append') || history.every(({ f }) => f === 'read' && isList(operation.output));
+  if (rule === 'duplicate') return isOfLists && hasDuplicates(returnedElements(operation));
+  if (rule === 'contradiction') {
+    const { current } = refusal(operation) ?? {};
+    const expected = expectedValue(operation);
+    return current !== undefined && expected !== undefined && sameValue(current, expected);
+  }
+  const sources = new Sources(history);
+  const isWritten = (value: Value): boolean =>
+    sources.writers(operation.key, value).some((writer) => {
+      // A cas from a value to itself is effectively a read, so it does not count as a writer.
+      const expected = expectedValue(writer);
+      return expected === undefined || !sameValue(expected, value);
+    });
+  if (isOfLists) return returnedElements(operation).some((element) => !isWritten(element));
+  const seen = observedValue(operation);
+  return seen !== undefined && !sameValue(seen, initial) && !isWritten(seen);
+}
+
+const returnedElements = ({ output }: Operation): readonly Value[] => (isList(output) ? output : []);
+
+const hasDuplicates = (values: readonly Value[]): boolean => new Set(values.map(valueKey)).size < values.length;
+
+// Lookups for verifying counterexamples: the possible writers of a value, and the index of an element in a list. They
+// use only the operations, not the history index. Results are cached, so verifying a cycle of thousands of edges costs
+// no more than reading the history.
+
+export class Sources {
+  readonly #history: readonly Operation[];
+  /** The possible writers, by key and value. */
+  #writers: ReadonlyMap<ValueKey, ReadonlyMap<ValueKey, readonly Operation[]>> | undefined;
+  /** For each read, the first index of each element. */
+  readonly #positions = new Map<Operation, ReadonlyMap<ValueKey, number>>();
+
+  constructor(history: readonly Operation[]) {
+    this.#history = history;
+  }
+
+  /** All operations that may have written the value to the key. */
+  writers(key: Value, value: Value): readonly Operation[] {
+    this.#writers ??= this.#findWriters();
+    return this.#writers.get(valueKey(key))?.get(valueKey(value)) ?? [];
+  }
+
+  /** The index of the appended element in the list that was read; -1 if it is missing. */
+  indexIn(read: Operation, append: Operation): number {
+    if (append.f !== 'append' || read.f !== 'read' || read.type !== 'ok' || !isList(read.output)) return -1;
+    const positions = this.#positions.get(read) ?? indexElements(read.output);
+    this.#positions.set(read, positions);
+    return positions.get(valueKey(append.input)) ?? -1;
+  }
+
+  #findWriters(): ReadonlyMap<ValueKey, ReadonlyMap<ValueKey, readonly Operation[]>> {
+    const ofKeys = new Map<ValueKey, Map<ValueKey, Operation[]>>();
+    for (const operation of this.#history) {
+      const produced = operation.type === 'fail' ? undefined : writtenBy(operation);
+      if (produced === undefined) continue;
+      const key = valueKey(operation.key);
+      const ofKey = ofKeys.get(key) ?? new Map<ValueKey, Operation[]>();
+      ofKeys.set(key, ofKey);
+      const writers = ofKey.get(valueKey(produced));
+      if (writers === undefined) ofKey.set(valueKey(produced), [operation]);
+      else writers.push(operation);
+    }
+    return ofKeys;
+  }
+}
+
+/**
+ * Returns the value that the operation writes, or undefined if it changes nothing. A cas from a value to itself changes
+ * nothing.
+ */
+export function writtenBy(operation: Operation): Value | undefined {
+  const produced = operation.f === 'append' ? operation.input : producedValue(operation);
+  return produced !== undefined && operation.f === 'cas' && sameValue(produced, observedValue(operation) ?? null)
+    ? undefined
+    : produced;
+}
+
+function indexElements(list: readonly Value[]): ReadonlyMap<ValueKey, number> {
+  const positions = new Map<ValueKey, number>();
+  for (const [position, element] of list.entries()) {
+    const key = valueKey(element);
+    if (!positions.has(key)) positions.set(key, position);
+  }
+  return positions;
 }

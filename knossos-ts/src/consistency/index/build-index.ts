@@ -1,23 +1,30 @@
-/** Builds the index of a history: which operations happened, which observed which, and in which session. */
-import type { Operation, Value } from '../../history/operation.ts';
-import { isList } from '../../history/value.ts';
-import { draftOf, Finding, KeyNumbers, type Draft } from './draft.ts';
-import { nothing, type Absence, type HistoryIndex, type Indexed, type Versions } from './history-index.ts';
-import { VersionTree } from './list-versions.ts';
-import { Producers } from './producers.ts';
+/** Builds the history index: which operations took effect, which writes they observed, and their sessions. */
 import { unwatched, type Watch } from '../../check/watch.ts';
+import { renameHint } from '../../data-types/function-names.ts';
+import { casInput, casResult } from '../../data-types/register-values.ts';
+import type { Operation, Value } from '../../history/operation.ts';
+import { isList, sameValue, showKey, showValue, valueKey, type ValueKey } from '../../history/value.ts';
+import {
+  nothing,
+  type Absence,
+  type HistoryIndex,
+  type Indexed,
+  type Versions,
+  type Impossible,
+  initially,
+} from './history-index.ts';
 
-/** `operations`: by invocation, as returned by `pairOperations`. @throws TimeUp */
+/** `operations` must be sorted by invocation, as `pairOperations` returns them. @throws TimeUp */
 export function buildIndex(operations: readonly Operation[], initial: Value = null, watch: Watch = unwatched): Indexed {
   try {
-    return { kind: 'indexed', index: new Building(operations, initial, watch).index() };
+    return { kind: 'indexed', index: new IndexBuilder(operations, initial, watch).index() };
   } catch (error) {
-    if (error instanceof Finding) return error.found;
+    if (error instanceof IndexingAborted) return error.found;
     throw error;
   }
 }
 
-class Building {
+class IndexBuilder {
   readonly #initial: Value;
   readonly #watch: Watch;
   readonly #keys = new KeyNumbers();
@@ -25,19 +32,19 @@ class Building {
   readonly #isList: boolean;
   readonly #producers: Producers;
   readonly #versions: VersionTree;
-  /** By draft: the draft or the version that it observed. */
+  /** For each draft, the draft or list version that it observed. */
   readonly #observed: Int32Array;
   readonly #effective: Uint8Array;
 
   constructor(operations: readonly Operation[], initial: Value, watch: Watch) {
     this.#initial = initial;
     this.#watch = watch;
-    this.#isList = isOfLists(operations);
+    this.#isList = isListHistory(operations);
     const failed: Operation[] = [];
     for (const operation of operations) {
       watch();
       if (operation.type === 'fail') failed.push(operation);
-      const draft = draftOf(operation, this.#keys, this.#isList);
+      const draft = toDraft(operation, this.#keys, this.#isList);
       if (draft !== undefined) this.#drafts.push(draft);
     }
     this.#producers = new Producers(this.#drafts, this.#isList ? undefined : initial, failed);
@@ -47,8 +54,8 @@ class Building {
   }
 
   index(): HistoryIndex {
-    this.#follow();
-    const { vertexOf, order, sessionStart, session } = this.#number();
+    this.#markEffective();
+    const { vertexOf, order, sessionStart, session } = this.#numberVertices();
     const { operations, source, key, writes } = this.#columns(order, vertexOf);
     const versions = this.#versions.finish(vertexOf, order.length);
     return {
@@ -69,8 +76,10 @@ class Building {
     };
   }
 
-  /** An operation happened if it is ok, or if an operation that happened observed it. */
-  #follow(): void {
+  /**
+   * Marks the operations that took effect: successful operations and, transitively, the operations that they observed.
+   */
+  #markEffective(): void {
     const reached: number[] = [];
     const reach = (number: number): void => {
       if (number < 0 || this.#effective[number] === 1) return;
@@ -94,8 +103,8 @@ class Building {
     }
   }
 
-  /** Session by session, in order of invocation. */
-  #number(): { vertexOf: Int32Array; order: number[]; sessionStart: Int32Array; session: Int32Array } {
+  /** Numbers the vertices session by session, in invocation order. */
+  #numberVertices(): { vertexOf: Int32Array; order: number[]; sessionStart: Int32Array; session: Int32Array } {
     const members = new Map<number, number[]>();
     this.#drafts.forEach(({ operation }, number) => {
       if (this.#effective[number] === 0) return;
@@ -120,7 +129,7 @@ class Building {
     return { vertexOf, order, sessionStart, session };
   }
 
-  /** By vertex. In a single pass, because most of the cost is loading each draft from memory. */
+  /** Builds the per-vertex arrays in a single pass, because loading the drafts from memory dominates the cost. */
   #columns(
     order: readonly number[],
     vertexOf: Int32Array,
@@ -162,8 +171,10 @@ class Building {
   }
 }
 
-/** Something was appended; or nothing was written, and lists were read. */
-export function isOfLists(operations: readonly Operation[]): boolean {
+/**
+ * Whether the history operates on lists: it contains an append, or it has only reads and one of them returned a list.
+ */
+export function isListHistory(operations: readonly Operation[]): boolean {
   if (operations.some(({ f }) => f === 'append')) return true;
   return operations.every(({ f }) => f === 'read') && operations.some(({ output }) => isList(output));
 }
@@ -191,4 +202,235 @@ function writesByKey(key: Int32Array, writes: Uint8Array, keys: number): Int32Ar
     if (writes[vertex] === 1) byKey[key[vertex] as number]?.push(vertex);
   }
   return byKey.map((vertices) => Int32Array.from(vertices));
+}
+
+// Drafts are operations that have not been numbered as vertices yet. Each records the operation's key and the values
+// that it observed and wrote.
+
+export interface Draft {
+  readonly operation: Operation;
+  readonly key: number;
+  /** Undefined if the operation observed nothing. A list is observed as a whole. */
+  readonly observed: Value | undefined;
+  readonly produced: Value | undefined;
+  /** The expected value of a failed cas that did not report the current value. The register did not hold this value. */
+  readonly absent: Value | undefined;
+}
+
+/** Aborts the construction of the index. `buildIndex` catches it and returns `found`. */
+export class IndexingAborted extends Error {
+  readonly found: Exclude<Indexed, { kind: 'indexed' }>;
+
+  constructor(found: Exclude<Indexed, { kind: 'indexed' }>) {
+    super(found.kind);
+    this.found = found;
+  }
+}
+
+export const impossible = (
+  rule: Impossible['rule'],
+  operation: Operation,
+  others: readonly Operation[],
+  sentence: string,
+): IndexingAborted => new IndexingAborted({ kind: 'impossible', impossible: { rule, operation, others, sentence } });
+
+export class KeyNumbers {
+  readonly values: Value[] = [];
+  readonly #numbers = new Map<ValueKey, number>();
+
+  of(key: Value): number {
+    const name = valueKey(key);
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    this.#numbers.set(name, this.values.length);
+    return this.values.push(key) - 1;
+  }
+}
+
+/** Returns undefined for operations that carry no information: failed operations and reads without a result. */
+function toDraft(operation: Operation, keys: KeyNumbers, isOfLists: boolean): Draft | undefined {
+  const { type, f } = operation;
+  if (type === 'fail' || (f === 'read' && type !== 'ok')) return undefined;
+  // The effect of a write or a cas on a list that others append to is undefined.
+  if (isOfLists && f !== 'read' && f !== 'append') {
+    throw new Error(`Expected read or append in a history of lists, found ${f} in operation ${operation.id}`);
+  }
+  const key = keys.of(operation.key);
+  if (f === 'read') return { operation, key, observed: operation.output, produced: undefined, absent: undefined };
+  if (f === 'write' || f === 'append') {
+    return { operation, key, observed: undefined, produced: operation.input, absent: undefined };
+  }
+  if (f === 'cas') return casToDraft(operation, key);
+  const known = 'read, write, cas or append';
+  throw new Error(`Expected ${known}, found ${f} in operation ${operation.id}${renameHint(f, known)}`);
+}
+
+function casToDraft(operation: Operation, key: number): Draft {
+  const [from, to] = casInput(operation);
+  const result = casResult(operation);
+  if (result?.swapped !== false) {
+    // A swap of a value for itself changes nothing, so it is a read.
+    const produced = sameValue(from, to) ? undefined : to;
+    return { operation, key, observed: from, produced, absent: undefined };
+  }
+  const { current } = result;
+  if (current === undefined) return { operation, key, observed: undefined, produced: undefined, absent: from };
+  if (sameValue(current, from)) {
+    const sentence = `Process ${operation.process}'s cas from ${showValue(from)} on key ${showKey(operation.key)} failed, although the reported current value, ${showValue(current)}, is the expected one.`;
+    throw impossible('contradiction', operation, [], sentence);
+  }
+  return { operation, key, observed: current, produced: undefined, absent: undefined };
+}
+
+/** Returns the elements of a list read. Null ("not found") is treated as the empty list. */
+function elementsOf(operation: Operation): readonly Value[] {
+  const { output } = operation;
+  if (output === null) return [];
+  if (isList(output)) return output;
+  throw new Error(`Operation ${operation.id}: expected a list, found ${showValue(output)}`);
+}
+
+// Finds the writer of each value. This defines the reads-from relation, provided that each observed value has only one
+// possible writer.
+
+const several = -3;
+
+export class Producers {
+  readonly #byKey: Map<ValueKey, number>[] = [];
+  readonly #initial: ValueKey | undefined;
+  readonly #drafts: readonly Draft[];
+  readonly #failed: readonly Operation[];
+
+  /**
+   * `initial` is undefined for lists, which start empty. `failed` is used only to explain a read of a value that was
+   * never written.
+   */
+  constructor(drafts: readonly Draft[], initial: Value | undefined, failed: readonly Operation[]) {
+    this.#drafts = drafts;
+    this.#failed = failed;
+    this.#initial = initial === undefined ? undefined : valueKey(initial);
+    drafts.forEach(({ key, produced }, number) => {
+      if (produced === undefined) return;
+      const values = (this.#byKey[key] ??= new Map<ValueKey, number>());
+      const value = valueKey(produced);
+      values.set(value, values.has(value) ? several : number);
+    });
+  }
+
+  /**
+   * Returns the number of the draft that wrote the value, or `initially`.
+   * @throws IndexingAborted if the value has no writer or several possible writers.
+   */
+  of(observer: Draft, value: Value): number {
+    const found = this.#find(observer.key, value);
+    if (found !== undefined && found !== several) return found;
+    if (found === several) throw new IndexingAborted({ kind: 'ambiguous', detail: this.#ambiguity(observer, value) });
+    throw this.#thinAir(observer, value);
+  }
+
+  /** Returns undefined if no operation wrote the value. */
+  #find(key: number, value: Value): number | undefined {
+    const name = valueKey(value);
+    const written = this.#byKey[key]?.get(name);
+    if (name !== this.#initial) return written;
+    return written === undefined ? initially : several;
+  }
+
+  #ambiguity({ operation }: Draft, value: Value): string {
+    return `process ${operation.process} observed ${showValue(value)} on key ${showKey(operation.key)}, which more than one operation may have written; these models can only be checked if each observed value has a unique writer`;
+  }
+
+  #thinAir({ operation, key }: Draft, value: Value): IndexingAborted {
+    const name = valueKey(value);
+    const sameKey = this.#drafts.find((draft) => draft.key === key)?.operation.key ?? operation.key;
+    const failed = this.#failed.find(
+      (other) => valueKey(other.key) === valueKey(sameKey) && writtenBy(other).some((one) => valueKey(one) === name),
+    );
+    const observation = `Process ${operation.process} observed ${showValue(value)} on key ${showKey(operation.key)}`;
+    if (failed === undefined) {
+      return impossible('thin-air', operation, [], `${observation}, but no operation wrote that value.`);
+    }
+    const sentence = `${observation}, but the only write of that value, by process ${failed.process}, failed.`;
+    return impossible('thin-air', operation, [failed], sentence);
+  }
+}
+
+function writtenBy({ f, input }: Operation): Value[] {
+  if (f === 'write' || f === 'append') return [input];
+  return f === 'cas' ? [(input as readonly Value[])[1] ?? null] : [];
+}
+
+// The lists that were read, as a tree of prefixes. If all reads agree, the tree is one path per key. A list is matched
+// from the root, along the path of the previous reader for as long as possible.
+
+interface Node {
+  readonly parent: number;
+  readonly element: number;
+  readonly length: number;
+  readonly key: number;
+  readonly children: Map<ValueKey, number>;
+}
+
+export class VersionTree {
+  readonly #producers: Producers;
+  readonly #nodes: Node[] = [];
+  readonly #roots: Map<ValueKey, number>[] = [];
+
+  constructor(producers: Producers) {
+    this.#producers = producers;
+  }
+
+  /**
+   * Adds a list read to the tree and returns its version, or `initially` for the empty list. Calls `reach` for each
+   * newly seen append, since that append must have taken effect.
+   */
+  read(draft: Draft, reach: (producer: number) => void): number {
+    const elements = elementsOf(draft.operation);
+    let node = initially;
+    /** The appends seen so far. Built lazily, when the first new version is created. */
+    let before: Set<number> | undefined;
+    for (const element of elements) {
+      const children = node < 0 ? (this.#roots[draft.key] ??= new Map()) : (this.#nodes[node] as Node).children;
+      const name = valueKey(element);
+      const known = children.get(name);
+      if (known !== undefined) {
+        node = known;
+        continue;
+      }
+      const producer = this.#producers.of(draft, element);
+      before ??= this.#elementsOf(node);
+      if (before.has(producer)) {
+        const { process, key } = draft.operation;
+        const sentence = `Process ${process} read a list from key ${showKey(key)} that contains ${showValue(element)} twice, although it was appended only once.`;
+        throw impossible('duplicate', draft.operation, [], sentence);
+      }
+      before.add(producer);
+      reach(producer);
+      const length = node < 0 ? 1 : (this.#nodes[node] as Node).length + 1;
+      this.#nodes.push({ parent: node, element: producer, length, key: draft.key, children: new Map() });
+      node = this.#nodes.length - 1;
+      children.set(name, node);
+    }
+    return node;
+  }
+
+  /** Converts draft numbers to vertices, and places the versions after the first `operations` vertices. */
+  finish(vertexOf: Int32Array, operations: number): Versions {
+    const nodes = this.#nodes;
+    return {
+      count: nodes.length,
+      parent: Int32Array.from(nodes, ({ parent }) => (parent < 0 ? initially : parent + operations)),
+      element: Int32Array.from(nodes, ({ element }) => vertexOf[element] as number),
+      length: Int32Array.from(nodes, ({ length }) => length),
+      key: Int32Array.from(nodes, ({ key }) => key),
+    };
+  }
+
+  #elementsOf(version: number): Set<number> {
+    const elements = new Set<number>();
+    for (let node = version; node >= 0; node = (this.#nodes[node] as Node).parent) {
+      elements.add((this.#nodes[node] as Node).element);
+    }
+    return elements;
+  }
 }

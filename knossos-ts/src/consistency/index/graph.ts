@@ -8,16 +8,16 @@ export type DerivedRule = 'seen-before-source' | 'read-before-overwrite' | 'list
 export class DerivedEdges {
   from: Int32Array = new Int32Array(64);
   to: Int32Array = new Int32Array(64);
-  /** The read from which each edge was derived. */
+  /** The read that each edge was derived from. */
   read: Int32Array = new Int32Array(64);
   readonly rules: DerivedRule[] = [];
   count = 0;
 
   add(from: number, to: number, read: number, rule: DerivedRule): void {
     if (this.count === this.from.length) {
-      this.from = grown(this.from);
-      this.to = grown(this.to);
-      this.read = grown(this.read);
+      this.from = doubleCapacity(this.from);
+      this.to = doubleCapacity(this.to);
+      this.read = doubleCapacity(this.read);
     }
     this.from[this.count] = from;
     this.to[this.count] = to;
@@ -27,20 +27,20 @@ export class DerivedEdges {
   }
 }
 
-export function grown(array: Int32Array): Int32Array {
+export function doubleCapacity(array: Int32Array): Int32Array {
   const larger = new Int32Array(array.length * 2);
   larger.set(array);
   return larger;
 }
 
-/** Edges as two columns. */
+/** An edge list, stored as parallel arrays. */
 export interface EdgeColumns {
   readonly from: Int32Array;
   readonly to: Int32Array;
   readonly count: number;
 }
 
-/** The successors of all vertices in one array. `edge` is the number of a derived edge, or -1. */
+/** Adjacency lists in compressed sparse row form. `edge` holds the index of a derived edge, or -1 for a causal edge. */
 export interface Successors {
   readonly start: Int32Array;
   readonly to: Int32Array;
@@ -48,10 +48,10 @@ export interface Successors {
 }
 
 /**
- * The edges of the causal order together with the given ones. `observer`: only this session learns from its
- * observations; those of other sessions are omitted.
+ * Builds the graph of the causal order plus the derived edges. If `observer` is given, the reads-from edges of all
+ * other sessions are omitted.
  */
-export function successorsOf(index: HistoryIndex, derived?: EdgeColumns, observer?: number): Successors {
+export function buildGraph(index: HistoryIndex, derived?: EdgeColumns, observer?: number): Successors {
   const { vertices, before, session, operations } = index;
   const alsoBefore =
     observer === undefined
@@ -74,10 +74,10 @@ export function successorsOf(index: HistoryIndex, derived?: EdgeColumns, observe
   const edge = new Int32Array(start[vertices] as number).fill(-1);
   const put = (from: number, target: number, number: number): void => {
     if (from < 0) return;
-    const place = next[from] as number;
-    next[from] = place + 1;
-    to[place] = target;
-    edge[place] = number;
+    const slot = next[from] as number;
+    next[from] = slot + 1;
+    to[slot] = target;
+    edge[slot] = number;
   };
   for (let vertex = 0; vertex < vertices; vertex++) {
     put(before[vertex] as number, vertex, -1);
@@ -90,13 +90,13 @@ export function successorsOf(index: HistoryIndex, derived?: EdgeColumns, observe
 }
 
 export interface Topological {
-  /** The vertices that could be ordered. Those on a cycle or after one are missing. */
+  /** The sorted vertices. Vertices on a cycle or reachable from one are missing. */
   readonly order: Int32Array;
   readonly acyclic: boolean;
 }
 
-/** Kahn 1962. Vertices without remaining predecessors are processed first in, first out. */
-export function topological(vertices: number, successors: Successors): Topological {
+/** Sorts the vertices with Kahn's algorithm (1962), using a FIFO queue. */
+export function topologicalSort(vertices: number, successors: Successors): Topological {
   const { start, to } = successors;
   const waiting = new Int32Array(vertices);
   for (const target of to) waiting[target] = (waiting[target] as number) + 1;
@@ -106,8 +106,8 @@ export function topological(vertices: number, successors: Successors): Topologic
   for (let head = 0; head < tail; head++) {
     const vertex = order[head] as number;
     const end = start[vertex + 1] as number;
-    for (let place = start[vertex] as number; place < end; place++) {
-      const target = to[place] as number;
+    for (let slot = start[vertex] as number; slot < end; slot++) {
+      const target = to[slot] as number;
       const left = (waiting[target] as number) - 1;
       waiting[target] = left;
       if (left === 0) order[tail++] = target;

@@ -1,49 +1,55 @@
 /**
- * A whole history as numbers, built once and shared by every weak model. Vertices 0 to `operations.length - 1` are the
- * operations that can affect a verdict, numbered session by session, so the predecessor of a vertex in its session is
- * the previous number. They are followed by the versions: one for each distinct prefix of a list that someone read, so
- * that "this read saw these forty appends" is one edge and not forty.
+ * A numeric representation of a whole history, built once and shared by all weak models. Vertices 0 to
+ * `operations.length - 1` are the operations that can affect a verdict. They are numbered session by session, so a
+ * vertex's predecessor in its session is the previous number. The remaining vertices are list versions, one for each
+ * distinct prefix of a list that was read. With them, a read that observed forty appends needs one edge instead of
+ * forty.
  *
- * The index omits `fail` operations, which never happened, info reads, which reveal nothing, and info mutators that
- * nobody observed. The latter is correct because values are written once (Bouajjani et al. 2017 assume this): observing
- * a value identifies its writer, and an unobserved writer need not have happened.
+ * The index omits `fail` operations, which did not take effect, indeterminate reads, which carry no information, and
+ * indeterminate writes that were never observed. Omitting those writes is sound because each value is written once (as
+ * Bouajjani et al. 2017 assume): an observed value identifies its writer, and an unobserved writer need not have taken
+ * effect.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 
-/** The source of an observation of the initial value, or of the empty list. */
+/** The source of an operation that observed the initial value or the empty list. */
 export const initially = -1;
 /** The source of an operation that observes nothing. */
 export const nothing = -2;
 
 export interface HistoryIndex {
   readonly kind: 'register' | 'list';
-  /** By vertex. */
+  /** Indexed by vertex. */
   readonly operations: readonly Operation[];
   /** The number of operations and versions. */
   readonly vertices: number;
-  /** By vertex of an operation. Sessions are numbered by first appearance. */
+  /** The session of each operation. Sessions are numbered by first appearance. */
   readonly session: Int32Array;
   /** The first vertex of each session, followed by the number of operations. */
   readonly sessionStart: Int32Array;
   readonly key: Int32Array;
   readonly keys: readonly Value[];
   /**
-   * What an operation observed: the vertex of a writer (registers) or of a version (lists), `initially` or `nothing`.
+   * The source of each operation's observed value: the vertex of a write (registers) or of a version (lists),
+   * `initially` or `nothing`.
    */
   readonly source: Int32Array;
   /** 1 for an operation that wrote a value. */
   readonly writes: Uint8Array;
-  /** The at most two direct predecessors of each vertex in the causal order; -1 if there is none. */
+  /** The direct predecessors of each vertex in the causal order, of which there are at most two. -1 means none. */
   readonly before: Int32Array;
   readonly alsoBefore: Int32Array;
-  /** The mutators of each key, by vertex. */
+  /** The vertices that write to each key, in ascending order. */
   readonly writesOf: readonly Int32Array[];
   /**
    * The versions of lists; empty for registers. `length` and `element` are indexed by vertex minus the number of
    * operations.
    */
   readonly versions: Versions;
-  /** Observations of an absence, which cannot be expressed as an order between writes. They are not vertices. */
+  /**
+   * Failed cas operations that did not report the current value. They cannot be expressed as an order between writes,
+   * so they are not vertices.
+   */
   readonly absences: readonly Absence[];
   readonly initial: Value;
 }
@@ -58,14 +64,15 @@ export interface Versions {
   readonly key: Int32Array;
 }
 
+/** A failed cas that shows only that the key did not hold the expected value. */
 export interface Absence {
   readonly operation: Operation;
-  /** The vertex in the same session after which it happened, or -1 if it opens the session. */
+  /** The previous vertex in its session, or -1. */
   readonly after: number;
   /** The next vertex in its session, or -1. */
   readonly until: number;
   readonly key: number;
-  /** The value that was absent. Several operations may have written it. */
+  /** The expected value, which the key did not hold. Several operations may have written it. */
   readonly absent: Value;
 }
 
@@ -86,7 +93,6 @@ export type Indexed =
 
 export const isList = (index: HistoryIndex): boolean => index.kind === 'list';
 
-/** The number of sessions. */
-export function sessionsOf(index: HistoryIndex): number {
+export function countSessions(index: HistoryIndex): number {
   return index.sessionStart.length - 1;
 }

@@ -6,47 +6,47 @@ function sequential(...lines: string[]) {
   const verdict = checkSync(historyOf(...lines), { models: 'all', initial: 0 }).verdicts.get('sequential');
   if (verdict?.valid !== false) return verdict;
   const { sentence, operations, impossible, verified } = verdict.counterexample;
-  const accused = operations.find(({ id }) => id === impossible);
-  return { sentence, accused: `${accused?.process} ${accused?.f}`, verified, impliedBy: verdict.impliedBy };
+  const offender = operations.find(({ id }) => id === impossible);
+  return { sentence, accused: `${offender?.process} ${offender?.f}`, verified, impliedBy: verdict.impliedBy };
 }
 
-test('two swaps of one value explain the violation, and not the later read that breaks a weaker model', () => {
+test('blames two cas operations on one value instead of a later read that violates a weaker model', () => {
   expect(sequential('w x 1; c x 1 2; r x 3; r x 2', '; c x 1 3')).toEqual({
     sentence:
-      'Two cas operations both swapped 1 on key x, which held it only once: process 0 for 2, and process 1 for 3.',
+      'Two cas operations both replaced 1 on key x, although the register held that value only once: process 0 wrote 2, and process 1 wrote 3.',
     accused: '1 cas',
     verified: true,
     impliedBy: undefined,
   });
 });
 
-test('the initial value of one key can be swapped once', () => {
+test('only one cas can replace the initial value of a key', () => {
   expect(sequential('c y 0 5; c x 0 2; r x 3; r x 2', '; c x 0 3')).toMatchObject({
     sentence:
-      'Two cas operations both swapped 0 on key x, which held it only once: process 0 for 2, and process 1 for 3.',
+      'Two cas operations both replaced 0 on key x, although the register held that value only once: process 0 wrote 2, and process 1 wrote 3.',
     verified: true,
   });
 });
 
-test('a violation that came earlier stays the explanation', () => {
+test('an earlier violation takes precedence', () => {
   expect(sequential('w y 1; r y 0; w x 1; c x 1 2', '; ; ; c x 1 3')).toMatchObject({
     accused: '0 read',
     impliedBy: 'read-your-writes',
   });
 });
 
-test('a write that fits on neither side of a swap is explained without blaming one of them', () => {
+test('a write that fits neither before nor after a cas is explained without blaming either', () => {
   expect(sequential('w x 1; w x 3; r x 2', '; c x 1 2')).toMatchObject({
     sentence:
-      "Process 0's write of 3 to x fits neither before nor after process 1's cas of 1 to 2 on x: before, it would have replaced the 1 that the cas found; after, it would have replaced the 2 that process 0's read of 2 from x found later.",
+      "Process 0's write of 3 to x cannot be ordered before or after process 1's cas of 1 to 2 on x: if it came first, it would have overwritten the 1 that the cas saw; if it came second, it would have overwritten the 2 that process 0's read of 2 from x saw later.",
     verified: true,
   });
 });
 
-test('a read of a value that swaps have made of an older one is told from that read', () => {
+test('a stale read of a value derived by cas is explained in terms of that read', () => {
   expect(sequential('w x 1; w x 5; w y 7', '; c x 1 2; c x 2 3; r y 7; r x 3')).toMatchObject({
     sentence:
-      "Process 1 read 3 from key x, although process 0's write of 5 to x came before that read (by way of process 0's write of 7 to y, then process 1's read of 7 from y), and only cas operations lead to that value from process 0's write of 1 to x, which is older.",
+      "Process 1 read 3 from key x, although the read came after process 0's write of 5 to x (via process 0's write of 7 to y, then process 1's read of 7 from y), and the value derives through cas operations alone from process 0's write of 1 to x, which is older.",
     accused: '1 read',
   });
 });

@@ -1,16 +1,19 @@
 /**
- * Finds two cas operations that both swapped the value of one write. No order of all operations allows that. Weaker models
- * do, and break only later, when some process sees both results, in a cycle that hides the cause.
+ * Finds two cas operations that both replaced the value of the same write. Sequential consistency forbids this. Weaker
+ * models allow it and are violated only later, when a process sees both results, by a cycle that obscures the cause.
  */
 import type { Operation } from '../../history/operation.ts';
-import { counterexampleOf } from '../evidence/counterexample.ts';
+import { buildCounterexample } from '../evidence/counterexample.ts';
 import type { Edge, ModelCounterexample } from '../evidence/edges.ts';
 import { Explainer } from '../evidence/explainer.ts';
-import { successorsOf } from '../index/graph.ts';
+import { buildGraph } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
 
-/** The earliest pair, if both had returned by the event `until`. `history`: all operations. */
-export function doubleSwap(
+/**
+ * Returns a counterexample for the earliest such pair that had returned by event `until`. `history` is the full
+ * history.
+ */
+export function findDoubleSwap(
   index: HistoryIndex,
   history: readonly Operation[],
   until: number,
@@ -19,11 +22,11 @@ export function doubleSwap(
   if (pair === undefined) return undefined;
   const [first, second] = pair;
   const source = index.source[first] as number;
-  const explainer = new Explainer(index, successorsOf(index), undefined, false);
+  const explainer = new Explainer(index, buildGraph(index), undefined, false);
   const before = (one: number, other: number): Edge =>
-    explainer.beforeOverwrite(one, other, source === initially ? [] : explainer.byReading(source, other, other));
+    explainer.beforeOverwrite(one, other, source === initially ? [] : explainer.pathViaObserver(source, other, other));
   const cycle = [before(first, second), before(second, first)];
-  return { ...counterexampleOf('sequential', cycle, index, history), impossible: explainer.id(second) };
+  return { ...buildCounterexample('sequential', cycle, index, history), impossible: explainer.id(second) };
 }
 
 function firstPair({ operations, source, writes, key }: HistoryIndex, until: number): [number, number] | undefined {

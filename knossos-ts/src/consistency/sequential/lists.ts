@@ -1,40 +1,41 @@
 /**
- * Decides sequential consistency of lists in linear time. The lists that were read show the order of the appends of
- * each key, so one graph is enough. It contains sessions, appends before the reads that show them, appends in list
- * order, and reads before the appends that they do not show. An order of that graph explains the history, and a cycle
- * refutes it. Two reads neither of which continues the other are already a cycle.
+ * Decides sequential consistency for lists in linear time. List reads reveal the order of the appends to each key, so
+ * one graph is enough. Its edges are session order, list order, edges from appends to the reads that contain them, and
+ * edges from reads to the appends that they lack. A topological order of the graph is a witness, and a cycle is a
+ * counterexample. Two reads of a key already form a cycle if neither is a prefix of the other.
  */
 import { circularCausality } from '../causal/registers.ts';
 import { elementsIn, listOrders } from '../causal/lists.ts';
 import { shortestCycle } from '../evidence/shortest-cycle.ts';
 import type { Edge } from '../evidence/edges.ts';
 import { Explainer } from '../evidence/explainer.ts';
-import { successorsOf, topological, type DerivedEdges } from '../index/graph.ts';
+import { buildGraph, topologicalSort, type DerivedEdges } from '../index/graph.ts';
 import { initially, type HistoryIndex } from '../index/history-index.ts';
-import type { Outcome } from '../outcome.ts';
+import type { Outcome } from '../verdict.ts';
 import type { Watch } from '../../check/watch.ts';
 
-/** An order of all operations, or the outcome that there is none. */
+/** An order of all operations, or the violation if there is none. */
 export type ListDecision = { readonly order: Int32Array } | { readonly order: undefined; readonly outcome: Outcome };
 
 export function checkListOrders(index: HistoryIndex, watch: Watch): ListDecision {
   const { vertices, operations } = index;
-  const causal = successorsOf(index);
-  if (!topological(vertices, causal).acyclic) return { order: undefined, outcome: circularCausality(index) };
-  const forked = incompatible(index);
-  if (forked !== undefined) return { order: undefined, outcome: { valid: false, cycle: fork(index, ...forked) } };
+  const causal = buildGraph(index);
+  if (!topologicalSort(vertices, causal).acyclic) return { order: undefined, outcome: circularCausality(index) };
+  const forked = findDivergentReads(index);
+  if (forked !== undefined)
+    return { order: undefined, outcome: { valid: false, cycle: explainDivergence(index, ...forked) } };
   const edges = listOrders(index);
   addOverwrites(index, edges, watch);
-  const successors = successorsOf(index, edges);
-  const { order, acyclic } = topological(vertices, successors);
+  const successors = buildGraph(index, edges);
+  const { order, acyclic } = topologicalSort(vertices, successors);
   if (acyclic) return { order: order.filter((vertex) => vertex < operations.length) };
   const explainer = new Explainer(index, successors, edges, true);
   return { order: undefined, outcome: { valid: false, cycle: shortestCycle(index, successors, edges, explainer) } };
 }
 
 /**
- * Adds an edge from each read to the next append of its list. Readers of a longest list precede the unobserved appends;
- * the last such reader and the first such append of each session are enough.
+ * Adds an edge from each read to the next append to its list. Reads of the longest list precede all unobserved appends.
+ * For those, it is enough to link each session's last such read to each session's first such append.
  */
 function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): void {
   const { source, operations, key, session, versions } = index;
@@ -57,7 +58,7 @@ function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): 
     else lastReaders[of]?.set(session[read] as number, read);
   }
   for (const [of, readers] of lastReaders.entries()) {
-    const appends = firstOf(index, of, (append) => shown[append] === 0);
+    const appends = firstAppendsPerSession(index, of, (append) => shown[append] === 0);
     for (const read of readers.values()) {
       watch();
       for (const append of appends) edges.add(read, append, read, 'not-in-list');
@@ -65,18 +66,22 @@ function addOverwrites(index: HistoryIndex, edges: DerivedEdges, watch: Watch): 
   }
 }
 
-/** The first of these appends to a key in each session that has one. */
-function firstOf({ writesOf, session }: HistoryIndex, key: number, isOne: (append: number) => boolean): number[] {
+/** Returns each session's first append to the key that satisfies `matches`. */
+function firstAppendsPerSession(
+  { writesOf, session }: HistoryIndex,
+  key: number,
+  matches: (append: number) => boolean,
+): number[] {
   const first = new Map<number, number>();
   for (const append of writesOf[key] ?? []) {
     const of = session[append] as number;
-    if (isOne(append) && !first.has(of)) first.set(of, append);
+    if (matches(append) && !first.has(of)) first.set(of, append);
   }
   return [...first.values()];
 }
 
-/** Two reads whose lists diverge. */
-function incompatible({ versions, source, operations }: HistoryIndex): [number, number] | undefined {
+/** Finds two reads whose lists diverge. */
+function findDivergentReads({ versions, source, operations }: HistoryIndex): [number, number] | undefined {
   const child = new Map<number, number>();
   for (let version = 0; version < versions.count; version++) {
     const parent = versions.parent[version] as number;
@@ -94,7 +99,7 @@ function incompatible({ versions, source, operations }: HistoryIndex): [number, 
   return undefined;
 }
 
-/** The first operation that read this version or one that continues it. */
+/** Returns the first operation that read this version or an extension of it. */
 function readerFrom(
   { parent, length }: HistoryIndex['versions'],
   source: Int32Array,
@@ -108,14 +113,14 @@ function readerFrom(
   });
 }
 
-function fork(index: HistoryIndex, one: number, other: number): Edge[] {
-  const explainer = new Explainer(index, successorsOf(index), undefined, false);
+function explainDivergence(index: HistoryIndex, one: number, other: number): Edge[] {
+  const explainer = new Explainer(index, buildGraph(index), undefined, false);
   const first = [...elementsIn(index, index.source[one] as number)].toReversed();
   const second = [...elementsIn(index, index.source[other] as number)].toReversed();
-  const parts = first.findIndex((element, place) => element !== second[place]);
-  const left = first[parts] as number;
-  const right = second[parts] as number;
-  const shownIn = (append: number, read: number): Edge[] => explainer.way(append, read) ?? [];
+  const divergesAt = first.findIndex((element, position) => element !== second[position]);
+  const left = first[divergesAt] as number;
+  const right = second[divergesAt] as number;
+  const shownIn = (append: number, read: number): Edge[] => explainer.path(append, read) ?? [];
   const isInFirst = first.includes(right);
   const isInSecond = second.includes(left);
   if (isInFirst && isInSecond) return [explainer.listOrder(left, right, one), explainer.listOrder(right, left, other)];

@@ -1,18 +1,19 @@
 /** Checks whether a given order explains a whole history sequentially, in one pass without a search. */
+import { casInput, casResult, producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { sameValue, valueKey, type ValueKey } from '../../history/value.ts';
-import { casInput, casResult } from '../../data-types/register-values.ts';
-import { isOfLists } from '../index/build-index.ts';
+import { isListHistory } from '../index/build-index.ts';
+import type { Absence, HistoryIndex } from '../index/history-index.ts';
 
 /**
- * True if the order contains every ok operation, none twice, respects each session, and produces every result.
- * Operations with an unknown outcome are optional. False only means that this order is wrong.
+ * Returns true if the order contains every successful operation exactly once, respects each session, and reproduces
+ * every result. Indeterminate operations are optional. False rules out only this order.
  */
-export function explains(order: readonly Operation[], history: readonly Operation[], initial: Value): boolean {
-  const sure = history.reduce((count, { type }) => count + (type === 'ok' ? 1 : 0), 0);
+export function isLegalOrder(order: readonly Operation[], history: readonly Operation[], initial: Value): boolean {
+  const required = history.reduce((count, { type }) => count + (type === 'ok' ? 1 : 0), 0);
   const last = new Map<number, number>();
   // A register may also contain a list.
-  const areLists = isOfLists(history);
+  const areLists = isListHistory(history);
   const values = new Map<ValueKey, Value>();
   const lists = new Map<ValueKey, Value[]>();
   let done = 0;
@@ -29,22 +30,22 @@ export function explains(order: readonly Operation[], history: readonly Operatio
       if (!sameValue(lists.get(key) ?? [], operation.output ?? [])) return false;
     } else {
       const state = values.has(key) ? (values.get(key) as Value) : initial;
-      const next = stepped(state, operation);
+      const next = step(state, operation);
       if (next === undefined) return false;
       values.set(key, next);
     }
   }
-  return done === sure;
+  return done === required;
 }
 
-/** Undefined if the operation is impossible in this state. */
-function stepped(state: Value, operation: Operation): Value | undefined {
+/** Applies an operation to a register. Returns undefined if its result is impossible in this state. */
+function step(state: Value, operation: Operation): Value | undefined {
   if (operation.f === 'write') return operation.input;
   if (operation.f === 'read')
     return operation.type === 'info' || sameValue(state, operation.output) ? state : undefined;
   const [from, to] = casInput(operation);
   const result = casResult(operation);
-  // An operation with an unknown outcome may have been refused.
+  // An indeterminate cas may have failed.
   if (result === undefined) return sameValue(state, from) ? to : state;
   if (result.swapped) return sameValue(state, from) ? to : undefined;
   if (sameValue(state, from)) return undefined;
@@ -52,8 +53,62 @@ function stepped(state: Value, operation: Operation): Value | undefined {
 }
 
 /** The operations with these ids, in order; undefined if an id is unknown. */
-export function orderOf(ids: readonly number[], history: readonly Operation[]): Operation[] | undefined {
+export function resolveIds(ids: readonly number[], history: readonly Operation[]): Operation[] | undefined {
   const byId = new Map(history.map((operation) => [operation.id, operation]));
   const order = ids.map((id) => byId.get(id));
   return order.every((operation) => operation !== undefined) ? order : undefined;
+}
+
+/**
+ * Inserts the failed cas operations that did not report the current value into an order of all other operations, each
+ * as early as possible. Returns undefined if one does not fit between its neighbors in its session. A different order
+ * might still work.
+ */
+export function insertAbsences(index: HistoryIndex, order: Int32Array): Operation[] | undefined {
+  const { operations, absences, key } = index;
+  if (absences.length === 0) return Array.from(order, (vertex) => operations[vertex] as Operation);
+  const queues = groupAbsences(absences);
+  const current: Value[] = index.keys.map(() => index.initial);
+  const open = new Set<Absence[]>();
+  const result: Operation[] = [];
+  const isAbsent = ({ key: of, absent }: Absence): boolean => !sameValue(current[of] as Value, absent);
+  const placeReady = (): void => {
+    for (const queue of open) {
+      for (let next = queue[0]; next !== undefined && isAbsent(next); next = queue[0]) {
+        result.push(next.operation);
+        queue.shift();
+      }
+      if (queue.length === 0) open.delete(queue);
+    }
+  };
+  for (const queue of queues.get(-1) ?? []) open.add(queue);
+  placeReady();
+  for (const vertex of order) {
+    // This operation must follow the pending absences of its session, but they could not be placed.
+    for (const queue of open) if (queue[0]?.until === vertex) return undefined;
+    const operation = operations[vertex] as Operation;
+    result.push(operation);
+    const left = producedValue(operation);
+    if (left !== undefined) current[key[vertex] as number] = left;
+    for (const queue of queues.get(vertex) ?? []) open.add(queue);
+    placeReady();
+  }
+  return open.size === 0 ? result : undefined;
+}
+
+/** Groups the absences by the vertex that they follow. Each queue holds the absences of one session, in order. */
+function groupAbsences(absences: readonly Absence[]): Map<number, Absence[][]> {
+  const bySession = new Map<string, Absence[]>();
+  for (const absence of absences) {
+    const name = `${absence.operation.process} ${absence.after}`;
+    const queue = bySession.get(name);
+    if (queue === undefined) bySession.set(name, [absence]);
+    else queue.push(absence);
+  }
+  const queues = new Map<number, Absence[][]>();
+  for (const queue of bySession.values()) {
+    const after = queue[0]?.after ?? -1;
+    queues.set(after, [...(queues.get(after) ?? []), queue]);
+  }
+  return queues;
 }

@@ -1,33 +1,33 @@
 /**
- * Derives orders that every sequential explanation must respect (after Gibbons & Korach 1997 and Biswas & Enea 2019),
- * until no more follow:
- * - A read r of w1 comes after another write w2 to the key: w2 precedes w1.
- * - A write w3 to the key comes after w1: r precedes w3.
+ * Saturation: derives the orderings that every sequential order must respect (after Gibbons & Korach 1997 and Biswas &
+ * Enea 2019), up to a fixed point. For a read r of a write w1:
+ * - If another write w2 to the key precedes r, then w2 precedes w1.
+ * - If w1 precedes another write w3 to the key, then r precedes w3.
  * - A read of the initial value precedes every write to the key.
  *
- * A cas that swapped is one vertex, reader of its source and writer of its target. This model is not local: the orders
- * of all keys and sessions are one order. A cycle refutes the history. The absence of one proves nothing, because the
- * problem is NP-complete, but few choices remain.
+ * A successful cas is a single vertex that both reads and writes. Sequential consistency is not a local property, so
+ * all keys and sessions share one graph. A cycle refutes the history. An acyclic result proves nothing, because the
+ * problem is NP-complete, but it leaves few choices for the search.
  *
- * Each round computes clocks for the current graph, in topological order. Then each read is compared with the last
- * write of each chain before it, and with the first one after its source. Chains of the causal order remain chains in
- * every larger order.
+ * Each round computes vector clocks for the current graph in topological order. It then compares each read with the
+ * last write before it and the first write after its source, in every chain. Chains of the causal order remain chains
+ * as edges are added.
  */
-import { isBefore, joinClocks, upTo, type ChainWrites, type Clocks } from '../causal/clocks.ts';
-import { visitSeen } from '../causal/registers.ts';
-import { DerivedEdges, successorsOf, topological, type Successors } from '../index/graph.ts';
+import { isBefore, joinClocks, countUpTo, type ChainWrites, type Clocks } from '../causal/clocks.ts';
+import { visitPrecedingWrites } from '../causal/registers.ts';
+import { DerivedEdges, buildGraph, topologicalSort, type Successors } from '../index/graph.ts';
 import { initially, nothing, type HistoryIndex } from '../index/history-index.ts';
 import type { Watch } from '../../check/watch.ts';
 
 export interface Saturated {
   readonly edges: DerivedEdges;
   readonly successors: Successors;
-  /** `cyclic`: refuted. `closed`: nothing more follows. */
+  /** `cyclic` means that the history is refuted, and `closed` that a fixed point was reached. */
   readonly state: 'cyclic' | 'closed';
   readonly rounds: number;
 }
 
-/** For registers whose causal order has no cycle. */
+/** Requires a register history with an acyclic causal order. */
 export function saturate(index: HistoryIndex, causal: Clocks, watch: Watch): Saturated {
   return new Saturation(index, causal, watch).run();
 }
@@ -39,12 +39,13 @@ class Saturation {
   readonly #edges = new DerivedEdges();
   /** Pairs that were already added, because a later round may find them again. */
   readonly #known = new Set<number>();
-  /** By vertex: whether its clock changed in this round. By key: whether the clock of one of its writes did. */
+  /** Marks the vertices whose clock changed in this round. */
   readonly #changed: Uint8Array;
-  readonly #stirred: Uint8Array;
-  /** By vertex: the first write after it in its session, or -1. */
+  /** Marks the keys that have a write whose clock changed in this round. */
+  readonly #changedKeys: Uint8Array;
+  /** For each vertex, the next write in its session, or -1. */
   readonly #nextOwn: Int32Array;
-  /** By vertex: the operations that observed it, in one array. */
+  /** The readers of each vertex, in compressed sparse row form. */
   readonly #readers: { readonly start: Int32Array; readonly list: Int32Array };
 
   constructor(index: HistoryIndex, causal: Clocks, watch: Watch) {
@@ -52,7 +53,7 @@ class Saturation {
     this.#index = index;
     this.#clocks = { ...causal, at: causal.at.slice() };
     this.#changed = new Uint8Array(index.vertices).fill(1);
-    this.#stirred = new Uint8Array(index.keys.length).fill(1);
+    this.#changedKeys = new Uint8Array(index.keys.length).fill(1);
     this.#nextOwn = nextOwnWrite(index);
     this.#readers = readersOf(index);
     const { source, key, writesOf } = index;
@@ -67,22 +68,22 @@ class Saturation {
   run(): Saturated {
     let firstNew = 0;
     for (let rounds = 1; ; rounds++) {
-      const successors = successorsOf(this.#index, this.#edges);
-      const { order, acyclic } = topological(this.#index.vertices, successors);
+      const successors = buildGraph(this.#index, this.#edges);
+      const { order, acyclic } = topologicalSort(this.#index.vertices, successors);
       const found = { edges: this.#edges, successors, rounds };
       if (!acyclic) return { ...found, state: 'cyclic' };
       const before = this.#edges.count;
       this.#propagate(order, successors, firstNew);
-      this.#putBehindNewer();
-      this.#putBeforeOverwrites();
+      this.#orderWritesBeforeSources();
+      this.#orderReadsBeforeOverwrites();
       this.#changed.fill(0);
-      this.#stirred.fill(0);
+      this.#changedKeys.fill(0);
       firstNew = before;
       if (this.#edges.count === before) return { ...found, state: 'closed' };
     }
   }
 
-  /** Updates everything after a clock that changed, and along the new edges, which start at number `firstNew`. */
+  /** Propagates clocks from changed vertices and along the new edges, whose indices start at `firstNew`. */
   #propagate(order: Int32Array, { start, to, edge }: Successors, firstNew: number): void {
     const { at, stride, chains } = this.#clocks;
     const { key, writes } = this.#index;
@@ -91,18 +92,18 @@ class Saturation {
       this.#watch();
       const end = start[vertex + 1] as number;
       const isNew = isFirst || this.#changed[vertex] === 1;
-      for (let place = start[vertex] as number; place < end; place++) {
-        if (!isNew && (edge[place] as number) < firstNew) continue;
-        const target = to[place] as number;
+      for (let position = start[vertex] as number; position < end; position++) {
+        if (!isNew && (edge[position] as number) < firstNew) continue;
+        const target = to[position] as number;
         if (!joinClocks(at, stride, chains, target, vertex)) continue;
         this.#changed[target] = 1;
-        if (writes[target] === 1) this.#stirred[key[target] as number] = 1;
+        if (writes[target] === 1) this.#changedKeys[key[target] as number] = 1;
       }
     }
   }
 
   /** Every write before a read precedes the source of the read. */
-  #putBehindNewer(): void {
+  #orderWritesBeforeSources(): void {
     const { source } = this.#index;
     let read = 0;
     let own = 0;
@@ -114,17 +115,21 @@ class Saturation {
       this.#watch();
       own = source[read] as number;
       if (own === nothing || own === initially) continue;
-      if (this.#changed[read] === 1 || this.#changed[own] === 1) visitSeen(this.#index, this.#clocks, read, visit);
+      if (this.#changed[read] === 1 || this.#changed[own] === 1)
+        visitPrecedingWrites(this.#index, this.#clocks, read, visit);
     }
   }
 
-  /** Only the first writes after a source matter, because the order of later ones follows. */
-  #putBeforeOverwrites(): void {
+  /**
+   * Orders each read before the writes that follow its source. Only the earliest such writes need an edge, and the rest
+   * follow by transitivity.
+   */
+  #orderReadsBeforeOverwrites(): void {
     const { key, writesOf } = this.#index;
     const { start, list } = this.#readers;
     const first: number[] = [];
     for (const [of, writes] of writesOf.entries()) {
-      if (this.#stirred[of] === 0) continue;
+      if (this.#changedKeys[of] === 0) continue;
       for (const own of writes) {
         if (start[own] === start[own + 1]) continue;
         this.#watch();
@@ -133,21 +138,21 @@ class Saturation {
           const write = column.vertices[this.#firstAfter(column, own)];
           if (write !== undefined) this.#keepFirst(first, write);
         }
-        for (let place = start[own] as number; place < (start[own + 1] as number); place++) {
-          for (const write of first) this.#putBefore(list[place] as number, write, own);
+        for (let position = start[own] as number; position < (start[own + 1] as number); position++) {
+          for (const write of first) this.#putBefore(list[position] as number, write, own);
         }
       }
     }
   }
 
   #keepFirst(first: number[], write: number): void {
-    for (let place = 0; place < first.length; place++) {
-      const other = first[place] as number;
+    for (let position = 0; position < first.length; position++) {
+      const other = first[position] as number;
       if (isBefore(this.#clocks, other, write)) return;
       if (!isBefore(this.#clocks, write, other)) continue;
-      first[place] = first.at(-1) as number;
+      first[position] = first.at(-1) as number;
       first.pop();
-      place--;
+      position--;
     }
     first.push(write);
   }
@@ -161,27 +166,27 @@ class Saturation {
     }
     // A cas is the first write after its own source, so it also precedes the next ones.
     for (const column of this.#clocks.writesOf[this.#index.key[own] as number] ?? []) {
-      const place = this.#firstAfter(column, own);
-      const later = column.vertices[column.vertices[place] === read ? place + 1 : place];
+      const position = this.#firstAfter(column, own);
+      const later = column.vertices[column.vertices[position] === read ? position + 1 : position];
       if (later !== undefined && !isBefore(this.#clocks, read, later)) {
         this.#add(read, later, read, 'read-before-overwrite');
       }
     }
   }
 
-  /** The index of the first write of a chain that comes after the given one. */
+  /** Returns the index of the first write in the chain that follows `own`. */
   #firstAfter(writes: ChainWrites, own: number): number {
-    const { chain, place, at, stride } = this.#clocks;
+    const { chain, position, at, stride } = this.#clocks;
     const column = chain[own] as number;
-    const least = place[own] as number;
-    if (column === writes.chain) return upTo(writes, least);
+    const minPosition = position[own] as number;
+    if (column === writes.chain) return countUpTo(writes, minPosition);
     let low = 0;
     let high = writes.vertices.length - 1;
     // Usually there is none.
-    if ((at[(writes.vertices[high] as number) * stride + column] as number) < least) return high + 1;
+    if ((at[(writes.vertices[high] as number) * stride + column] as number) < minPosition) return high + 1;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((at[(writes.vertices[middle] as number) * stride + column] as number) >= least) high = middle;
+      if ((at[(writes.vertices[middle] as number) * stride + column] as number) >= minPosition) high = middle;
       else low = middle + 1;
     }
     return low;

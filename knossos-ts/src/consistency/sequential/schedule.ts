@@ -1,13 +1,12 @@
 /**
- * Searches for an order of a whole history. Choices are greedy. If the order gets stuck, the cycle of operations that
- * block each other shows which choices cannot all be right. One of them is reversed by an assumption, and the order is
- * undone to that point. If all of them fail, the search returns to the latest assumption that is involved
- * (conflict-directed backjumping: Prosser 1993). The search is complete: it ends with an order, or there is none.
+ * Backtracking search for a sequential order of a whole history. Choices are greedy. When the order gets stuck, the
+ * cycle of blocked operations identifies a set of choices that cannot all be right. The search assumes the reverse of
+ * one of them and backtracks to that point. If every reversal fails, it jumps back to the latest assumption involved
+ * (conflict-directed backjumping; Prosser 1993). The search is complete: it finds an order if one exists.
  */
-import type { HistoryIndex } from '../index/history-index.ts';
 import type { Successors } from '../index/graph.ts';
-import { Conflicts } from './conflict.ts';
-import { Progress, type Precedence } from './progress.ts';
+import { type HistoryIndex, initially, nothing } from '../index/history-index.ts';
+import { PartialOrder, type Precedence } from './partial-order.ts';
 
 export type Scheduled =
   | { readonly kind: 'order'; readonly order: Int32Array }
@@ -15,47 +14,52 @@ export type Scheduled =
   | { readonly kind: 'none' }
   | { readonly kind: 'stopped'; readonly taken: number };
 
-/** A conflict for which one resolution is assumed. Its index is that of the assumption. */
+/** A decision level: a conflict for which one resolution is assumed. Levels and assumptions have the same indices. */
 interface Level {
-  /** The remaining resolutions, likeliest last. */
-  readonly ways: Precedence[];
-  /** The levels below on which this conflict, or the failure of a resolution, depends. */
+  /** The untried resolutions, most likely last. */
+  readonly resolutions: Precedence[];
+  /** The earlier levels that this conflict, or a failed resolution of it, depends on. */
   readonly blamed: Set<number>;
 }
 
 /**
- * `successors`: the causal order of an index of registers, and everything else that is known to hold. `isHopeless`:
- * called with the number of conflicts and the length of the longest order so far; true stops the search.
+ * Searches for an order of a register history. `successors` holds the causal order and any other known constraints.
+ * `shouldGiveUp` receives the number of conflicts and the length of the longest order so far, and returns true to stop
+ * the search.
  */
 export function schedule(
   index: HistoryIndex,
   successors: Successors,
   isLate: () => boolean,
-  isHopeless: (conflicts: number, furthest: number) => boolean = () => false,
+  shouldGiveUp: (conflicts: number, furthest: number) => boolean = () => false,
 ): Scheduled {
-  const progress = new Progress(index, successors);
+  const progress = new PartialOrder(index, successors);
   let conflicts: Conflicts | undefined;
   let furthest = 0;
   const levels: Level[] = [];
-  for (let met = 1; ; met++) {
+  for (let conflictCount = 1; ; conflictCount++) {
     const state = progress.advance(isLate);
     if (state === 'done') return { kind: 'order', order: progress.trail };
     furthest = Math.max(furthest, progress.count);
-    if (state === 'late' || isLate() || isHopeless(met, furthest)) return { kind: 'stopped', taken: progress.count };
+    if (state === 'late' || isLate() || shouldGiveUp(conflictCount, furthest))
+      return { kind: 'stopped', taken: progress.count };
     conflicts ??= new Conflicts(index, successors);
-    const { ways, assumptions } = conflicts.in(progress);
-    levels.push({ ways: ways.toReversed(), blamed: new Set(assumptions) });
+    const { resolutions, assumptions } = conflicts.analyze(progress);
+    levels.push({ resolutions: resolutions.toReversed(), blamed: new Set(assumptions) });
     if (!tryNext(progress, levels)) return { kind: 'none' };
   }
 }
 
-/** Assumes the next resolution of the latest conflict that is involved and has one left. False if there is none. */
-function tryNext(progress: Progress, levels: Level[]): boolean {
+/**
+ * Backjumps to the latest relevant conflict that has an untried resolution, and assumes it. Returns false if there is
+ * none.
+ */
+function tryNext(progress: PartialOrder, levels: Level[]): boolean {
   for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
     progress.retract(levels.length - 1);
-    const way = level.ways.pop();
-    if (way !== undefined) {
-      progress.assume(way);
+    const resolution = level.resolutions.pop();
+    if (resolution !== undefined) {
+      progress.assume(resolution);
       return true;
     }
     levels.pop();
@@ -64,4 +68,170 @@ function tryNext(progress: Progress, levels: Level[]): boolean {
     for (const blamed of level.blamed) if (blamed !== latest) levels.at(-1)?.blamed.add(blamed);
   }
   return false;
+}
+
+// Conflict analysis: explains why a partial order cannot be extended. Every remaining operation is blocked by another,
+// either because it must follow that operation, or because it would overwrite a value that the operation still has to
+// read. The blocked operations therefore form a cycle. Each block of the second kind results from a choice to order the
+// write of that value before the blocked write. Every legal order must reverse at least one of these choices.
+
+export interface Conflict {
+  /**
+   * The orderings that would break the cycle, most likely first. At least one must hold. Empty if the cycle involves no
+   * choice.
+   */
+  readonly resolutions: readonly Precedence[];
+  /** The indices of the assumptions on which the cycle depends. */
+  readonly assumptions: readonly number[];
+}
+
+/** The operation that blocks another one, and the reason. */
+interface Blocker {
+  readonly by: number;
+  readonly resolution?: Precedence;
+  readonly assumption?: number;
+}
+
+export class Conflicts {
+  readonly #index: HistoryIndex;
+  readonly #before: { readonly start: Int32Array; readonly list: Int32Array };
+  readonly #readers: { readonly start: Int32Array; readonly list: Int32Array };
+
+  constructor(index: HistoryIndex, { start, to }: Successors) {
+    const { operations, source, keys, key } = index;
+    this.#index = index;
+    const from = new Int32Array(to.length);
+    const observed = new Int32Array(operations.length);
+    const readers = new Int32Array(operations.length);
+    let count = 0;
+    for (let vertex = 0; vertex < operations.length; vertex++) {
+      const end = start[vertex + 1] as number;
+      for (let slot = start[vertex] as number; slot < end; slot++) from[slot] = vertex;
+      const write = source[vertex] as number;
+      if (write === nothing) continue;
+      observed[count] = write === initially ? operations.length + (key[vertex] as number) : write;
+      readers[count++] = vertex;
+    }
+    this.#before = grouped(operations.length, to, from);
+    this.#readers = grouped(operations.length + keys.length, observed.subarray(0, count), readers);
+  }
+
+  /** Analyzes a partial order that cannot be extended. */
+  analyze(progress: PartialOrder): Conflict {
+    const cycle = this.#cycle(progress);
+    const { rank } = progress;
+    const distance = ({ from, to }: Precedence): number => Math.abs((rank[from] as number) - (rank[to] as number));
+    return {
+      resolutions: cycle
+        .flatMap(({ resolution }) => (resolution === undefined ? [] : [resolution]))
+        .toSorted((one, other) => distance(one) - distance(other)),
+      assumptions: cycle.flatMap(({ assumption }) => (assumption === undefined ? [] : [assumption])),
+    };
+  }
+
+  /** Picks an operation on a cycle and returns the cycle through it that involves the fewest choices. */
+  #cycle(progress: PartialOrder): readonly Blocker[] {
+    const end = this.#onCycle(progress);
+    const parents = new Map<number, { readonly blocked: number; readonly blocker: Blocker }>();
+    let layer = [end];
+    for (;;) {
+      const next: number[] = [];
+      for (let blocked = layer.pop(); blocked !== undefined; blocked = layer.pop()) {
+        for (const blocker of this.#blockers(progress, blocked)) {
+          if (parents.has(blocker.by)) continue;
+          parents.set(blocker.by, { blocked, blocker });
+          if (blocker.by === end) return traceCycle(parents, end);
+          // Steps without a choice are followed first.
+          (blocker.resolution === undefined ? layer : next).push(blocker.by);
+        }
+      }
+      if (next.length === 0) throw new Error('A partial order is stuck without a cycle');
+      layer = next;
+    }
+  }
+
+  /** Finds an operation on a cycle by following blockers until one repeats. */
+  #onCycle(progress: PartialOrder): number {
+    const seen = new Set<number>();
+    let at = 0;
+    while (progress.isTaken(at)) at++;
+    while (!seen.has(at)) {
+      seen.add(at);
+      at = this.#blockers(progress, at).next().value!.by;
+    }
+    return at;
+  }
+
+  *#blockers(progress: PartialOrder, blocked: number): Generator<Blocker, undefined> {
+    const { start, list } = this.#before;
+    let isBlocked = false;
+    for (let slot = start[blocked] as number; slot < (start[blocked + 1] as number); slot++) {
+      const by = list[slot] as number;
+      if (progress.isTaken(by)) continue;
+      isBlocked = true;
+      yield { by };
+    }
+    for (const [assumption, { from, to }] of progress.assumed.entries()) {
+      if (to !== blocked || progress.isTaken(from)) continue;
+      isBlocked = true;
+      yield { by: from, assumption };
+    }
+    if (this.#index.writes[blocked] === 1 && !isBlocked) yield* this.#readersBefore(progress, blocked);
+  }
+
+  /**
+   * Yields the remaining readers of the key's current value. They block the write because of a choice, unless the
+   * current value had to precede the write.
+   */
+  *#readersBefore(progress: PartialOrder, blocked: number): Generator<Blocker, undefined> {
+    const { key, source, operations } = this.#index;
+    const of = key[blocked] as number;
+    const current = progress.current[of] as number;
+    const { start, list } = this.#readers;
+    const group = current < 0 ? operations.length + of : current;
+    const first = source[blocked] === nothing ? this.#firstOfChain(current) : initially;
+    const choice = first === initially ? {} : { resolution: { from: blocked, to: first } };
+    for (let slot = start[group] as number; slot < (start[group + 1] as number); slot++) {
+      const by = list[slot] as number;
+      if (by !== blocked && !progress.isTaken(by)) yield { by, ...choice };
+    }
+  }
+
+  /**
+   * Returns the first write of a cas chain. A cas directly follows the write that it replaces, so an operation that
+   * precedes the cas must precede the whole chain.
+   */
+  #firstOfChain(write: number): number {
+    let first = write;
+    while (first >= 0 && this.#index.source[first] !== nothing) first = this.#index.source[first] as number;
+    return first;
+  }
+}
+
+function traceCycle(
+  parents: ReadonlyMap<number, { readonly blocked: number; readonly blocker: Blocker }>,
+  end: number,
+): readonly Blocker[] {
+  const cycle: Blocker[] = [];
+  let at = end;
+  do {
+    const { blocked, blocker } = parents.get(at)!;
+    cycle.push(blocker);
+    at = blocked;
+  } while (at !== end);
+  return cycle;
+}
+
+/** Groups the members in compressed sparse row form. */
+function grouped(groups: number, group: Int32Array, member: Int32Array): { start: Int32Array; list: Int32Array } {
+  const start = new Int32Array(groups + 2);
+  for (const of of group) start[of + 2] = (start[of + 2] as number) + 1;
+  for (let of = 2; of < start.length; of++) start[of] = (start[of] as number) + (start[of - 1] as number);
+  const list = new Int32Array(group.length);
+  for (let at = 0; at < group.length; at++) {
+    const of = group[at] as number;
+    list[start[of + 1] as number] = member[at] as number;
+    start[of + 1] = (start[of + 1] as number) + 1;
+  }
+  return { start, list };
 }

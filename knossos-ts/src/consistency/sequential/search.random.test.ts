@@ -1,4 +1,4 @@
-/** The search for an order has little to do after saturation. These tests run it alone. */
+/** Saturation leaves little work for the search, so these tests run the search without it. */
 import { describe, expect, test } from 'vitest';
 import { showKey } from '../../history/value.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
@@ -6,14 +6,14 @@ import { must } from '../../testing/legal-order.ts';
 import { sampleSize } from '../../testing/sample-size.ts';
 import { seeded } from '../../testing/seeded.ts';
 import { buildIndex } from '../index/build-index.ts';
-import { successorsOf, topological } from '../index/graph.ts';
+import { buildGraph, topologicalSort } from '../index/graph.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
 import { laggingStore } from '../../../bench/consistency/lagging-store.ts';
-import { oracleOf } from '../testing/oracle.ts';
+import { createOracle } from '../testing/oracle.ts';
 import { smallRegisters } from '../testing/small-histories.ts';
 import { historyOf } from '../testing/history-of.ts';
-import { exhausted } from './exhausted.ts';
-import { explains } from './order.ts';
+import { shrinkToCounterexample } from './shrink.ts';
+import { isLegalOrder } from './order.ts';
 import { schedule } from './schedule.ts';
 
 const runs = sampleSize(500, 3_000, 5_000);
@@ -25,7 +25,7 @@ const indexOf = (...lines: string[]): HistoryIndex => {
   return built.index;
 };
 
-test(`alone, the search finds an order exactly where there is one, by going back where it must (seed ${seed})`, () => {
+test(`the search finds an order exactly if one exists (seed ${seed})`, () => {
   const random = seeded(seed);
   const counts = { order: 0, none: 0 };
   for (let run = 0; run < runs; run++) {
@@ -33,40 +33,40 @@ test(`alone, the search finds an order exactly where there is one, by going back
     const built = buildIndex(history, 0);
     if (built.kind !== 'indexed') continue;
     const { index } = built;
-    const successors = successorsOf(index);
-    if (!topological(index.vertices, successors).acyclic) continue;
+    const successors = buildGraph(index);
+    if (!topologicalSort(index.vertices, successors).acyclic) continue;
 
     const found = schedule(index, successors, () => false);
 
-    const expected = oracleOf(history, 0)('sequential') ? 'order' : 'none';
+    const expected = createOracle(history, 0)('sequential') ? 'order' : 'none';
     must(found.kind === expected, () => `${found.kind}, expected ${expected}: ${JSON.stringify(history)}`);
     counts[expected]++;
     if (found.kind !== 'order') continue;
     const order = Array.from(found.order, (vertex) => index.operations[vertex]!);
-    must(explains(order, index.operations, 0), () => `no order: ${JSON.stringify(order)}`);
+    must(isLegalOrder(order, index.operations, 0), () => `no order: ${JSON.stringify(order)}`);
   }
   expect(counts.order).toBeGreaterThan(runs / 5);
   expect(counts.none).toBeGreaterThan(runs / 20);
 });
 
-/** In these histories of few clients that lag far behind, the first resolution of a conflict is a wrong one. */
+/** Histories with a few clients that lag far behind, in which the first resolution of a conflict is wrong. */
 const misleading = [
   { operations: 600, clients: 3, seeds: [5, 8, 18] },
   { operations: 1_000, clients: 4, seeds: [8, 16, 17] },
 ];
 
-test.each(misleading)('alone, it goes back over several choices ($operations operations)', ({ seeds, ...size }) => {
+test.each(misleading)('the search backtracks over several choices ($operations operations)', ({ seeds, ...size }) => {
   for (const one of seeds) {
     const shape = { ...size, keys: 3, cas: 0, writes: 0.3, info: 0.02, behind: 100, violation: undefined };
     const operations = pairOperations(laggingStore({ ...shape, seed: one }));
     const built = buildIndex(operations);
     if (built.kind !== 'indexed') throw new Error(built.kind);
 
-    const found = schedule(built.index, successorsOf(built.index), () => false);
+    const found = schedule(built.index, buildGraph(built.index), () => false);
 
     if (found.kind !== 'order') throw new Error(`${found.kind} for seed ${one}`);
     expect(
-      explains(
+      isLegalOrder(
         Array.from(found.order, (vertex) => built.index.operations[vertex]!),
         operations,
         null,
@@ -76,10 +76,10 @@ test.each(misleading)('alone, it goes back over several choices ($operations ope
 });
 
 describe('if only the search refutes a history, its counterexample', () => {
-  test('is reduced to operations that still have no order, and is verified', () => {
+  test('is shrunk to operations that still have no order, and is verified', () => {
     const index = indexOf('w x 1; r y 0; r x 1; w z 5', 'w y 1; r x 0; r y 1', 'r z 5; r z 5');
 
-    const { operations, sentence, verified } = exhausted(index, index.operations, () => false);
+    const { operations, sentence, verified } = shrinkToCounterexample(index, index.operations, () => false);
 
     expect(operations.map(({ f, key }) => `${f} ${showKey(key)}`).toSorted()).toEqual([
       'read x',
@@ -88,13 +88,13 @@ describe('if only the search refutes a history, its counterexample', () => {
       'write y',
     ]);
     expect(sentence).toMatchInlineSnapshot(
-      `"No order of these 4 operations of 2 processes keeps the order of every process and explains what each returned: all were tried."`,
+      `"An exhaustive search found no order of these 4 operations by 2 processes that respects the order within each process and explains every result."`,
     );
     expect(verified).toBe(true);
   });
 
-  test('is cut out of a history that is otherwise in order, however large that is', () => {
-    // Given two values of x: whichever came first, the order of the values of y or of z is a contradiction.
+  test('is extracted from a large history that is otherwise legal', () => {
+    // Given two writes to x. Either order of them leads to a contradiction on y or on z.
     const puzzle = [
       'w y 1; r x 1',
       'w y 2; r x 1',
@@ -108,14 +108,14 @@ describe('if only the search refutes a history, its counterexample', () => {
     const others = Array.from({ length: 40 }, (_, key) => `w k${key} 1; r k${key} 1; w k${key} 2; r k${key} 2`);
     const index = indexOf(...puzzle, ...others);
 
-    const { operations, verified } = exhausted(index, index.operations, () => false);
+    const { operations, verified } = shrinkToCounterexample(index, index.operations, () => false);
 
     expect(operations.length).toBe(16);
     expect(verified).toBe(true);
   });
 
-  test('is not called verified where there is an order', () => {
+  test('is not marked as verified if an order exists', () => {
     const index = indexOf('w x 1; r x 1');
-    expect(exhausted(index, index.operations, () => false).verified).toBe(false);
+    expect(shrinkToCounterexample(index, index.operations, () => false).verified).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** Writes by rank, lowest first: a binary heap that allocates nothing per step. */
+/** A binary min-heap of writes, ordered by rank. It does not allocate per operation. */
 export class WriteHeap {
   readonly #rank: Float64Array;
   readonly #heap: number[] = [];

@@ -1,31 +1,31 @@
 /**
- * The four session guarantees (Terry et al. 1994) for append-only lists that are read as a whole. A list shows which
- * appends a read had seen and which not, so each guarantee can be checked at each read:
- * - Read your writes: the list contains the process's own earlier appends, in order, after everything that the process
- *   had read before it appended.
- * - Monotonic reads: the list contains everything that the process had read before, in the same order.
- * - Monotonic writes: the appends of each session that the list contains are its first ones, in order.
- * - Writes follow reads: before each append, the list contains everything that its session had read when it appended,
- *   and transitively what the sessions of those appends had read, across all keys.
+ * Checks the four session guarantees (Terry et al. 1994) for append-only lists that are read as a whole. A list reveals
+ * exactly which appends a read observed, so each guarantee can be checked read by read:
+ * - Read your writes: the list contains the process's own earlier appends, in order. Each comes after the elements that
+ *   the process had read before appending it.
+ * - Monotonic reads: the list contains everything that the process has read before, in the same order.
+ * - Monotonic writes: the list contains a prefix of each session's appends, in order.
+ * - Writes follow reads: each append is preceded by everything that its session had read before it, transitively and
+ *   across all keys.
  */
-import { successorsOf } from '../index/graph.ts';
+import { buildGraph } from '../index/graph.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
 import { elementsIn, readerOfVersions } from '../causal/lists.ts';
 import type { Edge } from '../evidence/edges.ts';
 import { Explainer } from '../evidence/explainer.ts';
-import { holds, type Outcome } from '../outcome.ts';
+import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
-const broken = (cycle: readonly Edge[]): Outcome => ({ valid: false, cycle });
+const violation = (cycle: readonly Edge[]): Outcome => ({ valid: false, cycle });
 
 const explainerFor = (index: HistoryIndex, observer?: number): Explainer =>
-  new Explainer(index, successorsOf(index, undefined, observer), undefined, false);
+  new Explainer(index, buildGraph(index, undefined, observer), undefined, false);
 
-/** The elements of a version in order. */
+/** Returns the appends of a version in list order. */
 const listed = (index: HistoryIndex, version: number): number[] => [...elementsIn(index, version)].toReversed();
 
-/** Whether the version continues the other one, or is the same. */
-function continues({ versions, operations }: HistoryIndex, version: number, older: number): boolean {
+/** Whether `older` is a prefix of `version` or equal to it. */
+function extendsVersion({ versions, operations }: HistoryIndex, version: number, older: number): boolean {
   if (older < operations.length) return true;
   const depth = versions.length[older - operations.length] as number;
   let at = version;
@@ -44,43 +44,50 @@ export function checkMonotonicReadsOfLists(index: HistoryIndex, watch: Watch = u
       watch();
       const previous = last.get(key[read] as number);
       last.set(key[read] as number, read);
-      if (previous === undefined || continues(index, source[read] as number, source[previous] as number)) continue;
-      const cycle = notContained(index, of, previous, read);
-      if (cycle !== undefined) return broken(cycle);
+      if (previous === undefined || extendsVersion(index, source[read] as number, source[previous] as number)) continue;
+      const cycle = findMissingOrReordered(index, of, previous, read);
+      if (cycle !== undefined) return violation(cycle);
     }
   }
   return holds;
 }
 
-function notContained(index: HistoryIndex, observer: number, previous: number, read: number): Edge[] | undefined {
+function findMissingOrReordered(
+  index: HistoryIndex,
+  observer: number,
+  previous: number,
+  read: number,
+): Edge[] | undefined {
   const older = listed(index, index.source[previous] as number);
-  const places = new Map(listed(index, index.source[read] as number).map((element, place) => [element, place]));
+  const positions = new Map(
+    listed(index, index.source[read] as number).map((element, position) => [element, position]),
+  );
   let last = -1;
   let before = -1;
   for (const element of older) {
-    const place = places.get(element);
-    if (place === undefined) {
+    const position = positions.get(element);
+    if (position === undefined) {
       const explainer = explainerFor(index, observer);
-      return [explainer.notInList(read, element), ...explainer.byReading(element, previous, read)];
+      return [explainer.notInList(read, element), ...explainer.pathViaObserver(element, previous, read)];
     }
-    if (place < last) {
+    if (position < last) {
       const explainer = explainerFor(index, observer);
       return [explainer.listOrder(before, element, previous), explainer.listOrder(element, before, read)];
     }
-    last = place;
+    last = position;
     before = element;
   }
   return undefined;
 }
 
-/** Finds an own append that is missing or in the wrong place. */
+/** Finds a read in which one of the process's own appends is missing or out of order. */
 export function checkReadYourWritesOfLists(index: HistoryIndex, watch: Watch = unwatched): Outcome {
   const { sessionStart, key, operations, writes, source: from } = index;
   for (let of = 0; of + 1 < sessionStart.length; of++) {
-    const early = fromOwnFuture(index, of);
-    if (early !== undefined) return broken(early);
+    const early = findReadOfOwnFuture(index, of);
+    if (early !== undefined) return violation(early);
     const appends = new Map<number, number[]>();
-    /** By own append: the process's earlier reads of its key, without those that a later read continues. */
+    /** For each of the process's appends, its earlier reads of that key, except reads that a later read extends. */
     const readBefore = new Map<number, readonly number[]>();
     const reads = new Map<number, readonly number[]>();
     for (let vertex = sessionStart[of] as number; vertex < (sessionStart[of + 1] as number); vertex++) {
@@ -91,19 +98,19 @@ export function checkReadYourWritesOfLists(index: HistoryIndex, watch: Watch = u
         appends.set(at, [...(appends.get(at) ?? []), vertex]);
       } else if (operations[vertex]?.f === 'read') {
         const kept = (reads.get(at) ?? []).filter(
-          (read) => !continues(index, from[vertex] as number, from[read] as number),
+          (read) => !extendsVersion(index, from[vertex] as number, from[read] as number),
         );
         reads.set(at, [...kept, vertex]);
-        const cycle = ownWrong(index, of, vertex, appends.get(at) ?? [], readBefore);
-        if (cycle !== undefined) return broken(cycle);
+        const cycle = checkOwnAppends(index, of, vertex, appends.get(at) ?? [], readBefore);
+        if (cycle !== undefined) return violation(cycle);
       }
     }
   }
   return holds;
 }
 
-/** Finds a read that shows an element which its own process appended later. */
-export function fromOwnFuture(index: HistoryIndex, of: number): Edge[] | undefined {
+/** Finds a read that contains an element that the same process appended later. */
+export function findReadOfOwnFuture(index: HistoryIndex, of: number): Edge[] | undefined {
   const { sessionStart, source, operations, versions, session } = index;
   const visited = new Set<number>();
   for (let read = sessionStart[of] as number; read < (sessionStart[of + 1] as number); read++) {
@@ -112,7 +119,7 @@ export function fromOwnFuture(index: HistoryIndex, of: number): Edge[] | undefin
       const element = versions.element[at - operations.length] as number;
       if (session[element] === of && element > read) {
         const explainer = explainerFor(index, of);
-        return [...(explainer.way(element, read) ?? []), ...(explainer.way(read, element) ?? [])];
+        return [...(explainer.path(element, read) ?? []), ...(explainer.path(read, element) ?? [])];
       }
       at = versions.parent[at - operations.length] as number;
     }
@@ -120,7 +127,7 @@ export function fromOwnFuture(index: HistoryIndex, of: number): Edge[] | undefin
   return undefined;
 }
 
-function ownWrong(
+function checkOwnAppends(
   index: HistoryIndex,
   observer: number,
   read: number,
@@ -128,33 +135,36 @@ function ownWrong(
   readBefore: ReadonlyMap<number, readonly number[]>,
 ): Edge[] | undefined {
   if (own.length === 0) return undefined;
-  const places = placesIn(index, index.source[read] as number);
+  const positions = positionsIn(index, index.source[read] as number);
   for (const [number, append] of own.entries()) {
-    const place = places.get(append);
+    const position = positions.get(append);
     const previous = own[number - 1];
     const explainer = (): Explainer => explainerFor(index, observer);
-    if (place === undefined) return [explainer().notInList(read, append), ...(explainer().way(append, read) ?? [])];
-    if (previous !== undefined && place < (places.get(previous) ?? -1)) {
-      return [explainer().listOrder(append, previous, read), ...(explainer().way(previous, append) ?? [])];
+    if (position === undefined) return [explainer().notInList(read, append), ...(explainer().path(append, read) ?? [])];
+    if (previous !== undefined && position < (positions.get(previous) ?? -1)) {
+      return [explainer().listOrder(append, previous, read), ...(explainer().path(previous, append) ?? [])];
     }
     const shown = (readBefore.get(append) ?? []).flatMap((earlier) => [
       ...elementsIn(index, index.source[earlier] as number),
     ]);
     for (const element of shown) {
-      if ((places.get(element) ?? -1) <= place) continue;
-      return [explainer().listOrder(append, element, read), ...(explainer().way(element, append) ?? [])];
+      if ((positions.get(element) ?? -1) <= position) continue;
+      return [explainer().listOrder(append, element, read), ...(explainer().path(element, append) ?? [])];
     }
   }
   return undefined;
 }
 
-function placesIn(index: HistoryIndex, version: number): Map<number, number> {
+function positionsIn(index: HistoryIndex, version: number): Map<number, number> {
   const { operations, versions } = index;
-  const places = new Map<number, number>();
+  const positions = new Map<number, number>();
   for (let at = version; at >= operations.length; at = versions.parent[at - operations.length] as number) {
-    places.set(versions.element[at - operations.length] as number, versions.length[at - operations.length] as number);
+    positions.set(
+      versions.element[at - operations.length] as number,
+      versions.length[at - operations.length] as number,
+    );
   }
-  return places;
+  return positions;
 }
 
 /** Checks version by version that each new element is its session's next append on this key. */
@@ -177,15 +187,15 @@ export function checkMonotonicWritesOfLists(index: HistoryIndex, watch: Watch = 
     const read = reader[version] as number;
     const explainer = explainerFor(index, session[read]);
     if (elementsIn(index, index.source[read] as number).has(previous)) {
-      return broken([explainer.listOrder(element, previous, read), ...(explainer.way(previous, element) ?? [])]);
+      return violation([explainer.listOrder(element, previous, read), ...(explainer.path(previous, element) ?? [])]);
     }
-    const there = explainer.way(previous, element) ?? [];
-    return broken([explainer.notInList(read, previous), ...there, ...(explainer.way(element, read) ?? [])]);
+    const there = explainer.path(previous, element) ?? [];
+    return violation([explainer.notInList(read, previous), ...there, ...(explainer.path(element, read) ?? [])]);
   }
   return holds;
 }
 
-/** By append: the previous append to the same key in its session, or -1. */
+/** For each append, finds the previous append to the same key in its session, or -1. */
 function previousOwn({ sessionStart, writes, key }: HistoryIndex): Int32Array {
   const previous = new Int32Array(key.length).fill(-1);
   for (let of = 0; of + 1 < sessionStart.length; of++) {

@@ -1,38 +1,37 @@
 /**
- * PRAM (Lipton & Sandberg 1988) of registers: for every process there is an order of all writes and its own reads that
- * respects each session and is legal for its reads. Different processes may see the writes of different sessions in
- * different orders, and no process learns from the reads of others.
+ * Checks PRAM (Lipton & Sandberg 1988) for registers: each process must have a legal order of all writes and its own
+ * reads that respects every session. Processes may disagree on how the writes of different sessions interleave, and the
+ * reads of one process impose no order on another.
  */
-import { cycleOf } from '../causal/memory.ts';
-import { View } from '../causal/view.ts';
-import { type BaseOrder } from '../causal/base-order.ts';
-import { chainsIn, type ChainWrites } from '../causal/clocks.ts';
-import { sessionsOf, type HistoryIndex } from '../index/history-index.ts';
-import { holds, type Outcome } from '../outcome.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
-import { fromOwnFuture } from './registers.ts';
+import { chainsIn, type ChainWrites } from '../causal/clocks.ts';
+import { findViewCycle } from '../causal/memory.ts';
+import { View, type BaseOrder } from '../causal/view.ts';
+import { countSessions, type HistoryIndex } from '../index/history-index.ts';
+import { holds, type Outcome } from '../verdict.ts';
+import { readOfOwnFuture } from './registers.ts';
 
-/** `bytes`: the memory limit for the table of what one process has seen. */
+/** `bytes` limits the size of the clock table for one process. */
 export function checkPramOfRegisters(index: HistoryIndex, bytes: number = 2 ** 30, watch: Watch = unwatched): Outcome {
   const early = index.source.findIndex((from, read) => from > read && index.session[from] === index.session[read]);
-  if (early >= 0) return fromOwnFuture(index, early);
+  if (early >= 0) return readOfOwnFuture(index, early);
   const base = new SessionBase(index);
-  for (let session = 0; session < sessionsOf(index); session++) {
+  for (let session = 0; session < countSessions(index); session++) {
     watch();
     const length = (index.sessionStart[session + 1] as number) - (index.sessionStart[session] as number);
     if (length * base.sessionsSeenBy(session) * 8 > bytes) {
-      const detail = `one process saw ${length} operations of too many sessions for the memory budget`;
+      const detail = `a process with ${length} operations observed too many sessions for the memory budget`;
       return { valid: 'unknown', reason: 'memory', detail };
     }
     const view = new View(index, base, session, watch);
-    if (!view.isLegal()) return { valid: false, cycle: cycleOf(index, view, session) };
+    if (!view.isLegal()) return { valid: false, cycle: findViewCycle(index, view, session) };
   }
   return holds;
 }
 
-/** The columns are the process's own session, and the sessions whose writes it has observed. */
+/** The base order for PRAM. Its columns are the process's own session and the sessions whose writes it observed. */
 class SessionBase implements BaseOrder {
-  readonly place: Int32Array;
+  readonly position: Int32Array;
   readonly #index: HistoryIndex;
   readonly #bySession: ChainWrites[][];
   readonly #column: Int32Array;
@@ -44,9 +43,9 @@ class SessionBase implements BaseOrder {
 
   constructor(index: HistoryIndex) {
     this.#index = index;
-    this.place = placesOf(index);
-    this.#bySession = writesBySession(index, this.place);
-    this.#column = new Int32Array(sessionsOf(index)).fill(-1);
+    this.position = numberWrites(index);
+    this.#bySession = writesBySession(index, this.position);
+    this.#column = new Int32Array(countSessions(index)).fill(-1);
   }
 
   sessionsSeenBy(observer: number): number {
@@ -74,8 +73,8 @@ class SessionBase implements BaseOrder {
       if (at > 0) known.copyWithin(at * columns, (at - 1) * columns, at * columns);
       const vertex = this.#first + at;
       const from = source[vertex] as number;
-      if (from >= 0) raise(known, at * columns + this.#column[session[from] as number]!, this.place[from] as number);
-      if (writes[vertex] === 1) known[at * columns] = this.place[vertex] as number;
+      if (from >= 0) raise(known, at * columns + this.#column[session[from] as number]!, this.position[from] as number);
+      if (writes[vertex] === 1) known[at * columns] = this.position[vertex] as number;
     }
     this.#known = known;
     return known.slice();
@@ -100,9 +99,9 @@ class SessionBase implements BaseOrder {
   #of(key: number): { readonly writes: readonly ChainWrites[]; readonly columns: Int32Array } {
     let found = this.#writesOf.get(key);
     if (found === undefined) {
-      const writes = (this.#bySession[key] ?? []).flatMap((those) => {
-        const chain = this.#column[those.chain] as number;
-        return chain < 0 ? [] : [{ ...those, chain }];
+      const writes = (this.#bySession[key] ?? []).flatMap((sessionWrites) => {
+        const chain = this.#column[sessionWrites.chain] as number;
+        return chain < 0 ? [] : [{ ...sessionWrites, chain }];
       });
       found = { writes, columns: chainsIn(writes) };
       this.#writesOf.set(key, found);
@@ -111,14 +110,14 @@ class SessionBase implements BaseOrder {
   }
 
   join(rows: Int32Array, row: number, write: number): boolean {
-    return raise(rows, row + this.columnOf(write), this.place[write] as number);
+    return raise(rows, row + this.columnOf(write), this.position[write] as number);
   }
 
   before(write: number, column: number): number {
-    return this.columnOf(write) === column ? (this.place[write] as number) : 0;
+    return this.columnOf(write) === column ? (this.position[write] as number) : 0;
   }
 
-  learns(write: number): boolean {
+  hasForeignPredecessors(write: number): boolean {
     return this.#index.session[write] === this.#observer;
   }
 
@@ -127,7 +126,7 @@ class SessionBase implements BaseOrder {
     if (session[write] === session[other]) return write <= other;
     if (session[other] !== this.#observer) return false;
     const known = this.#known[(other - this.#first) * this.#seen.length + this.columnOf(write)] as number;
-    return known >= (this.place[write] as number);
+    return known >= (this.position[write] as number);
   }
 }
 
@@ -137,19 +136,22 @@ function raise(rows: Int32Array, at: number, value: number): boolean {
   return true;
 }
 
-/** Numbered from 1 in each session; 0 for operations that are not writes. */
-function placesOf({ session, writes }: HistoryIndex): Int32Array {
-  const place = new Int32Array(session.length);
+/** Numbers the writes of each session from 1. Other operations get 0. */
+function numberWrites({ session, writes }: HistoryIndex): Int32Array {
+  const position = new Int32Array(session.length);
   let count = 0;
   for (let vertex = 0; vertex < session.length; vertex++) {
     if (session[vertex] !== session[vertex - 1]) count = 0;
-    if (writes[vertex] === 1) place[vertex] = ++count;
+    if (writes[vertex] === 1) position[vertex] = ++count;
   }
-  return place;
+  return position;
 }
 
-/** Omits unread writes at the end of a session, because nobody sees them. */
-function writesBySession({ session, source, writesOf }: HistoryIndex, place: Int32Array): ChainWrites[][] {
+/**
+ * Groups the writes to each key by session. Omits a group that consists only of an unread write at the end of its
+ * session.
+ */
+function writesBySession({ session, source, writesOf }: HistoryIndex, position: Int32Array): ChainWrites[][] {
   const read = new Uint8Array(session.length);
   for (const from of source) if (from >= 0) read[from] = 1;
   return writesOf.map((writes) => {
@@ -161,8 +163,8 @@ function writesBySession({ session, source, writesOf }: HistoryIndex, place: Int
       const last = vertices.at(-1) as number;
       const ends = last + 1 === session.length || session[last + 1] !== session[last];
       if (vertices.length > 1 || !ends || read[last] === 1) {
-        const places = vertices.map((vertex) => place[vertex] as number);
-        columns.push({ chain: session[vertices[0] as number] as number, vertices, places });
+        const positions = vertices.map((vertex) => position[vertex] as number);
+        columns.push({ chain: session[vertices[0] as number] as number, vertices, positions });
       }
       start = end;
     }

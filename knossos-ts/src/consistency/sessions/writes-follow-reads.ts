@@ -1,27 +1,29 @@
 /**
- * Writes follow reads (Terry et al. 1994): a process that sees a write has already seen everything that the writer's
- * session had read before it, transitively and across all keys. For registers, where a read shows only one write, this
- * means that the order has no cycle, so nobody reads from the future. That is equivalent to an acyclic causal order,
- * because each cycle of session order and reads-from leads from a write to its observer and along that session to a
- * write. Lists also show missing appends.
+ * Checks writes follow reads (Terry et al. 1994): a process that sees a write must also see everything that the
+ * writer's session had read before it, transitively and across all keys.
+ *
+ * A register read reveals only one write, so for registers the guarantee only forbids reads from the future. That is
+ * equivalent to an acyclic causal order, because every cycle of session order and reads-from alternates between a
+ * write, its observer, and a later write in the observer's session. List reads also reveal missing appends, which this
+ * file checks.
  */
-import { successorsOf } from '../index/graph.ts';
+import { buildGraph } from '../index/graph.ts';
 import type { HistoryIndex } from '../index/history-index.ts';
 import { elementsIn, readerOfVersions } from '../causal/lists.ts';
 import type { Edge } from '../evidence/edges.ts';
 import { Explainer } from '../evidence/explainer.ts';
-import { holds, type Outcome } from '../outcome.ts';
+import { holds, type Outcome } from '../verdict.ts';
 import { unwatched, type Watch } from '../../check/watch.ts';
 
-/** The appends that must precede an append, by key and vertex. Shared between appends that add nothing. */
+/** The appends that must precede a given append, grouped by key. Appends with the same requirements share one map. */
 type Required = ReadonlyMap<number, ReadonlySet<number>>;
 
 const noneRequired: Required = new Map();
 
 /** The maximum number of set members that are copied before the check gives up. */
-const copies = 20_000_000;
+const maxCopies = 20_000_000;
 
-/** For an index whose causal order has no cycle, in that order. */
+/** Requires an acyclic causal order. `order` is a topological sort of it. */
 export function checkWritesFollowReadsOfLists(
   index: HistoryIndex,
   order: Int32Array,
@@ -32,8 +34,8 @@ export function checkWritesFollowReadsOfLists(
     watch();
     const cycle = walk.step(vertex);
     if (cycle !== undefined) return { valid: false, cycle };
-    if (walk.copied > copies) {
-      const detail = 'there are too many reads before appends to track which elements must precede which';
+    if (walk.copied > maxCopies) {
+      const detail = 'tracking the dependencies between reads and later appends would need too much memory';
       return { valid: 'unknown', reason: 'memory', detail };
     }
   }
@@ -43,7 +45,7 @@ export function checkWritesFollowReadsOfLists(
 class Walk {
   copied = 0;
   readonly #index: HistoryIndex;
-  /** By session, by append, and by version: what its readers have seen. */
+  /** The dependencies accumulated by each session, and by each append or list version. */
   readonly #ofSession: Required[] = [];
   readonly #ofVertex = new Map<number, Required>();
 
@@ -57,9 +59,9 @@ class Walk {
       const version = vertex - operations.length;
       const element = versions.element[version] as number;
       const required = this.#ofVertex.get(element) ?? noneRequired;
-      const cycle = this.#lacking(version, required.get(versions.key[version] as number));
+      const cycle = this.#findMissingDependency(version, required.get(versions.key[version] as number));
       const parent = this.#ofVertex.get(before[vertex] as number) ?? noneRequired;
-      this.#ofVertex.set(vertex, this.#joined(parent, required));
+      this.#ofVertex.set(vertex, this.#merge(parent, required));
       return cycle;
     }
     const of = session[vertex] as number;
@@ -68,52 +70,52 @@ class Walk {
     const version = source[vertex] as number;
     if (version < operations.length) return undefined;
     const shown: Required = new Map([[this.#index.key[vertex] as number, elementsIn(this.#index, version)]]);
-    const passed = this.#joined(seen, this.#ofVertex.get(version) ?? noneRequired);
-    this.#ofSession[of] = this.#joined(passed, shown);
+    const passed = this.#merge(seen, this.#ofVertex.get(version) ?? noneRequired);
+    this.#ofSession[of] = this.#merge(passed, shown);
     return undefined;
   }
 
-  #joined(one: Required, other: Required): Required {
+  #merge(one: Required, other: Required): Required {
     let joined: Map<number, ReadonlySet<number>> | undefined;
     for (const [key, appends] of other) {
       const had = (joined ?? one).get(key);
-      if (had === appends || (had !== undefined && isWithin(appends, had))) continue;
+      if (had === appends || (had !== undefined && isSubset(appends, had))) continue;
       joined ??= new Map(one);
-      const isLarger = had === undefined || isWithin(had, appends);
+      const isLarger = had === undefined || isSubset(had, appends);
       joined.set(key, isLarger ? appends : new Set([...had, ...appends]));
       this.copied += isLarger ? joined.size : joined.size + had.size + appends.size;
     }
     return joined ?? one;
   }
 
-  #lacking(version: number, required: ReadonlySet<number> | undefined): Edge[] | undefined {
+  #findMissingDependency(version: number, required: ReadonlySet<number> | undefined): Edge[] | undefined {
     if (required === undefined) return undefined;
     const index = this.#index;
     const shown = elementsIn(index, index.versions.parent[version] as number);
-    if (isWithin(required, shown)) return undefined;
+    if (isSubset(required, shown)) return undefined;
     const missing = [...required].find((append) => !shown.has(append)) as number;
     const element = index.versions.element[version] as number;
     const read = readerOfVersions(index)[version] as number;
-    const explainer = new Explainer(index, successorsOf(index), undefined, false);
-    const way = wayByReading(index, explainer, missing, element);
+    const explainer = new Explainer(index, buildGraph(index), undefined, false);
+    const path = findDependencyPath(index, explainer, missing, element);
     if (elementsIn(index, index.source[read] as number).has(missing)) {
-      return [explainer.listOrder(element, missing, read), ...way];
+      return [explainer.listOrder(element, missing, read), ...path];
     }
-    return [explainer.notInList(read, missing), ...way, ...(explainer.way(element, read) ?? [])];
+    return [explainer.notInList(read, missing), ...path, ...(explainer.path(element, read) ?? [])];
   }
 }
 
-/** The shortest path from an append to a reader of it, along that session to one of its appends, and so on. */
-function wayByReading(index: HistoryIndex, explainer: Explainer, from: number, to: number): Edge[] {
+/** Finds the shortest path between two appends that alternates between reads-from and session order. */
+function findDependencyPath(index: HistoryIndex, explainer: Explainer, from: number, to: number): Edge[] {
   const { session, writes, operations } = index;
-  const came = new Map<number, { from: number; reader: number }>();
+  const parents = new Map<number, { from: number; reader: number }>();
   const queue = [from];
   for (const append of queue) {
     for (const reader of firstReaders(index, append)) {
       for (let next = reader + 1; next < operations.length && session[next] === session[reader]; next++) {
-        if (writes[next] !== 1 || came.has(next)) continue;
-        came.set(next, { from: append, reader });
-        if (next === to) return edgesOf(came, explainer, from, to);
+        if (writes[next] !== 1 || parents.has(next)) continue;
+        parents.set(next, { from: append, reader });
+        if (next === to) return tracePath(parents, explainer, from, to);
         queue.push(next);
       }
     }
@@ -121,22 +123,22 @@ function wayByReading(index: HistoryIndex, explainer: Explainer, from: number, t
   return [];
 }
 
-function edgesOf(
-  came: ReadonlyMap<number, { from: number; reader: number }>,
+function tracePath(
+  parents: ReadonlyMap<number, { from: number; reader: number }>,
   explainer: Explainer,
   from: number,
   to: number,
 ): Edge[] {
-  const way: Edge[] = [];
-  for (let at = to; at !== from || way.length === 0;) {
-    const step = came.get(at)!;
-    way.unshift(...explainer.byReading(step.from, step.reader, at));
+  const path: Edge[] = [];
+  for (let at = to; at !== from || path.length === 0;) {
+    const step = parents.get(at)!;
+    path.unshift(...explainer.pathViaObserver(step.from, step.reader, at));
     at = step.from;
   }
-  return way;
+  return path;
 }
 
-/** The first read of each session that shows the append. */
+/** Returns each session's first read that contains the append. */
 function firstReaders({ source, session, versions, operations }: HistoryIndex, append: number): number[] {
   const shows = new Uint8Array(versions.count);
   for (let version = 0; version < versions.count; version++) {
@@ -152,7 +154,7 @@ function firstReaders({ source, session, versions, operations }: HistoryIndex, a
   return readers;
 }
 
-function isWithin(small: ReadonlySet<number>, large: ReadonlySet<number>): boolean {
+function isSubset(small: ReadonlySet<number>, large: ReadonlySet<number>): boolean {
   if (small.size > large.size) return false;
   for (const member of small) if (!large.has(member)) return false;
   return true;

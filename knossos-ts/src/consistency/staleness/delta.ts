@@ -1,26 +1,29 @@
 /**
- * Delta-atomicity (Golab, Li & Shah 2011): the shortest time by which all reads must start earlier to make the history
- * linearizable. Starting earlier only allows a read to see more, so a binary search finds it. It does not exist if the
- * violation has nothing to do with staleness: a value that was never written, a lost update, a read from the future.
+ * Delta-atomicity (Golab, Li & Shah 2011): the smallest time by which all reads must be started earlier to make the
+ * history linearizable. Starting a read earlier only adds legal orders, so binary search finds it. No delta exists if
+ * the violation is not caused by staleness, as with a value that was never written, a lost update, or a read from the
+ * future.
  */
+import { producedValue } from '../../data-types/register-values.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { operationsByKey } from '../../history/operations-in.ts';
-import { producedValue } from '../../data-types/register-values.ts';
-import { withEarlierReads } from './earlier-reads.ts';
 
 /**
- * Whether operations are linearizable; undefined if unknown. The decision must depend on their positions, not on their
- * times.
+ * Decides whether the operations are linearizable, or returns undefined if it cannot. It must use their positions in
+ * the history, not their timestamps.
  */
 export type LinearizabilityDecision = (operations: readonly Operation[], initial: Value) => boolean | undefined;
 
 export type DeltaAtomicity =
-  /** Nanoseconds; 0 for a linearizable history. Exact to `precision`: `delta - precision` is not enough. */
+  /**
+   * `delta` is in nanoseconds, and 0 for a linearizable history. It exceeds the true minimum by at most `precision`.
+   */
   { readonly kind: 'delta'; readonly delta: number } | { readonly kind: 'none' } | { readonly kind: 'unknown' };
 
 /**
- * Keys are independent, so the result is the maximum over all keys (Herlihy & Wing 1990). The value of one key is
- * usually enough for the next, too. `precision`: in nanoseconds, at least 1.
+ * Computes the delta of a history. Linearizability is local (Herlihy & Wing 1990), so the result is the maximum over
+ * all keys. Each key is first tried with the largest delta so far, which usually suffices. `precision` is in
+ * nanoseconds and at least 1.
  */
 export function deltaAtomicity(
   operations: readonly Operation[],
@@ -33,7 +36,7 @@ export function deltaAtomicity(
   for (const ofKey of operationsByKey(operations)) {
     const decide = (delta: number): boolean | undefined =>
       isLinearizable(withEarlierReads(ofKey, delta, isObservation), initial);
-    const found = leastAbove(largest, ofKey, decide, Math.max(precision, 1));
+    const found = findMinDelta(largest, ofKey, decide, Math.max(precision, 1));
     if (found.kind === 'none') return found;
     if (found.kind === 'delta') largest = found.delta;
     else isUnknown = true;
@@ -41,20 +44,20 @@ export function deltaAtomicity(
   return isUnknown ? { kind: 'unknown' } : { kind: 'delta', delta: largest };
 }
 
-/** The smallest delta that is at least `least`. */
-function leastAbove(
-  least: number,
+/** Finds the smallest sufficient delta that is at least `min`. */
+function findMinDelta(
+  min: number,
   operations: readonly Operation[],
   decide: (delta: number) => boolean | undefined,
   precision: number,
 ): DeltaAtomicity {
-  const first = decide(least);
-  if (first !== false) return first === undefined ? { kind: 'unknown' } : { kind: 'delta', delta: least };
-  const most = operations.reduce((latest, { invokedAt }) => Math.max(latest, invokedAt), least) + 1;
-  const last = decide(most);
+  const first = decide(min);
+  if (first !== false) return first === undefined ? { kind: 'unknown' } : { kind: 'delta', delta: min };
+  const max = operations.reduce((latest, { invokedAt }) => Math.max(latest, invokedAt), min) + 1;
+  const last = decide(max);
   if (last !== true) return { kind: last === undefined ? 'unknown' : 'none' };
-  let low = least;
-  let high = most;
+  let low = min;
+  let high = max;
   while (high - low > precision) {
     const middle = Math.floor((low + high) / 2);
     const answer = decide(middle);
@@ -65,7 +68,47 @@ function leastAbove(
   return { kind: 'delta', delta: high };
 }
 
-/** Reads and refused cas: their result was true at some instant, and they changed nothing. */
+/** Whether the operation is a read or a failed cas, which observe a value without changing it. */
 const isObservation = (operation: Operation): boolean =>
   operation.type === 'ok' &&
   (operation.f === 'read' || (operation.f === 'cas' && producedValue(operation) === undefined));
+
+interface Point {
+  readonly operation: Operation;
+  readonly time: number;
+  /** At equal times, starts come before ends, and then the order of the history decides. */
+  readonly isEnd: boolean;
+  readonly position: number;
+}
+
+/**
+ * Moves the start of the selected operations back by `delta` nanoseconds and renumbers all positions. The result may
+ * violate session order, which is fine because the linearizability check treats each operation separately.
+ */
+export function withEarlierReads(
+  operations: readonly Operation[],
+  delta: number,
+  isMoved: (operation: Operation) => boolean,
+): Operation[] {
+  const points: Point[] = operations.flatMap((operation) => {
+    const moved = delta > 0 && isMoved(operation) ? delta : 0;
+    const start = { operation, time: operation.invokedAt - moved, isEnd: false, position: operation.called };
+    if (operation.returned === Infinity) return [start];
+    return [start, { operation, time: operation.completedAt, isEnd: true, position: operation.returned }];
+  });
+  if (delta > 0)
+    points.sort(
+      (one, other) => one.time - other.time || Number(one.isEnd) - Number(other.isEnd) || one.position - other.position,
+    );
+  else points.sort((one, other) => one.position - other.position);
+  const called = new Map<Operation, number>();
+  const returned = new Map<Operation, number>();
+  points.forEach(({ operation, isEnd }, position) => (isEnd ? returned : called).set(operation, position));
+  return operations
+    .map((operation) => ({
+      ...operation,
+      called: called.get(operation) as number,
+      returned: returned.get(operation) ?? Infinity,
+    }))
+    .toSorted((one, other) => one.called - other.called);
+}

@@ -2,25 +2,22 @@ import { describe, expect, test } from 'vitest';
 import { checkSync } from '../../check/check.ts';
 import type { HistoryEvent, Operation, Value } from '../../history/operation.ts';
 import { pairOperations } from '../../history/pair-operations.ts';
-import { below, seeded } from '../../testing/seeded.ts';
 import { Script } from '../../testing/script.ts';
+import { below, seeded } from '../../testing/seeded.ts';
 import { linearizability } from '../linearizability.ts';
-import { deltaAtomicity } from './delta.ts';
-import { withEarlierReads } from './earlier-reads.ts';
-import { staleReads } from './stale-reads.ts';
-import { stalenessOf } from './staleness.ts';
-import { summaryOf } from './summary.ts';
+import { deltaAtomicity, withEarlierReads } from './delta.ts';
+import { staleReads, stalenessOf, summarize } from './staleness.ts';
 
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
 
 describe('the staleness of a read', () => {
-  test('counts no write as newer than itself, even if somebody read it before it began', () => {
+  test('does not count a write as newer than itself, even if it was read before it started', () => {
     const { events } = new Script().does(1, 'read', null, 5).does(2, 'write', 5, null).does(1, 'read', null, 5);
 
     expect(stalenessOf(pairOperations(events)).reads).toMatchObject({ count: 2, stale: 0 });
   });
 
-  test('is how many surely newer writes had completed before it, and since when the first of them had', () => {
+  test('is the number of newer completed writes and the time since the first of them completed', () => {
     // Given three consecutive writes of one millisecond each, and then a read of the first.
     const { events } = new Script()
       .does(1, 'write', 1, null)
@@ -30,7 +27,7 @@ describe('the staleness of a read', () => {
 
     const { reads, worst } = stalenessOf(pairOperations(events));
 
-    // The second write completed at 4 ms, and the read began at 7 ms.
+    // The second write completed at 4 ms, and the read started at 7 ms.
     expect({ k: worst?.k, t: worst?.t }).toEqual({ k: 2, t: 3e6 });
     expect(reads.k).toEqual({
       p50: 2,
@@ -44,7 +41,7 @@ describe('the staleness of a read', () => {
     });
   });
 
-  test('is nothing where the writes overlapped, since nobody knows which came first', () => {
+  test('is zero if the writes overlapped, because their order is unknown', () => {
     const { events } = new Script()
       .invoke(1, 'write', 1)
       .invoke(2, 'write', 2)
@@ -54,7 +51,7 @@ describe('the staleness of a read', () => {
     expect(stalenessOf(pairOperations(events)).reads.k.max).toBe(0);
   });
 
-  test('counts a write as done once somebody has read it', () => {
+  test('treats a write as effective once it has been read', () => {
     const { events } = new Script()
       .invoke(1, 'write', 1)
       .does(2, 'read', null, 1)
@@ -64,7 +61,7 @@ describe('the staleness of a read', () => {
     expect(stalenessOf(pairOperations(events)).worst?.k).toBe(1);
   });
 
-  test('is that of the whole value if a register contains lists, regardless of their last elements', () => {
+  test('is based on the whole value if a register holds lists', () => {
     const fresh = new Script('x')
       .does(1, 'write', 2, null)
       .does(1, 'write', [1, 2], null)
@@ -78,7 +75,7 @@ describe('the staleness of a read', () => {
     expect(stalenessOf(pairOperations(stale.events))).toMatchObject({ reads: { count: 1, stale: 1 }, worst: { k: 2 } });
   });
 
-  test('is that of the last element where elements are appended, and unknown where values are written, too', () => {
+  test('is based on the last element for appends, and undecided if appends and writes are mixed', () => {
     const lists = new Script('x')
       .does(1, 'append', [1], null)
       .does(1, 'append', [2], null)
@@ -88,7 +85,7 @@ describe('the staleness of a read', () => {
     expect(stalenessOf(pairOperations(both.events))).toMatchObject({ reads: { count: 0 }, undecided: 1 });
   });
 
-  test('is listed for each stale read, by invocation, whatever its key', () => {
+  test('is listed for each stale read in invocation order, across keys', () => {
     const stale = (key: string, process: number) =>
       new Script(key)
         .does(process, 'write', 1, null)
@@ -125,8 +122,8 @@ describe('the staleness of a read', () => {
   });
 });
 
-test('quantiles are values that occur, and the bounds of the histogram double', () => {
-  expect(summaryOf([0, 0, 0, 5, 9])).toEqual({
+test('summarize uses nearest-rank quantiles and power-of-two buckets', () => {
+  expect(summarize([0, 0, 0, 5, 9])).toEqual({
     p50: 0,
     p99: 9,
     max: 9,
@@ -139,7 +136,7 @@ test('quantiles are values that occur, and the bounds of the histogram double', 
       { upTo: 16, count: 1 },
     ],
   });
-  expect(summaryOf([])).toEqual({ p50: 0, p99: 0, max: 0, histogram: [] });
+  expect(summarize([])).toEqual({ p50: 0, p99: 0, max: 0, histogram: [] });
 });
 
 describe('Delta-atomicity', () => {
@@ -153,13 +150,14 @@ describe('Delta-atomicity', () => {
 
     const found = deltaAtomicity(operations, linearizability(), null, 1);
 
-    // The second write returned at 4 ms, and the read began 50 ms later. It must have begun by then to have seen 1.
+    // The second write returned at 4 ms, and the read started 50 ms later. To see 1, it would have had to start by 4
+    // ms.
     expect(found).toEqual({ kind: 'delta', delta: 50e6 });
     expect(linearizability()(withEarlierReads(operations, 50e6, isRead), null)).toBe(true);
     expect(linearizability()(withEarlierReads(operations, 50e6 - 1, isRead), null)).toBe(false);
   });
 
-  test('is 0 for a linearizable history, and does not exist if the violation is not one of staleness', () => {
+  test('is 0 for a linearizable history, and does not exist if the violation is not caused by staleness', () => {
     const fine = new Script().does(1, 'write', 1, null).does(2, 'read', null, 1);
     const thinAir = new Script().does(1, 'write', 1, null).does(2, 'read', null, 7);
     const lost = new Script().does(1, 'cas', [null, 1], { swapped: true }).does(2, 'cas', [null, 2], { swapped: true });
@@ -168,7 +166,7 @@ describe('Delta-atomicity', () => {
     expect(deltaAtomicity(pairOperations(lost.events), linearizability())).toEqual({ kind: 'none' });
   });
 
-  test('is the largest of all keys, regardless of their order', () => {
+  test('is the maximum over all keys, regardless of their order', () => {
     const late = (key: string, process: number, by: number) =>
       new Script(key)
         .does(process, 'write', 1, null)
@@ -213,8 +211,8 @@ function overlapping(random: () => number): Operation[] {
       const f = isWrite ? 'write' : 'read';
       const output: Value = isWrite ? null : below(random, 3) * 2;
       const [invokedAt, completedAt] = [called * 10, returned * 10];
-      const place = { id, process: id, f, key: 'k', called, returned, invokedAt, completedAt };
-      return { ...place, input: isWrite ? id + 1 : null, type: 'ok' as const, output };
+      const common = { id, process: id, f, key: 'k', called, returned, invokedAt, completedAt };
+      return { ...common, input: isWrite ? id + 1 : null, type: 'ok' as const, output };
     })
     .map((operation, _, all) =>
       operation.f === 'read' && !all.some(({ input }) => input === operation.output)
@@ -228,9 +226,9 @@ function byDefinition(read: Operation, operations: readonly Operation[]): { k: n
   const readers = operations.filter(({ f, output }) => f === 'read' && output === read.output);
   // Nothing takes effect before it was invoked, even if a read from the future suggests so.
   const known = Math.min(source?.returned ?? -1, ...readers.map(({ returned }) => returned));
-  const sure = source === undefined ? -1 : Math.max(known, source.called);
+  const effectiveBy = source === undefined ? -1 : Math.max(known, source.called);
   const newer = operations.filter(
-    ({ f, called, returned }) => f === 'write' && called > sure && returned < read.called,
+    ({ f, called, returned }) => f === 'write' && called > effectiveBy && returned < read.called,
   );
   const first = Math.min(...newer.map(({ completedAt }) => completedAt));
   return { k: newer.length, t: newer.length === 0 ? 0 : read.invokedAt - first };

@@ -1,10 +1,10 @@
-/** Creates histories of several processes in the notation of papers: one line per process. */
+/** Builds histories in the notation used in papers, with one line per process. */
 import type { HistoryEvent, Value } from '../../history/operation.ts';
 
 /**
- * Steps are separated by semicolons: `w x 1`, `r x 1`, `c x 1 2` (a cas that swapped), `f x 1 2` (a cas from 1 that was
- * refused and saw 2), `a x 1`, `l x 1,2` (a list; `l x -` is empty). A `?` in front makes the outcome unknown. Steps of
- * different processes alternate, so the columns are the only order between processes.
+ * Steps are separated by semicolons: `w x 1` (write), `r x 1` (read), `c x 1 2` (successful cas), `f x 1 2` (failed cas
+ * that expected 1 and saw 2), `a x 1` (append), `l x 1,2` (list read; `l x -` is empty). A leading `?` makes a step
+ * indeterminate. The processes take turns, column by column.
  */
 export function historyOf(...lines: readonly string[]): HistoryEvent[] {
   const sessions = lines.map((line) => line.split(';').map((step) => step.trim()));
@@ -14,18 +14,18 @@ export function historyOf(...lines: readonly string[]): HistoryEvent[] {
     sessions.forEach((steps, process) => {
       const step = steps[column];
       if (step === undefined || step === '') return;
-      const { f, key, input, output } = parsed(step.replace('?', ''));
-      const isUnsure = step.startsWith('?');
+      const { f, key, input, output } = parseStep(step.replace('?', ''));
+      const isIndeterminate = step.startsWith('?');
       const time = events.length;
       events.push({ time, process, type: 'invoke', f, key, value: input });
-      const type = isUnsure ? 'info' : 'ok';
-      events.push({ time: time + 1, process, type, f, key, value: isUnsure ? null : output });
+      const type = isIndeterminate ? 'info' : 'ok';
+      events.push({ time: time + 1, process, type, f, key, value: isIndeterminate ? null : output });
     });
   }
   return events.map((event, index) => ({ index, ...event }));
 }
 
-function parsed(step: string): { f: string; key: string; input: Value; output: Value } {
+function parseStep(step: string): { f: string; key: string; input: Value; output: Value } {
   const [letter = '', key = '', first = '', second = ''] = step.split(' ');
   const value = first === 'null' ? null : Number(first);
   if (letter === 'w') return { f: 'write', key, input: value, output: null };

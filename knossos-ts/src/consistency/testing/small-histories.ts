@@ -1,7 +1,7 @@
 /**
- * Random small histories of registers and lists, with cas, unknown outcomes and failures. Half of them come from
- * replicas that apply each other's writes late, in any order, and usually keep them. In the other half an observation
- * is any value that was ever written, so every kind of violation occurs.
+ * Generates small random histories of registers and lists, including cas, indeterminate and failed operations. About
+ * half come from simulated replicas that apply each other's writes late and in any order. In the rest, a read returns
+ * any value that was ever written, so every kind of violation occurs.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';
@@ -17,7 +17,7 @@ export interface Shape {
 }
 
 export function randomShape(random: Random): Shape {
-  // Two processes on three keys: chains of derived edges need this many operations.
+  // Chains of derived edges need histories this long, with two processes and three keys.
   if (random() < 0.3) return { operations: 6 + below(random, 4), processes: 2, keys: 3, cas: false, info: false };
   return {
     operations: 3 + below(random, 6),
@@ -67,7 +67,7 @@ export function smallRegisters(random: Random): Operation[] {
   });
 }
 
-/** Some cas were refused without the current value: each only shows that one value was absent. */
+/** Generates a history in which some cas operations fail without reporting the current value. */
 export function smallAbsences(random: Random): Operation[] {
   const history = smallRegisters(random);
   const isObserved = ({ key, input }: Operation): boolean =>
@@ -108,7 +108,10 @@ export function smallLists(random: Random): Operation[] {
   });
 }
 
-/** Each process uses its own replica, and ends with an info operation. Values are numbers from 1, each used once. */
+/**
+ * Generates the operations without their results. An indeterminate operation ends its process. Values are unique and
+ * start at 1.
+ */
 function draftsOf(random: Random, { operations, processes, keys, cas, info }: Shape, mutator: string): Draft[] {
   const names = Array.from({ length: processes }, (_, process) => process);
   return Array.from({ length: operations }, (_, number) => {
@@ -116,9 +119,9 @@ function draftsOf(random: Random, { operations, processes, keys, cas, info }: Sh
     const process = names[slot] as number;
     const isRead = random() < 0.5;
     const f = isRead ? 'read' : cas && random() < 0.5 ? 'cas' : mutator;
-    const isUnsure = info && !isRead && random() < 0.3;
-    const type = isUnsure ? 'info' : info && random() < 0.05 ? 'fail' : 'ok';
-    if (isUnsure) names[slot] = process + processes;
+    const isIndeterminate = info && !isRead && random() < 0.3;
+    const type = isIndeterminate ? 'info' : info && random() < 0.05 ? 'fail' : 'ok';
+    if (isIndeterminate) names[slot] = process + processes;
     return { process, f, key: `k${below(random, keys)}`, type, value: number + 1 };
   });
 }
@@ -194,7 +197,7 @@ class Lists {
     return [...(this.#values[own]?.get(key) ?? [])];
   }
 
-  /** Some replicas sort what arrives, and therefore converge. */
+  /** Sorts the list half of the time, so that some replicas converge. */
   #put(to: number, key: string, value: number): void {
     const list = [...(this.#values[to]?.get(key) ?? []), value];
     this.#values[to]?.set(key, this.#random() < 0.5 ? list.toSorted((one, other) => one - other) : list);

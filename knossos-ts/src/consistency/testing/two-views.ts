@@ -1,7 +1,7 @@
 /**
- * Histories in which the consequences of one read put a write before an earlier read. One process writes to three keys.
- * The other overwrites one of them and reads the writes of the first one in order, but sometimes returns its own value
- * or an old one. Random observations hardly ever get this far before they violate something simpler.
+ * Generates histories in which the consequences of one read order a write before an earlier read. One process writes to
+ * three keys. The other overwrites one key and reads the first process's writes in order, but sometimes returns its own
+ * value or an old one. Purely random histories almost always contain a simpler violation first.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { below, pick, type Random } from '../../testing/seeded.ts';

@@ -1,61 +1,60 @@
 /**
- * Turns a break into a minimal proof: the few operations that have no legal order, the writes that they read from, and
- * the cas in between. A long chain of cas below these operations is cut. The lowest remaining cas is treated as a plain
- * write of its value, which only allows more orders, and everything below it is dropped like a separate block.
+ * Turns a violation into a minimal proof: a few operations that have no legal order, the writes that they read from,
+ * and the cas operations in between. A long cas chain below these operations is cut off. The lowest remaining cas is
+ * then treated as a plain write, which only allows more orders, and the rest of the chain is dropped like a separate
+ * block.
  */
-import { closestPair, firstRead, lastRead, okObservers } from './block-levels.ts';
-import type { Break } from './break.ts';
-import type { ChainZone } from './chain-zone.ts';
-import { absent, never } from './register-log.ts';
+import type { RegisterViolation, ChainZone } from './chain-zone.ts';
+import { absent, never, before } from './register-log.ts';
 
-/** In operations of the log. */
+/** A proof of a violation, in terms of the log's operation indices. */
 export interface Certificate {
-  readonly kind: Break['kind'];
+  readonly kind: RegisterViolation['kind'];
   readonly operations: readonly number[];
-  /** Cas of which only the produced value matters. */
+  /** The cas operations that are treated as plain writes. */
   readonly cut: readonly number[];
-  /** The operation that completes the proof: of those that observed something, the last one that returned. */
-  readonly accused: number;
+  /** The operation that completes the proof: the last to return among the operations that observed a value. */
+  readonly offender: number;
   /**
-   * The operations that the proof depends on. For `order`: the later one, which was called after the other returned,
-   * and the other, which is on a higher level. For zones: [early, late] of one block, then of the other; `absent` for
-   * the initial write.
+   * The key operations of the proof. For `order`, the operation that was called late, then the operation on a higher
+   * level that returned before that call. For zone conflicts, [early, late] of one block and then of the other, with
+   * `absent` for the initial write.
    */
   readonly pivots: readonly number[];
 }
 
-/** The maximum size of a proof that is still readable, and for which all orders can be tried. */
-const few = 12;
+/** The largest proof that is still readable and can be verified by brute force. */
+const maxProofSize = 12;
 
-export function certificateOf(zone: ChainZone, broken: Break): Certificate {
-  if (broken.kind === 'contradiction') {
+export function buildCertificate(zone: ChainZone, violation: RegisterViolation): Certificate {
+  if (violation.kind === 'contradiction') {
     const only = zone.log.contradiction - zone.log.from;
-    return { kind: broken.kind, operations: [only], cut: [], accused: only, pivots: [] };
+    return { kind: violation.kind, operations: [only], cut: [], offender: only, pivots: [] };
   }
-  const proof = proofOf(zone, broken);
-  return { ...proof, accused: lastOf(zone, proof) };
+  const proof = buildProof(zone, violation);
+  return { ...proof, offender: findOffender(zone, proof) };
 }
 
-type Proof = Omit<Certificate, 'accused'>;
+type Proof = Omit<Certificate, 'offender'>;
 
-function proofOf(zone: ChainZone, broken: Exclude<Break, { kind: 'contradiction' }>): Proof {
-  switch (broken.kind) {
+function buildProof(zone: ChainZone, violation: Exclude<RegisterViolation, { kind: 'contradiction' }>): Proof {
+  switch (violation.kind) {
     case 'thin-air':
-      return thinAir(zone, broken.operation, broken.ok);
+      return thinAir(zone, violation.operation, violation.ok);
     case 'lost-update':
-      return lostUpdate(zone, broken.one, broken.other);
+      return lostUpdate(zone, violation.one, violation.other);
     case 'cas-cycle':
       return casCycle(zone);
     case 'order':
-      return outOfOrder(zone, broken.value, broken.isMaker);
+      return outOfOrder(zone, violation.value, violation.isWriter);
     case 'two-forward':
     case 'backward-in-forward':
     default:
-      return overlap(zone, broken.kind, broken.one, broken.other);
+      return overlap(zone, violation.kind, violation.one, violation.other);
   }
 }
 
-function lastOf({ log }: ChainZone, { operations, cut }: Proof): number {
+function findOffender({ log }: ChainZone, { operations, cut }: Proof): number {
   const returnOf = (operation: number): number => log.returned[operation] as number;
   const [first = absent, ...others] = operations.filter(
     (operation) => returnOf(operation) !== never && log.observed[operation] !== absent && !cut.includes(operation),
@@ -80,7 +79,7 @@ function lostUpdate(zone: ChainZone, one: number, other: number): Proof {
   const cycle = cycleBelow(zone, certain(one));
   if (cycle !== undefined) return cycle;
   const operations = [one, other, ...causeOf(zone, one), ...causeOf(zone, other)];
-  return { kind: 'lost-update', ...closed(zone, operations, [[value, value]]), pivots: [one, other] };
+  return { kind: 'lost-update', ...addWriters(zone, operations, [[value, value]]), pivots: [one, other] };
 }
 
 function casCycle(zone: ChainZone): Proof {
@@ -98,19 +97,19 @@ function casCycle(zone: ChainZone): Proof {
 }
 
 /**
- * Follows an operation that returned down to the writers of the values that it depends on, until one repeats. Undefined
- * if the chain ends instead.
+ * Follows the reads-from chain down from a completed operation until a writer repeats. Returns undefined if the chain
+ * ends.
  */
 function cycleBelow({ log, producer }: ChainZone, start: number): Proof | undefined {
   const path = [start];
-  const places = new Map<number, number>([[start, 0]]);
+  const indices = new Map<number, number>([[start, 0]]);
   for (;;) {
-    const met = log.observed[path.at(-1) as number] as number;
-    if (met === absent || met === log.initial) return undefined;
-    const next = producer[met] as number;
-    const known = places.get(next);
+    const seen = log.observed[path.at(-1) as number] as number;
+    if (seen === absent || seen === log.initial) return undefined;
+    const next = producer[seen] as number;
+    const known = indices.get(next);
     if (known === undefined) {
-      places.set(next, path.length);
+      indices.set(next, path.length);
       path.push(next);
       continue;
     }
@@ -123,8 +122,8 @@ function cycleBelow({ log, producer }: ChainZone, start: number): Proof | undefi
 function coveredValues({ log, producer, nextCas }: ChainZone): Uint8Array {
   const covered = new Uint8Array(log.values);
   for (let head = 0; head < log.values; head++) {
-    const maker = producer[head] as number;
-    if (head !== log.initial && (maker === absent || log.observed[maker] !== absent)) continue;
+    const writer = producer[head] as number;
+    if (head !== log.initial && (writer === absent || log.observed[writer] !== absent)) continue;
     for (let value = head; ;) {
       covered[value] = 1;
       const next = nextCas[value] as number;
@@ -136,23 +135,23 @@ function coveredValues({ log, producer, nextCas }: ChainZone): Uint8Array {
 }
 
 /**
- * The operation that returned too early is given. Among those on lower levels that were called after that, the nearest
- * is chosen.
+ * Builds the proof for an operation that returned too early, by pairing it with the nearest operation on a lower level
+ * that was called after that return.
  */
-function outOfOrder(zone: ChainZone, value: number, isMaker: boolean): Proof {
+function outOfOrder(zone: ChainZone, value: number, isWriter: boolean): Proof {
   const { log, producer, readsCalled } = zone;
-  const high = isMaker ? (producer[value] as number) : firstRead(zone, value);
+  const high = isWriter ? (producer[value] as number) : firstRead(zone, value);
   const returned = log.returned[high] as number;
   let low = value;
   let late = absent;
-  if (!isMaker && isCalledAfter(zone, producer[value] as number, returned)) late = producer[value] as number;
+  if (!isWriter && isCalledAfter(zone, producer[value] as number, returned)) late = producer[value] as number;
   while (late === absent) {
     low = log.observed[producer[low] as number] as number;
-    const maker = low === log.initial ? absent : (producer[low] as number);
+    const writer = low === log.initial ? absent : (producer[low] as number);
     if ((readsCalled[low] as number) > returned) late = lastRead(zone, low);
-    else if (isCalledAfter(zone, maker, returned)) late = maker;
+    else if (isCalledAfter(zone, writer, returned)) late = writer;
   }
-  const sets = closed(zone, [late, high], [[low, value]]);
+  const sets = addWriters(zone, [late, high], [[low, value]]);
   return { kind: 'order', ...sets, pivots: [late, high] };
 }
 
@@ -160,14 +159,14 @@ const isCalledAfter = ({ log }: ChainZone, operation: number, position: number):
   operation !== absent && (log.called[operation] as number) > position;
 
 /**
- * For each block, the proof needs an operation that returned before one of the other block was called, and one that was
- * called after one of the other returned.
+ * Builds the proof for conflicting zones. From each block it needs an operation that returned before a call in the
+ * other block, and an operation that was called after a return in the other block.
  */
-function overlap(zone: ChainZone, kind: Break['kind'], one: number, other: number): Proof {
+function overlap(zone: ChainZone, kind: RegisterViolation['kind'], one: number, other: number): Proof {
   const { log, zones } = zone;
-  const place = (head: number): number => zones.heads.subarray(0, zones.size).indexOf(head);
-  const latestCall = zones.last[place(other)] as number;
-  const firstReturn = zones.first[place(other)] as number;
+  const zoneIndex = (head: number): number => zones.heads.subarray(0, zones.size).indexOf(head);
+  const latestCall = zones.last[zoneIndex(other)] as number;
+  const firstReturn = zones.first[zoneIndex(other)] as number;
   const a = closestPair(zone, one, latestCall, firstReturn);
   const b = closestPair(
     zone,
@@ -180,7 +179,7 @@ function overlap(zone: ChainZone, kind: Break['kind'], one: number, other: numbe
     ...[pair.early, pair.late].filter((operation) => operation !== absent),
     ...(pair.endsLate ? causeOf(zone, pair.late) : []),
   ]);
-  const sets = closed(
+  const sets = addWriters(
     zone,
     operations,
     pairs.map(({ low, high }) => [low, high]),
@@ -189,8 +188,8 @@ function overlap(zone: ChainZone, kind: Break['kind'], one: number, other: numbe
 }
 
 /**
- * For an operation with an unknown outcome: the shortest chain of operations that prove that it took effect, up to one
- * that returned.
+ * Returns the shortest chain of observers that shows that an indeterminate operation took effect. It ends in a
+ * completed operation.
  */
 function causeOf(zone: ChainZone, operation: number): number[] {
   const { log } = zone;
@@ -199,7 +198,7 @@ function causeOf(zone: ChainZone, operation: number): number[] {
   const swaps = effectiveSwaps(zone);
   const paths: (readonly number[])[] = [[operation]];
   const seen = new Set([operation]);
-  // The loop also visits paths that are added on the way, so shorter ones come first.
+  // Breadth-first search: the loop also visits the paths that it appends.
   for (const path of paths) {
     const value = log.produced[path.at(-1) as number] as number;
     const ok = observers[value] as number;
@@ -210,27 +209,27 @@ function causeOf(zone: ChainZone, operation: number): number[] {
       paths.push([...path, next]);
     }
   }
-  throw new Error(`Nothing proves that operation ${operation} of the log took effect`);
+  throw new Error(`Operation ${operation} of the log is marked as effective, but no completed operation depends on it`);
 }
 
-/** By observed value: the cas that took effect. */
+/** Groups the cas operations that took effect by the value that they replaced. */
 function effectiveSwaps({ log, effective }: ChainZone): ReadonlyMap<number, readonly number[]> {
   const swaps = new Map<number, number[]>();
   for (let operation = 0; operation < log.size; operation++) {
-    const met = log.observed[operation] as number;
-    if (effective[operation] === 0 || met === absent || log.produced[operation] === absent) continue;
-    const others = swaps.get(met);
-    if (others === undefined) swaps.set(met, [operation]);
+    const seen = log.observed[operation] as number;
+    if (effective[operation] === 0 || seen === absent || log.produced[operation] === absent) continue;
+    const others = swaps.get(seen);
+    if (others === undefined) swaps.set(seen, [operation]);
     else others.push(operation);
   }
   return swaps;
 }
 
 /**
- * Adds the writers of all values between the levels, and of the values that those observed. If this becomes too long,
- * the rest is cut.
+ * Adds the writers of all values between the given levels, and the cas chains below them. The chains are cut off if the
+ * proof would become too large.
  */
-function closed(
+function addWriters(
   zone: ChainZone,
   operations: readonly number[],
   levels: readonly (readonly [low: number, high: number])[],
@@ -240,29 +239,120 @@ function closed(
   const roots: number[] = [];
   for (const [low, high] of levels) {
     for (let value = high; value !== log.initial;) {
-      const maker = producer[value] as number;
-      all.add(maker);
+      const writer = producer[value] as number;
+      all.add(writer);
       if (value === low) {
-        if (log.observed[maker] !== absent) roots.push(maker);
+        if (log.observed[writer] !== absent) roots.push(writer);
         break;
       }
-      value = log.observed[maker] as number;
+      value = log.observed[writer] as number;
     }
   }
-  const below = roots.map((root) => chainBelow(zone, root, few));
+  const below = roots.map((root) => chainBelow(zone, root, maxProofSize));
   const whole = new Set([...all, ...below.flatMap((chain) => chain ?? [])]);
-  if (below.every((chain) => chain !== undefined) && whole.size <= few) return { operations: [...whole], cut: [] };
+  if (below.every((chain) => chain !== undefined) && whole.size <= maxProofSize)
+    return { operations: [...whole], cut: [] };
   return { operations: [...all], cut: roots };
 }
 
-/** The writers of the values from which the cas is derived; undefined if there are more than `most`. */
-function chainBelow({ log, producer }: ChainZone, cas: number, most: number): number[] | undefined {
+/** Returns the chain of writers that the cas derives from, or undefined if it is longer than `max`. */
+function chainBelow({ log, producer }: ChainZone, cas: number, max: number): number[] | undefined {
   const chain: number[] = [];
   for (let value = log.observed[cas] as number; value !== absent && value !== log.initial;) {
-    if (chain.length === most) return undefined;
-    const maker = producer[value] as number;
-    chain.push(maker);
-    value = log.observed[maker] as number;
+    if (chain.length === max) return undefined;
+    const writer = producer[value] as number;
+    chain.push(writer);
+    value = log.observed[writer] as number;
   }
   return chain;
+}
+
+// Selects the operations of a block that go into a certificate. A level is a value's distance from the head of its
+// block, in cas steps. Operations that are few levels apart give the shortest proof.
+
+/** Two operations of one block. `early` is `absent` for the virtual write of the initial value. */
+export interface Pair {
+  readonly early: number;
+  readonly late: number;
+  /** The values at the lower and the higher level. */
+  readonly low: number;
+  readonly high: number;
+  /** `late` is on the higher level, so `early` does not prove that `late` took effect. */
+  readonly endsLate: boolean;
+}
+
+interface Candidate {
+  readonly value: number;
+  readonly level: number;
+  readonly isRead: boolean;
+}
+
+/**
+ * Finds an operation of the block that returned before `call` and one that was called after `ret`, as few levels apart
+ * as possible. Both must exist. Prefers writes to reads, because the proof needs the writes anyway.
+ */
+function closestPair(zone: ChainZone, head: number, call: number, ret: number): Pair {
+  const { log, producer, nextCas, readsCalled, readsReturned } = zone;
+  let early: Candidate | undefined;
+  let late: Candidate | undefined;
+  let best: readonly [Candidate, Candidate] | undefined;
+  const consider = (): void => {
+    if (early === undefined || late === undefined) return;
+    const distance = Math.abs(early.level - late.level);
+    if (best === undefined || distance < Math.abs(best[0].level - best[1].level)) best = [early, late];
+  };
+  for (let [value, level] = [head, 0]; ; level++) {
+    const writer = value === log.initial ? absent : (producer[value] as number);
+    const [called, returned] = writer === absent ? [before, before] : [log.called[writer], log.returned[writer]];
+    if ((readsReturned[value] as number) < call) early = { value, level, isRead: true };
+    if ((readsCalled[value] as number) > ret) late = { value, level, isRead: true };
+    if ((returned as number) < call) early = { value, level, isRead: false };
+    if ((called as number) > ret) late = { value, level, isRead: false };
+    consider();
+    const next = nextCas[value] as number;
+    if (next === absent) break;
+    value = log.produced[next] as number;
+  }
+  if (best === undefined) throw new Error(`No operations of block ${head} are on both sides of ${call} and ${ret}`);
+  const [one, other] = best;
+  const isAbove = other.level > one.level || (other.level === one.level && other.isRead && !one.isRead);
+  return {
+    early: one.isRead
+      ? firstRead(zone, one.value)
+      : one.value === log.initial
+        ? absent
+        : (producer[one.value] as number),
+    late: other.isRead ? lastRead(zone, other.value) : (producer[other.value] as number),
+    low: one.level < other.level ? one.value : other.value,
+    high: one.level < other.level ? other.value : one.value,
+    endsLate: isAbove,
+  };
+}
+
+/** The read of the value that returned first. */
+const firstRead = (zone: ChainZone, value: number): number =>
+  readOf(zone, value, (read) => zone.log.returned[read] === zone.readsReturned[value]);
+
+/** The read of the value that was called last. */
+const lastRead = (zone: ChainZone, value: number): number =>
+  readOf(zone, value, (read) => zone.log.called[read] === zone.readsCalled[value]);
+
+function readOf({ log, effective }: ChainZone, value: number, fits: (read: number) => boolean): number {
+  for (let operation = 0; operation < log.size; operation++) {
+    if (log.observed[operation] !== value || log.produced[operation] !== absent) continue;
+    if (effective[operation] === 1 && fits(operation)) return operation;
+  }
+  throw new Error(`No such read of value ${value} among ${log.size} operations`);
+}
+
+/** For each value, finds a completed operation that observed it, or `absent`. */
+function okObservers({ log, ambiguity }: ChainZone): Int32Array {
+  const observers = new Int32Array(log.values).fill(absent);
+  for (let operation = log.size - 1; operation >= 0; operation--) {
+    const value = log.observed[operation] as number;
+    if (value >= 0 && log.returned[operation] !== never && ambiguity?.operations[operation] !== 1) {
+      observers[value] = operation;
+    }
+  }
+  return observers;
 }

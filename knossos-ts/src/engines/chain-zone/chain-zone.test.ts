@@ -33,7 +33,7 @@ function chain(length: number): Script {
   return script;
 }
 
-test('a stale read at the end of a long chain of cas is explained by nearby operations', () => {
+test('a stale read at the end of a long cas chain is explained by nearby operations', () => {
   const { operations, cut, verified, sentence, order } = counterexampleOf(
     chain(1_000).does(9, 'read', null, 998).events,
   );
@@ -51,7 +51,7 @@ test('a stale read at the end of a long chain of cas is explained by nearby oper
   );
 });
 
-test('a proof that is too long to try all orders is verified by its rules', () => {
+test('a proof that is too long for brute force is verified by its rules', () => {
   const script = new Script().does(1, 'write', 0, null).does(1, 'read', null, 0);
   // All operations overlap, so only the chain determines their order.
   for (let value = 0; value < 30; value++) script.invoke(10 + value, 'cas', [value, value + 1]);
@@ -66,7 +66,7 @@ test('a proof that is too long to try all orders is verified by its rules', () =
   expect(rejected.why.length + alternatives.length).toBeGreaterThan(0);
 });
 
-test('an info write that nobody saw is left out, and one whose absence somebody may have seen is not', () => {
+test('an unobserved indeterminate write is omitted, unless a failed cas may depend on it', () => {
   const unseen = new Script().invoke(1, 'write', 1).info(1, 'write').does(2, 'cas', [null, 5], swapped).events;
   const refused = new Script()
     .invoke(1, 'write', 1)
@@ -79,14 +79,14 @@ test('an info write that nobody saw is left out, and one whose absence somebody 
   expect(judged(refusedTwice)).toMatchObject({ engine: 'search', verdict: { valid: false } });
 });
 
-test('a refused cas that saw no value is placed where another value was', () => {
+test('a failed cas without the current value is linearized where the register held another value', () => {
   const script = new Script().invoke(1, 'write', 1).invoke(2, 'cas', [null, 7]).does(3, 'read', null, null);
   const { events } = script.ok(2, 'cas', { swapped: false }).ok(1, 'write');
 
   expect(judged(events)).toMatchObject({ engine: 'chain-zone', verdict: { valid: true, witness: [2, 0, 1] } });
 });
 
-test('repeated values do not prevent the refutation of the rest', () => {
+test('duplicate values do not hide a violation among the unique values', () => {
   const script = new Script().does(1, 'delete', null, null).does(1, 'delete', null, null).does(2, 'read', null, null);
   const { events } = script.does(1, 'write', 5, null).does(1, 'write', 6, null).does(2, 'read', null, 5);
 
@@ -97,22 +97,25 @@ test('repeated values do not prevent the refutation of the rest', () => {
 
 const loads = [1, 2, 3, 4, 5, 6].map((seed) => ({ operations: 400, clients: 3 + seed, info: 0.05, seed }));
 
-test.each(loads)('it agrees with the search on longer histories, spoilt and not (seed $seed)', (load) => {
-  const events = eventsOf(busyHistory(load));
-  for (let spoilt = 0; spoilt < 12; spoilt++) {
-    const history = pairOperations(spoilt === 0 ? events : spoil(events, spoilt));
-    const register = casRegister(null);
-    const found = searchFor(register, history).advance(20_000_000);
-    const { verdict, engine } = judged(spoilt === 0 ? events : spoil(events, spoilt));
+test.each(loads)(
+  'agrees with the general search on long histories, with and without a corrupted read (seed $seed)',
+  (load) => {
+    const events = eventsOf(busyHistory(load));
+    for (let corruption = 0; corruption < 12; corruption++) {
+      const history = pairOperations(corruption === 0 ? events : corrupt(events, corruption));
+      const register = casRegister(null);
+      const found = searchFor(register, history).advance(20_000_000);
+      const { verdict, engine } = judged(corruption === 0 ? events : corrupt(events, corruption));
 
-    expect([engine, verdict.valid]).toEqual(['chain-zone', found?.legal]);
-    expect(verdict.valid !== false || isProof(verdict.counterexample)).toBe(true);
-    if (verdict.valid !== true) continue;
-    const byId = new Map(history.map((operation) => [operation.id, operation]));
-    const order = (verdict.witness ?? []).map((id) => byId.get(id) as Operation);
-    mustBeLegalOrder(register, history, order);
-  }
-});
+      expect([engine, verdict.valid]).toEqual(['chain-zone', found?.legal]);
+      expect(verdict.valid !== false || isProof(verdict.counterexample)).toBe(true);
+      if (verdict.valid !== true) continue;
+      const byId = new Map(history.map((operation) => [operation.id, operation]));
+      const order = (verdict.witness ?? []).map((id) => byId.get(id) as Operation);
+      mustBeLegalOrder(register, history, order);
+    }
+  },
+);
 
 function isProof({ verified, operations, cut }: Counterexample): boolean {
   if (operations.length > 12 || cut !== undefined) return verified;
@@ -120,7 +123,7 @@ function isProof({ verified, operations, cut }: Counterexample): boolean {
 }
 
 /** Makes a read near the end return the result of another read. */
-function spoil(events: readonly HistoryEvent[], seed: number): HistoryEvent[] {
+function corrupt(events: readonly HistoryEvent[], seed: number): HistoryEvent[] {
   const reads = events.filter(({ type, f }) => type === 'ok' && f === 'read');
   const at = reads[reads.length - 1 - ((seed * 7) % 40)];
   const seen = reads[reads.length - 1 - ((seed * 13) % 50)]?.value ?? null;

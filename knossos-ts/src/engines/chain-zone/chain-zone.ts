@@ -9,70 +9,70 @@
  *
  * If some values are not unique, removing them and everything derived from them keeps a legal history legal. The rest
  * can therefore refute the history, but not prove it legal. The same holds for operations that only observed that some
- * value was absent; those may be placed afterwards (see place-absences.ts).
+ * value was absent; they are inserted afterward (see witness.ts).
  */
-import { bytesOf, cellsOf } from '../../intake/columns.ts';
-import { findAmbiguous, type Ambiguity } from './ambiguity.ts';
-import type { Break } from './break.ts';
+import { bytesOf, cellsOf, floatsOf, nextCapacity, larger } from '../../intake/columns.ts';
 import { absent, before, never, type RegisterLog } from './register-log.ts';
-import { Zones } from './zones.ts';
 
-/** The number of items per piece of work: about a millisecond. */
+/** The number of items between two yields, about a millisecond of work. */
 const perPiece = 2 ** 16;
 
-/** `isComplete`: every operation was taken into account, so the history is legal if there is no break. */
+/**
+ * If `isComplete` is set, no operation was ignored, so the absence of a violation means that the history is
+ * linearizable.
+ */
 export interface Finding {
-  readonly broken: Break | undefined;
+  readonly violation: RegisterViolation | undefined;
   readonly isComplete: boolean;
 }
 
 export class ChainZone {
   readonly log: RegisterLog;
-  /** By value: the operation that produces it. */
+  /** The operation that writes each value. */
   producer: Int32Array = new Int32Array(0);
-  /** By value: the cas from it that took effect. */
+  /** For each value, the cas that replaced it. */
   nextCas: Int32Array = new Int32Array(0);
-  /** By value: the latest call and the earliest return of its reads. */
+  /** For each value, the latest call and the earliest return among its reads. */
   readsCalled: Int32Array = new Int32Array(0);
   readsReturned: Int32Array = new Int32Array(0);
-  /** By operation: 1 if it took effect, because it returned or because someone observed its value. */
+  /** For each operation, 1 if it took effect: it completed, or its value was observed. */
   effective: Uint8Array = new Uint8Array(0);
   readonly zones: Zones = new Zones();
-  /** The operations and values that are left out, because values are not unique. */
+  /** The operations and values that are ignored because values are not unique. */
   ambiguity: Ambiguity | undefined;
   #covered = 0;
   #effectiveCount = 0;
-  #broken: Break | undefined;
+  #violation: RegisterViolation | undefined;
 
   constructor(log: RegisterLog) {
     this.log = log;
   }
 
-  /** Judges the log. Yields after each piece of work. */
+  /** Checks the log. Yields periodically. */
   *judge(): Generator<void, Finding> {
     const { log } = this;
     this.#reset();
-    if (log.contradiction !== absent) return { broken: { kind: 'contradiction' }, isComplete: true };
+    if (log.contradiction !== absent) return { violation: { kind: 'contradiction' }, isComplete: true };
     const isUnique = this.#assign();
     yield;
     this.ambiguity = isUnique ? undefined : findAmbiguous(log);
     if (!isUnique) {
-      // Unobserved duplicates are separate values now.
+      // `findAmbiguous` has renumbered the unobserved duplicates.
       this.#resetValues();
       this.#assignUnambiguous();
     }
     const isComplete = this.ambiguity === undefined && log.absences.length === 0;
-    yield* this.#inPieces(log.size, (from, to) => this.#close(from, to));
+    yield* this.#inPieces(log.size, (from, to) => this.#markEffective(from, to));
     yield* this.#inPieces(log.size, (from, to) => this.#link(from, to));
     yield* this.#inPieces(log.values, (from, to) => this.#walk(from, to));
-    if (this.#broken !== undefined) return { broken: this.#broken, isComplete };
-    if (this.#covered !== this.#effectiveCount) return { broken: { kind: 'cas-cycle' }, isComplete };
-    return { broken: yield* this.zones.findConflict(), isComplete };
+    if (this.#violation !== undefined) return { violation: this.#violation, isComplete };
+    if (this.#covered !== this.#effectiveCount) return { violation: { kind: 'cas-cycle' }, isComplete };
+    return { violation: yield* this.zones.findConflict(), isComplete };
   }
 
-  /** Stops at the first break. */
+  /** Runs `step` in chunks, and stops at the first violation. */
   *#inPieces(size: number, step: (from: number, to: number) => void): Generator<void> {
-    for (let from = 0; from < size && this.#broken === undefined; from += perPiece) {
+    for (let from = 0; from < size && this.#violation === undefined; from += perPiece) {
       step(from, Math.min(from + perPiece, size));
       yield;
     }
@@ -85,7 +85,7 @@ export class ChainZone {
     this.zones.clear();
     this.#covered = 0;
     this.#effectiveCount = 0;
-    this.#broken = undefined;
+    this.#violation = undefined;
     this.#resetValues();
   }
 
@@ -103,7 +103,7 @@ export class ChainZone {
     this.readsReturned.fill(never, 0, values);
   }
 
-  /** Records the producer of each value. False if a value is produced twice. */
+  /** Records the producer of each value. Returns false if a value is written twice. */
   #assign(): boolean {
     const { size, produced, initial } = this.log;
     const { producer } = this;
@@ -125,11 +125,8 @@ export class ChainZone {
     }
   }
 
-  /**
-   * Marks operations that returned as effective, and transitively the producers of the values that effective operations
-   * observed.
-   */
-  #close(from: number, to: number): void {
+  /** Marks completed operations as effective, and transitively the writers of the values that they observed. */
+  #markEffective(from: number, to: number): void {
     const { returned, observed, initial } = this.log;
     const { producer, effective, ambiguity } = this;
     for (let operation = from; operation < to; operation++) {
@@ -138,15 +135,15 @@ export class ChainZone {
       let value = observed[operation] as number;
       let reader = operation;
       while (value >= 0 && value !== initial) {
-        const maker = producer[value] as number;
-        if (maker === absent) {
-          this.#broken = { kind: 'thin-air', operation: reader, ok: operation };
+        const writer = producer[value] as number;
+        if (writer === absent) {
+          this.#violation = { kind: 'thin-air', operation: reader, ok: operation };
           return;
         }
-        if (effective[maker] === 1 || returned[maker] !== never) break;
-        effective[maker] = 1;
-        reader = maker;
-        value = observed[maker] as number;
+        if (effective[writer] === 1 || returned[writer] !== never) break;
+        effective[writer] = 1;
+        reader = writer;
+        value = observed[writer] as number;
       }
     }
   }
@@ -162,7 +159,7 @@ export class ChainZone {
       if (value < 0) continue;
       if ((produced[operation] as number) >= 0) {
         if (nextCas[value] !== absent) {
-          this.#broken = { kind: 'lost-update', one: nextCas[value] as number, other: operation };
+          this.#violation = { kind: 'lost-update', one: nextCas[value] as number, other: operation };
           return;
         }
         nextCas[value] = operation;
@@ -189,36 +186,222 @@ export class ChainZone {
         if (head === absent || effective[head] === 0 || observed[head] !== absent) continue;
       }
       this.#walkBlock(value);
-      if (this.#broken !== undefined) return;
+      if (this.#violation !== undefined) return;
     }
   }
 
-  /** Checks each level: an operation must not have returned before one on a lower level was called. */
+  /** Walks a block level by level. No operation may return before an operation on a lower level is called. */
   #walkBlock(head: number): void {
     const { called, returned, produced, initial } = this.log;
     const { producer, nextCas, readsCalled, readsReturned } = this;
-    let maker = producer[head] as number;
-    let latestCall = head === initial ? before : (called[maker] as number);
-    let firstReturn = head === initial ? before : (returned[maker] as number);
+    let writer = producer[head] as number;
+    let latestCall = head === initial ? before : (called[writer] as number);
+    let firstReturn = head === initial ? before : (returned[writer] as number);
     if (head !== initial) this.#covered++;
     for (let value = head; ;) {
       if ((readsReturned[value] as number) < latestCall) {
-        this.#broken = { kind: 'order', value, isMaker: false };
+        this.#violation = { kind: 'order', value, isWriter: false };
         return;
       }
       if ((readsCalled[value] as number) > latestCall) latestCall = readsCalled[value] as number;
       if ((readsReturned[value] as number) < firstReturn) firstReturn = readsReturned[value] as number;
-      maker = nextCas[value] as number;
-      if (maker === absent) break;
+      writer = nextCas[value] as number;
+      if (writer === absent) break;
       this.#covered++;
-      value = produced[maker] as number;
-      if ((returned[maker] as number) < latestCall) {
-        this.#broken = { kind: 'order', value, isMaker: true };
+      value = produced[writer] as number;
+      if ((returned[writer] as number) < latestCall) {
+        this.#violation = { kind: 'order', value, isWriter: true };
         return;
       }
-      if ((called[maker] as number) > latestCall) latestCall = called[maker] as number;
-      if ((returned[maker] as number) < firstReturn) firstReturn = returned[maker] as number;
+      if ((called[writer] as number) > latestCall) latestCall = called[writer] as number;
+      if ((returned[writer] as number) < firstReturn) firstReturn = returned[writer] as number;
     }
     this.zones.add(head, firstReturn, latestCall);
   }
+}
+
+/** A violation, in terms of the log's operation and value indices. certificate.ts turns it into a proof. */
+export type RegisterViolation =
+  /** A cas failed although it reported its expected value. */
+  | { readonly kind: 'contradiction' }
+  /**
+   * `operation` observed a value that was never written. It took effect because the completed operation `ok` depends on
+   * it.
+   */
+  | { readonly kind: 'thin-air'; readonly operation: number; readonly ok: number }
+  /** Two cas operations from the same value both took effect. */
+  | { readonly kind: 'lost-update'; readonly one: number; readonly other: number }
+  /** Several cas operations depend on each other in a cycle. */
+  | { readonly kind: 'cas-cycle' }
+  /**
+   * Within one block, the writer (`isWriter`) or a reader of `value` returned before an operation on a lower level was
+   * called.
+   */
+  | { readonly kind: 'order'; readonly value: number; readonly isWriter: boolean }
+  /** The blocks that start with these values would each have to precede the other completely. */
+  | { readonly kind: 'two-forward' | 'backward-in-forward'; readonly one: number; readonly other: number };
+
+// The zone of a block (Gibbons & Korach 1997) is the interval between its earliest return and its latest call. If the
+// earliest return comes first, the zone is forward: the block occupies the whole interval and excludes all other
+// blocks. Otherwise the zone is backward: all of the block's operations are pending throughout the interval, and the
+// block can be linearized anywhere in it.
+
+const nothing = new Int32Array(0);
+
+export class Zones {
+  /** The first value of each block. */
+  heads: Int32Array = new Int32Array(64);
+  first: Int32Array = new Int32Array(64);
+  last: Int32Array = new Int32Array(64);
+  size = 0;
+  /** The forward zones, ordered by start. */
+  forward: Int32Array = nothing;
+  #order: Float64Array = new Float64Array(64);
+
+  clear(): void {
+    this.size = 0;
+    this.forward = nothing;
+  }
+
+  /** Adds a block with its earliest return and its latest call. */
+  add(head: number, firstReturn: number, latestCall: number): void {
+    if (this.size === this.heads.length) {
+      this.heads = larger(this.heads, nextCapacity(this.size));
+      this.first = larger(this.first, nextCapacity(this.size));
+      this.last = larger(this.last, nextCapacity(this.size));
+    }
+    this.heads[this.size] = head;
+    this.first[this.size] = firstReturn;
+    this.last[this.size++] = latestCall;
+  }
+
+  /** Finds two zones whose blocks would each have to precede the other. */
+  *findConflict(): Generator<void, RegisterViolation | undefined> {
+    this.#sortForward();
+    yield;
+    const { forward, first, last, heads } = this;
+    for (let index = 1; index < forward.length; index++) {
+      const [one, other] = [forward[index - 1] as number, forward[index] as number];
+      if ((first[other] as number) >= (last[one] as number)) continue;
+      return { kind: 'two-forward', one: heads[one] as number, other: heads[other] as number };
+    }
+    for (let from = 0; from < this.size; from += perPiece) {
+      const found = this.#findInside(from, Math.min(from + perPiece, this.size));
+      if (found !== undefined) return found;
+      yield;
+    }
+    return undefined;
+  }
+
+  /** The index in `forward` of the last forward zone that starts before the position; -1 if there is none. */
+  forwardBefore(position: number): number {
+    const { forward, first } = this;
+    let [low, high] = [0, forward.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((first[forward[middle] as number] as number) < position) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  }
+
+  isForward(zone: number): boolean {
+    return (this.first[zone] as number) < (this.last[zone] as number);
+  }
+
+  /** Finds a backward zone inside a forward one. */
+  #findInside(from: number, to: number): RegisterViolation | undefined {
+    const { forward, first, last, heads } = this;
+    for (let zone = from; zone < to; zone++) {
+      if (this.isForward(zone)) continue;
+      const index = this.forwardBefore(last[zone] as number);
+      if (index < 0) continue;
+      const around = forward[index] as number;
+      if ((first[zone] as number) >= (last[around] as number)) continue;
+      return { kind: 'backward-in-forward', one: heads[around] as number, other: heads[zone] as number };
+    }
+    return undefined;
+  }
+
+  /**
+   * Sorts the forward zones by start. Packs the start and the zone number into one float, because plain numbers sort
+   * fastest.
+   */
+  #sortForward(): void {
+    if (this.#order.length < this.size) this.#order = floatsOf(this.heads.length);
+    let count = 0;
+    for (let zone = 0; zone < this.size; zone++) {
+      if (this.isForward(zone)) this.#order[count++] = ((this.first[zone] as number) + 1) * this.size + zone;
+    }
+    // oxlint-disable-next-line unicorn/no-array-sort -- a copy would not be in shared memory
+    const sorted = this.#order.subarray(0, count).sort();
+    this.forward = cellsOf(count);
+    for (let index = 0; index < count; index++) this.forward[index] = (sorted[index] as number) % this.size;
+  }
+}
+
+// Finds the operations that the engine must ignore because values are not unique. These are the operations on any
+// observed value that was written more than once (the initial value counts as one write), and on any value derived from
+// it by cas. Duplicates that were never observed are harmless, and each is treated as a distinct value.
+
+export interface Ambiguity {
+  /** For each operation, 1 if it is ignored. */
+  readonly operations: Uint8Array;
+  /** For each value, 1 if it is ignored. */
+  readonly values: Uint8Array;
+}
+
+/**
+ * Returns undefined if no duplicate value was observed. Renumbers unobserved duplicates in the log to make them unique.
+ */
+function findAmbiguous(log: RegisterLog): Ambiguity | undefined {
+  const { size, produced, observed } = log;
+  const isObserved = new Uint8Array(log.values);
+  for (let operation = 0; operation < size; operation++) {
+    if ((observed[operation] as number) >= 0) isObserved[observed[operation] as number] = 1;
+  }
+  const isProduced = new Uint8Array(log.values);
+  isProduced[log.initial] = 1;
+  const values = new Uint8Array(log.values + size);
+  let found = false;
+  for (let operation = 0; operation < size; operation++) {
+    const value = produced[operation] as number;
+    if (value < 0) continue;
+    if (isProduced[value] === 0) isProduced[value] = 1;
+    else if (isObserved[value] === 0) produced[operation] = log.addValue(log.codes[value] as number);
+    else {
+      values[value] = 1;
+      found = true;
+    }
+  }
+  return found ? { values, operations: markIgnored(log, values) } : undefined;
+}
+
+/** Marks the operations on ambiguous values, and the values derived from them. */
+function markIgnored(log: RegisterLog, values: Uint8Array): Uint8Array {
+  const { size, produced, observed } = log;
+  const firstCasFrom = new Int32Array(log.values).fill(absent);
+  const sibling = new Int32Array(size).fill(absent);
+  for (let operation = 0; operation < size; operation++) {
+    const from = observed[operation] as number;
+    if (from < 0 || (produced[operation] as number) < 0) continue;
+    sibling[operation] = firstCasFrom[from] as number;
+    firstCasFrom[from] = operation;
+  }
+  const open: number[] = [];
+  for (let value = 0; value < log.values; value++) if (values[value] === 1) open.push(value);
+  for (let value = open.pop(); value !== undefined; value = open.pop()) {
+    for (let cas = firstCasFrom[value] as number; cas !== absent; cas = sibling[cas] as number) {
+      const written = produced[cas] as number;
+      if (values[written] === 1) continue;
+      values[written] = 1;
+      open.push(written);
+    }
+  }
+  const operations = new Uint8Array(size);
+  for (let operation = 0; operation < size; operation++) {
+    const [seen, left] = [observed[operation] as number, produced[operation] as number];
+    if ((seen >= 0 && values[seen] === 1) || (left >= 0 && values[left] === 1)) operations[operation] = 1;
+  }
+  return operations;
 }

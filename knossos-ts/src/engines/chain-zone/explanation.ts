@@ -1,13 +1,4 @@
-/** Turns a proof in the log into a readable counterexample. */
-import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
-import { ValueIndex } from '../../explain/value-index.ts';
-import { forcedOrders } from '../../explain/forced-orders.ts';
-import { explainRegister, withLater } from '../../explain/register-sentences.ts';
-import { truncateProof, analyzeOrders } from '../../explain/orders.ts';
-import type { Operation, Value } from '../../history/operation.ts';
-import { sameValue } from '../../history/value.ts';
-import { IntTable, none } from '../../intake/int-table.ts';
-import { noValue } from '../../intake/value-codes.ts';
+/** Turns a certificate into a readable counterexample. */
 import type { DataType } from '../../data-types/data-type.ts';
 import {
   attemptedValue,
@@ -16,77 +7,93 @@ import {
   producedValue,
   refusal,
 } from '../../data-types/register-values.ts';
+import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
+import { forcedOrders } from '../../explain/forced-orders.ts';
+import { truncateProof, analyzeOrders } from '../../explain/orders.ts';
+import { describeCall, describeGap, describeResult, nameWithProcess } from '../../explain/phrases.ts';
+import { explainRegister, withLater } from '../../explain/register-sentences.ts';
+import { ValueIndex } from '../../explain/value-index.ts';
+import type { Operation, Value } from '../../history/operation.ts';
+import { sameValue, showKey, showValue } from '../../history/value.ts';
+import { IntTable, none } from '../../intake/int-table.ts';
+import { noValue } from '../../intake/value-codes.ts';
+import { capital, count, listed } from '../../text/format.ts';
 import type { Counterexample } from '../../verdict.ts';
 import type { Certificate } from './certificate.ts';
-import { attemptOf, objectAt, type Place } from './place.ts';
+import type { RegisterViolation } from './chain-zone.ts';
+import { attemptOf, operationAt, type RegisterSlice } from './register-slice.ts';
 import { Kind } from './register-columns.ts';
 import { absent } from './register-log.ts';
-import { alternativesInWords, sentenceOf, type Accusation } from './accusation.ts';
-import { holds } from './verify.ts';
+import { verifyProof } from './verify.ts';
 
-/** The indices of the operations of a proof in the columns. */
-interface Places {
-  readonly places: readonly number[];
-  /** The position at which the accused operation returned. */
+/** The location of a proof's operations in the columns. */
+interface ProofLocation {
+  readonly indices: readonly number[];
+  /** The position at which the offending operation returned. */
   readonly end: number;
 }
 
-/** `place`: it returns the same object whenever it is asked for the same operation. */
-export function explainCertificate(place: Place, certificate: Certificate): Counterexample {
-  const placeOf = (operation: number): number => place.from + operation;
-  const object = (operation: number): Operation => objectAt(place, placeOf(operation));
-  const accusation: Accusation = {
+/** `slice` must return the same object every time that it is asked for the same operation. */
+export function explainCertificate(slice: RegisterSlice, certificate: Certificate): Counterexample {
+  const toIndex = (operation: number): number => slice.from + operation;
+  const object = (operation: number): Operation => operationAt(slice, toIndex(operation));
+  const resolved: ResolvedCertificate = {
     kind: certificate.kind,
     operations: certificate.operations.map(object).toSorted(byCall),
-    accused: object(certificate.accused),
+    offender: object(certificate.offender),
     cut: new Set(certificate.cut.map(object)),
     pivots: certificate.pivots.map((operation) => (operation === absent ? undefined : object(operation))),
   };
-  return counterexampleOf(place, accusation, {
-    places: certificate.operations.map(placeOf),
-    end: place.operations.returned[placeOf(certificate.accused)] as number,
+  return buildCounterexample(slice, resolved, {
+    indices: certificate.operations.map(toIndex),
+    end: slice.operations.returned[toIndex(certificate.offender)] as number,
   });
 }
 
 const byCall = (one: Operation, other: Operation): number => one.called - other.called || one.id - other.id;
 
-function counterexampleOf(place: Place, accusation: Accusation, where: Places): Counterexample {
-  const { dataType, key } = place;
-  const { accused, cut } = accusation;
-  const codes = codesAt(place, where.places);
-  const evidence = new ValueIndex(dataType.init, related(place, accusation, codes), accusation.operations);
-  const explained = explainRegister(evidence, accusation.operations, accused);
-  const weak = new Map(accusation.operations.map((one) => [one, cut.has(one) ? asWrite(one) : one]));
-  const proof = truncateProof(dataType, [...weak.values()], accused);
+function buildCounterexample(
+  slice: RegisterSlice,
+  resolved: ResolvedCertificate,
+  location: ProofLocation,
+): Counterexample {
+  const { dataType, key } = slice;
+  const { offender, cut } = resolved;
+  const codes = codesAt(slice, location.indices);
+  const evidence = new ValueIndex(dataType.init, related(slice, resolved, codes), resolved.operations);
+  const explained = explainRegister(evidence, resolved.operations, offender);
+  const weak = new Map(resolved.operations.map((one) => [one, cut.has(one) ? asWrite(one) : one]));
+  const proof = truncateProof(dataType, [...weak.values()], offender);
   const {
     found: _,
-    alternatives = alternativesInWords(accusation),
-    ...story
-  } = analyzeOrders(dataType, proof, accused);
+    alternatives = describeAlternatives(resolved),
+    ...analysis
+  } = analyzeOrders(dataType, proof, offender);
   const isProven =
     proof.known.length <= bruteForceLimit
       ? !hasLegalOrder(dataType, proof.known)
-      : holdsAgain(dataType, accusation, weak);
+      : verifyByRules(dataType, resolved, weak);
   return {
     key,
-    sentence: explained?.sentence ?? sentenceOf(accusation),
-    operations: withLater(accusation.operations, explained),
-    ...story,
-    forced: forcedOrders(evidence, accusation.operations),
+    sentence: explained?.sentence ?? describeViolation(resolved),
+    operations: withLater(resolved.operations, explained),
+    ...analysis,
+    forced: forcedOrders(evidence, resolved.operations),
     alternatives,
     verified:
-      isProven && (accusation.kind === 'contradiction' || isMadeOnce(place, where, metBy(place, proof.known, cut))),
+      isProven &&
+      (resolved.kind === 'contradiction' || hasNoOtherWriters(slice, location, observedCodes(slice, proof.known, cut))),
     ...(cut.size === 0 ? {} : { cut: [...cut].map(({ id }) => id) }),
   };
 }
 
-function holdsAgain(
+function verifyByRules(
   dataType: DataType<Value>,
-  { kind, pivots }: Accusation,
+  { kind, pivots }: ResolvedCertificate,
   weak: ReadonlyMap<Operation, Operation>,
 ): boolean {
   const pivot = (operation: Operation | undefined): Operation | undefined => operation && weak.get(operation);
-  return holds({ kind, operations: [...weak.values()], pivots: pivots.map(pivot), initial: dataType.init });
+  return verifyProof({ kind, operations: [...weak.values()], pivots: pivots.map(pivot), initial: dataType.init });
 }
 
 /** Replaces a cas by a write, which is legal in every state. */
@@ -101,64 +108,169 @@ const asWrite = (cas: Operation): Operation => ({
  * The codes of the values of these operations. Each value must be produced once by the operations of the proof, or
  * observed by one of them.
  */
-function codesAt({ operations: { observed, produced } }: Place, places: readonly number[]): IntTable {
-  const codes = new IntTable(places.length * 2);
-  for (const place of places) {
-    for (const code of [observed[place] as number, produced[place] as number]) if (code !== noValue) codes.set(code, 1);
+function codesAt({ operations: { observed, produced } }: RegisterSlice, indices: readonly number[]): IntTable {
+  const codes = new IntTable(indices.length * 2);
+  for (const index of indices) {
+    for (const code of [observed[index] as number, produced[index] as number]) if (code !== noValue) codes.set(code, 1);
   }
   return codes;
 }
 
-/** All operations on the values of the accusation, including refused and failed attempts. */
-function related(place: Place, accusation: Accusation, codes: IntTable): Operation[] {
-  const { observed, produced } = place.operations;
-  // Whether a cas was wrongly refused depends on every operation that can have changed the value.
-  const all = accusation.operations.some((operation) => {
+/** Returns all operations on the certificate's values, including failed attempts to write them. */
+function related(slice: RegisterSlice, resolved: ResolvedCertificate, codes: IntTable): Operation[] {
+  const { observed, produced } = slice.operations;
+  // Whether a cas should have failed depends on every operation that may have changed the value.
+  const all = resolved.operations.some((operation) => {
     const expected = refusal(operation) === undefined ? undefined : expectedValue(operation);
-    return expected !== undefined && accusation.operations.some((other) => isMadeBy(other, expected));
+    return expected !== undefined && resolved.operations.some((other) => writesValue(other, expected));
   });
   const found: Operation[] = [];
-  for (let at = place.from; at < place.to; at++) {
+  for (let at = slice.from; at < slice.to; at++) {
     if (all || codes.get(observed[at] as number) !== none || codes.get(produced[at] as number) !== none) {
-      found.push(objectAt(place, at));
+      found.push(operationAt(slice, at));
     }
   }
   return found;
 }
 
-/** The codes of the values that the operations of a proof observed, except for those that were cut. */
-const metBy = ({ codeOf }: Place, proof: readonly Operation[], cut: ReadonlySet<Operation>): readonly number[] => {
+/** Returns the codes of the values that the proof's operations observed, ignoring cut operations. */
+const observedCodes = (
+  { codeOf }: RegisterSlice,
+  proof: readonly Operation[],
+  cut: ReadonlySet<Operation>,
+): readonly number[] => {
   const isCut = new Set([...cut].map(({ id }) => id));
-  const met = proof.filter(({ id }) => !isCut.has(id)).map(observedValue);
-  return met.filter((value) => value !== undefined).map(codeOf);
+  const seen = proof.filter(({ id }) => !isCut.has(id)).map(observedValue);
+  return seen.filter((value) => value !== undefined).map(codeOf);
 };
 
 /**
- * Whether each of these values was produced at most once, and only by an operation of the proof, before the accused
- * operation returned.
+ * Whether no operation outside the proof can have written any of these values before the offending operation returned.
  */
-function isMadeOnce(place: Place, { places, end }: Places, values: readonly number[]): boolean {
-  const { operations, from, to } = place;
+function hasNoOtherWriters(slice: RegisterSlice, { indices, end }: ProofLocation, values: readonly number[]): boolean {
+  const { operations, from, to } = slice;
   const { produced, kind, called, returned } = operations;
-  const met = new IntTable();
-  for (const value of values) met.set(value, 0);
-  const mayMake = (at: number): boolean => {
+  const seen = new IntTable();
+  for (const value of values) seen.set(value, 0);
+  const mayWrite = (at: number): boolean => {
     if (kind[at] === Kind.mutator || kind[at] === Kind.info) return true;
-    // One that was refused later may still have taken effect, as far as anyone knew.
+    // A cas that fails after `end` is still pending in this prefix, so it may have taken effect.
     const isOpen = kind[at] !== Kind.dropped && (returned[at] as number) > end;
-    return isOpen && attemptOf(objectAt(place, at)).attempted !== undefined;
+    return isOpen && attemptOf(operationAt(slice, at)).attempted !== undefined;
   };
   const count = (at: number, by: number): void => {
     const code = produced[at] as number;
-    const so = code === noValue ? none : met.get(code);
-    if (so !== none && mayMake(at)) met.set(code, so + by);
+    const writers = code === noValue ? none : seen.get(code);
+    if (writers !== none && mayWrite(at)) seen.set(code, writers + by);
   };
   for (let at = from; at < to && (called[at] as number) <= end; at++) count(at, 1);
-  for (const at of places) if ((called[at] as number) <= end) count(at, -1);
-  return values.every((value) => met.get(value) === 0);
+  for (const at of indices) if ((called[at] as number) <= end) count(at, -1);
+  return values.every((value) => seen.get(value) === 0);
 }
 
-function isMadeBy(operation: Operation, value: Value): boolean {
-  const made = producedValue(operation);
-  return made !== undefined && sameValue(made, value);
+function writesValue(operation: Operation, value: Value): boolean {
+  const written = producedValue(operation);
+  return written !== undefined && sameValue(written, value);
 }
+
+// Explains the violations that match none of the common patterns, because cas or indeterminate operations link the
+// observations.
+
+/** A `Certificate` whose indices have been resolved to operations. */
+export interface ResolvedCertificate {
+  readonly kind: RegisterViolation['kind'];
+  /** Sorted by invocation. */
+  readonly operations: readonly Operation[];
+  readonly offender: Operation;
+  /** The cas operations that are treated as plain writes. */
+  readonly cut: ReadonlySet<Operation>;
+  /** See `Certificate.pivots`. Undefined stands for the initial write. */
+  readonly pivots: readonly (Operation | undefined)[];
+}
+
+function describeViolation(resolved: ResolvedCertificate): string {
+  const [one, other, third, fourth] = resolved.pivots;
+  switch (resolved.kind) {
+    case 'contradiction':
+      return `Process ${resolved.offender.process} ${describeCall(resolved.offender)}, although that is the value it expected.`;
+    case 'thin-air':
+      return thinAir(resolved, one as Operation);
+    case 'lost-update':
+      return `${capital(nameWithProcess(one as Operation))} and ${nameWithProcess(other as Operation)} both replaced ${formatValue(observedValue(one as Operation))}${formatKey(resolved)}, although the register held that value only once.`;
+    case 'cas-cycle':
+      return `${capital(listed(resolved.pivots.map((cas) => nameWithProcess(cas as Operation))))}${formatKey(resolved)} cannot be ordered, because each replaced a value that only another of them wrote.`;
+    case 'order':
+      return outOfOrder(resolved, one as Operation, other as Operation);
+    case 'two-forward':
+    case 'backward-in-forward':
+    default:
+      return overlap(resolved, [one, other as Operation], [third, fourth as Operation]);
+  }
+}
+
+/** Explains why neither block can precede the other. */
+function describeAlternatives({ kind, pivots }: ResolvedCertificate): Counterexample['alternatives'] {
+  if (kind !== 'two-forward' && kind !== 'backward-in-forward') return [];
+  const [a, late, b, other] = pivots;
+  return [
+    {
+      title: `Operations on ${blockValue(late)} before operations on ${blockValue(other)}`,
+      why: describeConflict(b, late as Operation),
+    },
+    {
+      title: `Operations on ${blockValue(other)} before operations on ${blockValue(late)}`,
+      why: describeConflict(a, other as Operation),
+    },
+  ];
+}
+
+const blockValue = (operation: Operation | undefined): string => formatValue(operation && touched(operation));
+
+const describeConflict = (early: Operation | undefined, late: Operation): string =>
+  early === undefined
+    ? `The register held its initial value before ${nameWithProcess(late)} started.`
+    : `${capital(nameWithProcess(early))} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late)} started.`;
+
+function thinAir({ offender, operations }: ResolvedCertificate, first: Operation): string {
+  const value = formatValue(observedValue(first));
+  if (first === offender)
+    return `Process ${offender.process} ${describeCall(offender)}, but no write of ${value} took effect.`;
+  const between = operations.filter((operation) => operation !== offender).length;
+  const through =
+    between === 1
+      ? nameWithProcess(first)
+      : `a chain of ${count(between)} operations, starting with ${nameWithProcess(first)}`;
+  return `Process ${offender.process} ${describeCall(offender)}, which can only come from ${through}, but no write of ${value} took effect.`;
+}
+
+function outOfOrder({ operations }: ResolvedCertificate, late: Operation, high: Operation): string {
+  const chain = operations.filter((operation) => operation !== late && operation !== high && operation.f !== 'read');
+  const steps =
+    chain.length === 0
+      ? ''
+      : `, via ${listed(chain.slice(0, 3).map((one) => nameWithProcess(one)))}${chain.length > 3 ? ` and ${count(chain.length - 3)} more` : ''}`;
+  const later = describeGap(high.completedAt, late.invokedAt, 'after');
+  return `Process ${late.process} ${describeCall(late)}, ${later} ${describeResult(high, late)}, which must be the newer value${steps}.`;
+}
+
+type Ends = readonly [early: Operation | undefined, late: Operation];
+
+function overlap(resolved: ResolvedCertificate, [a, lateA]: Ends, [b, lateB]: Ends): string {
+  const both = `${formatValue(touched(lateA))} and ${formatValue(touched(lateB))}`;
+  if (a === undefined || b === undefined) {
+    const [early, late] = a === undefined ? [b as Operation, lateA] : [a, lateB];
+    return `${capital(describePrecedence(early, late))}${formatKey(resolved)}, although ${formatValue(touched(late))} derives from the initial value, so it must precede ${formatValue(touched(early))}.`;
+  }
+  return `${capital(describePrecedence(a, lateB))}, and ${describePrecedence(b, lateA)}, so ${both}${formatKey(resolved)}, with the values derived from them, would each have to be written before the other.`;
+}
+
+const describePrecedence = (early: Operation, late: Operation): string =>
+  `${nameWithProcess(early)} finished before ${nameWithProcess(late)} started`;
+
+const formatKey = ({ offender: { key } }: ResolvedCertificate): string =>
+  key === null ? '' : ` on key ${showKey(key)}`;
+
+/** Returns the value that identifies an operation's block: the value that it wrote or, failing that, observed. */
+const touched = (operation: Operation): Value | undefined => producedValue(operation) ?? observedValue(operation);
+
+const formatValue = (value: Value | undefined): string => showValue(value ?? null);

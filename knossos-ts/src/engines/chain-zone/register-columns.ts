@@ -1,6 +1,6 @@
 /**
- * The operations of registers as numbers: the value that each must have observed, and the value that it writes. Filled
- * one operation at a time, by invocation, for all keys together.
+ * A columnar encoding of register operations: the value that each must have observed, and the value that it writes.
+ * Operations of all keys are added one at a time, in invocation order.
  */
 import { reportsNotFound, reportsNoEffect } from '../../history/results.ts';
 import type { Operation, Value } from '../../history/operation.ts';
@@ -10,20 +10,17 @@ import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 
 /** How an operation constrains the order. */
 export const Kind = {
-  /** It certainly took effect: it observed `observed`, if that is a value, and wrote `produced`. */
+  /** Took effect: it wrote `produced`, after observing `observed` if that is set. */
   mutator: 0,
-  /**
-   * It certainly observed `observed` and changed nothing. If it was refused, `produced` is the value that it would have
-   * written.
-   */
+  /** Observed `observed` and changed nothing. For a failed cas, `produced` is the value that it would have written. */
   observer: 1,
-  /** The outcome is unknown. If it took effect, it behaves like a mutator. */
+  /** Indeterminate. If it took effect, it behaves like a mutator. */
   info: 2,
   /** No constraint: it failed, or the result of a read is unknown. */
   dropped: 3,
-  /** It observed any value except `observed`. */
+  /** Observed some value other than `observed`. */
   absence: 4,
-  /** It was refused although the value was the one that it expected. */
+  /** A cas that failed although it reported its expected value. */
   contradiction: 5,
   /** Not an operation of this register, or malformed. The data type reports the reason. */
   foreign: 6,
@@ -32,7 +29,7 @@ export const Kind = {
 /** Functions besides read and write. A delete is a write of null, and an insert is a cas from null. */
 export type RegisterFunctions = ReadonlySet<'delete' | 'cas' | 'insert'>;
 
-/** By the name of the data type. */
+/** The extra functions of each register data type. */
 export const registerFunctions: { readonly [dataType: string]: RegisterFunctions } = {
   register: new Set(['delete']),
   'cas-register': new Set(['delete', 'cas']),
@@ -67,7 +64,7 @@ export class RegisterColumns {
     if (has('cas') && isList(input) && input.length === 2) {
       const from = this.codes.codeOf(input[0] as Value);
       const to = this.codes.codeOf(input[1] as Value);
-      // A cas from a value to itself changes nothing, so without a known outcome it reveals nothing.
+      // A cas from a value to itself changes nothing, so it carries no information until it completes.
       this.#add(from, to, from === to ? Kind.dropped : Kind.info);
     } else if (has('insert') && input !== null) {
       this.#add(this.codes.codeOf(null), this.codes.codeOf(input), Kind.info);
@@ -89,7 +86,9 @@ export class RegisterColumns {
     else kind[operation] = output === null ? Kind.mutator : this.#blindKind(operation, f, output);
   }
 
-  /** For a write or a delete with a result. The result is usually the previous value, which does not matter. */
+  /**
+   * Classifies a write or delete that returned a result. The result is usually the previous value, which is ignored.
+   */
   #blindKind(operation: number, f: string, output: Value): number {
     const isRecord = typeof output === 'object' && output !== null && !isList(output);
     if (!isRecord || output[f === 'write' ? 'written' : 'deleted'] !== false) {
@@ -107,7 +106,7 @@ export class RegisterColumns {
     this.kind.push(kind);
   }
 
-  /** `name`: the field of the result that shows whether the operation took effect. */
+  /** Classifies a cas or insert. `name` is the result field that shows whether it took effect. */
   #conditionalKind(operation: number, name: string, output: Value): number {
     const expected = this.observed.cells[operation] as number;
     // An insert without a result succeeded.

@@ -1,20 +1,20 @@
 /**
- * The operations of one register in the form that the engine uses: positions, and values numbered from 0 within the
- * key. One log is reused for key after key, so a thousand keys allocate no more than the largest one. Operation 0 of
- * the log is the first one of the register in the columns, and so on without gaps. Operations without a constraint are
- * included as operations that never returned, observed nothing and wrote nothing.
+ * The operations of one register as the engine sees them: history positions, and values numbered from 0 within the key.
+ * One log is reused for all keys, so a thousand keys allocate no more than the largest one. Log indices map one-to-one
+ * to the register's range in the columns. Operations that impose no constraint are kept as placeholders that never
+ * return, observe nothing and write nothing.
  */
 import { cellsOf, larger } from '../../intake/columns.ts';
 import { IntTable } from '../../intake/int-table.ts';
 import { noValue } from '../../intake/value-codes.ts';
-import type { Grouped } from './grouped.ts';
+import type { GroupedColumns } from './register-slice.ts';
 import { Kind } from './register-columns.ts';
 
-/** After every position: the return of an operation with an unknown outcome. */
+/** The return position of an indeterminate operation, after all real positions. */
 export const never: number = 2 ** 31 - 1;
-/** Before every position: the write of the initial value. */
+/** The position of the initial write, before all real positions. */
 export const before: number = -1;
-/** Instead of a value or an operation. */
+/** Marks a missing value or operation. */
 export const absent: number = -1;
 
 export class RegisterLog {
@@ -34,16 +34,16 @@ export class RegisterLog {
   produced: Int32Array = new Int32Array(0);
   /** The code of each value, if it came from the columns. */
   codes: Int32Array = new Int32Array(0);
-  /** The indices of operations that observed any value except a particular one. */
+  /** The column indices of the operations that observed only the absence of a value. */
   absences: number[] = [];
-  /** The index of an operation that is impossible regardless of the others; or `absent`. */
+  /** The column index of an operation that is impossible by itself, or `absent`. */
   contradiction: number = absent;
-  /** There is an operation that the engine does not support. */
+  /** Whether the log contains an operation that the engine does not support. */
   hasForeign = false;
   readonly #table = new IntTable();
 
-  /** Starts the log for the operations of the columns from `from` to `to`. `initial`: the code of the initial value. */
-  begin({ called }: Grouped, from: number, to: number, initial: number): void {
+  /** Resets the log for the column range from `from` to `to`. `initial` is the code of the initial value. */
+  reset({ called }: GroupedColumns, from: number, to: number, initial: number): void {
     const expected = to - from;
     if (expected > this.returned.length) this.#grow(expected);
     this.called = called.subarray(from, to);
@@ -60,21 +60,21 @@ export class RegisterLog {
   }
 
   /** Adds the next operations, up to index `to`. */
-  add(operations: Grouped, to: number): void {
+  add(operations: GroupedColumns, to: number): void {
     const { kind: kinds, observed, produced, returned } = operations;
-    for (let place = this.from + this.size; place < to; place++) {
-      const kind = kinds[place] as number;
+    for (let index = this.from + this.size; index < to; index++) {
+      const kind = kinds[index] as number;
       const at = this.size++;
       if (kind >= Kind.dropped) {
-        if (kind > Kind.dropped) this.#addUnusual(place, kind);
+        if (kind > Kind.dropped) this.#addUnusual(index, kind);
         this.returned[at] = never;
         this.observed[at] = absent;
         this.produced[at] = absent;
         continue;
       }
-      const [met, left] = [observed[place] as number, produced[place] as number];
-      this.returned[at] = kind === Kind.info ? never : (returned[place] as number);
-      this.observed[at] = met === noValue ? absent : this.numberOf(met);
+      const [seen, left] = [observed[index] as number, produced[index] as number];
+      this.returned[at] = kind === Kind.info ? never : (returned[index] as number);
+      this.observed[at] = seen === noValue ? absent : this.numberOf(seen);
       this.produced[at] = kind === Kind.observer || left === noValue ? absent : this.numberOf(left);
     }
   }
@@ -86,15 +86,15 @@ export class RegisterLog {
     return number;
   }
 
-  /** Adds a value that nobody observed, and returns its number. `numberOf` does not find it. */
+  /** Adds an unobserved value and returns its number. `numberOf` will not find it. */
   addValue(code: number): number {
     if (this.values === this.codes.length) this.codes = larger(this.codes, this.values * 2 + 16);
     this.codes[this.values] = code;
     return this.values++;
   }
 
-  /** Gives repeated values the same number again, after `addValue` told them apart. */
-  reunite(): void {
+  /** Undoes `addValue`, so that duplicate values share one number again. */
+  mergeDuplicates(): void {
     const named = this.#table.size;
     if (this.values === named) return;
     for (let operation = 0; operation < this.size; operation++) {
@@ -104,10 +104,10 @@ export class RegisterLog {
     this.values = named;
   }
 
-  #addUnusual(place: number, kind: number): void {
-    if (kind === Kind.absence) this.absences.push(place);
+  #addUnusual(index: number, kind: number): void {
+    if (kind === Kind.absence) this.absences.push(index);
     else if (kind === Kind.foreign) this.hasForeign = true;
-    else if (this.contradiction === absent) this.contradiction = place;
+    else if (this.contradiction === absent) this.contradiction = index;
   }
 
   #grow(expected: number): void {

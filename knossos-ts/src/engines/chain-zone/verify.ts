@@ -1,32 +1,31 @@
 /**
- * Verifies a proof from the operations alone, rule by rule, without the engine that found it. For proofs that are too
- * long to try all orders. It assumes that each value is produced once in the whole history of the key, which
- * `isMadeOnce` checks.
+ * Verifies a proof rule by rule, independently of the engine that found it. Used for proofs that are too long for brute
+ * force. It assumes that each value is written once in the key's history, which `hasNoOtherWriters` checks.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
 import { observedValue, producedValue } from '../../data-types/register-values.ts';
-import type { Break } from './break.ts';
+import type { RegisterViolation } from './chain-zone.ts';
 
 export interface Proof {
-  readonly kind: Break['kind'];
-  /** Operations that were cut are writes here. */
+  readonly kind: RegisterViolation['kind'];
+  /** Cut cas operations appear here as writes. */
   readonly operations: readonly Operation[];
-  /** As in `Certificate`; undefined for the initial write. */
+  /** See `Certificate.pivots`. Undefined stands for the initial write. */
   readonly pivots: readonly (Operation | undefined)[];
   readonly initial: Value;
 }
 
 /** True if the proof holds for a history in which each value of its operations is produced once. */
-export function holds({ kind, operations, pivots, initial }: Proof): boolean {
+export function verifyProof({ kind, operations, pivots, initial }: Proof): boolean {
   const blocks = new Blocks(operations, initial);
-  if (blocks.isBroken) return false;
+  if (blocks.hasDuplicates) return false;
   const [one, other, third, fourth] = pivots;
   switch (kind) {
     case 'contradiction':
       return false;
     case 'thin-air':
-      return one !== undefined && blocks.isEffective(one) && blocks.meetsNothing(one);
+      return one !== undefined && blocks.isEffective(one) && blocks.observesUnwrittenValue(one);
     case 'lost-update':
       return isLostUpdate(blocks, one, other);
     case 'cas-cycle':
@@ -43,8 +42,8 @@ export function holds({ kind, operations, pivots, initial }: Proof): boolean {
 
 function isLostUpdate(blocks: Blocks, one: Operation | undefined, other: Operation | undefined): boolean {
   if (one === undefined || other === undefined || one === other) return false;
-  const [met, same] = [observedValue(one), observedValue(other)];
-  if (met === undefined || same === undefined || valueKey(met) !== valueKey(same)) return false;
+  const [seen, same] = [observedValue(one), observedValue(other)];
+  if (seen === undefined || same === undefined || valueKey(seen) !== valueKey(same)) return false;
   if (producedValue(one) === undefined || producedValue(other) === undefined) return false;
   return blocks.isEffective(one) && blocks.isEffective(other);
 }
@@ -52,9 +51,9 @@ function isLostUpdate(blocks: Blocks, one: Operation | undefined, other: Operati
 function isCycle(blocks: Blocks, cycle: readonly (Operation | undefined)[]): boolean {
   return (
     cycle.length > 0 &&
-    cycle.every((operation, place) => {
+    cycle.every((operation, index) => {
       if (operation === undefined || !blocks.isEffective(operation)) return false;
-      return blocks.makerFor(operation) === cycle[(place + 1) % cycle.length];
+      return blocks.sourceOf(operation) === cycle[(index + 1) % cycle.length];
     })
   );
 }
@@ -62,8 +61,8 @@ function isCycle(blocks: Blocks, cycle: readonly (Operation | undefined)[]): boo
 type Ends = readonly [early: Operation | undefined, late: Operation | undefined];
 
 /**
- * Each block has an operation that returned before one of the other was called. The initial write returned before all
- * others.
+ * Whether each block has an operation that returned before an operation of the other block was called. The initial
+ * write precedes all operations.
  */
 function isOverlap(blocks: Blocks, a: Ends, b: Ends): boolean {
   const roots = [a, b].map(([early, late]) => {
@@ -78,56 +77,53 @@ function isOverlap(blocks: Blocks, a: Ends, b: Ends): boolean {
   return comesFirst(a, b) && comesFirst(b, a);
 }
 
-/** Which operation derived which value from which. */
+/** The reads-from relation among the operations of a proof. */
 class Blocks {
-  readonly isBroken: boolean;
+  readonly hasDuplicates: boolean;
   readonly initialRoot: ValueKey;
-  readonly #makers = new Map<ValueKey, Operation>();
+  readonly #writers = new Map<ValueKey, Operation>();
   readonly #effective = new Set<Operation>();
   readonly #members: ReadonlySet<Operation>;
 
   constructor(operations: readonly Operation[], initial: Value) {
     this.initialRoot = valueKey(initial);
     this.#members = new Set(operations);
-    let isBroken = false;
+    let hasDuplicates = false;
     for (const operation of operations) {
       const made = producedValue(operation);
       if (made === undefined) continue;
       const key = valueKey(made);
-      if (this.#makers.has(key) || key === this.initialRoot) isBroken = true;
-      this.#makers.set(key, operation);
+      if (this.#writers.has(key) || key === this.initialRoot) hasDuplicates = true;
+      this.#writers.set(key, operation);
     }
-    this.isBroken = isBroken;
+    this.hasDuplicates = hasDuplicates;
     for (const operation of operations.filter(({ type }) => type === 'ok')) {
       let at: Operation | undefined = operation;
-      for (; at !== undefined && !this.#effective.has(at); at = this.makerFor(at)) this.#effective.add(at);
+      for (; at !== undefined && !this.#effective.has(at); at = this.sourceOf(at)) this.#effective.add(at);
     }
   }
 
-  /** The operation returned, or one that returned depends on its value. */
+  /** Whether the operation completed, or a completed operation depends on its value. */
   isEffective(operation: Operation): boolean {
     return this.#effective.has(operation) && this.#members.has(operation);
   }
 
   /** The producer of the value that the operation observed. */
-  makerFor(operation: Operation): Operation | undefined {
-    const met = observedValue(operation);
-    return met === undefined ? undefined : this.#makers.get(valueKey(met));
+  sourceOf(operation: Operation): Operation | undefined {
+    const seen = observedValue(operation);
+    return seen === undefined ? undefined : this.#writers.get(valueKey(seen));
   }
 
-  meetsNothing(operation: Operation): boolean {
-    const met = observedValue(operation);
-    return met !== undefined && valueKey(met) !== this.initialRoot && this.makerFor(operation) === undefined;
+  observesUnwrittenValue(operation: Operation): boolean {
+    const seen = observedValue(operation);
+    return seen !== undefined && valueKey(seen) !== this.initialRoot && this.sourceOf(operation) === undefined;
   }
 
-  /**
-   * The chain from the operation down to a blind write or the initial value: itself, then the producer of each observed
-   * value.
-   */
+  /** Yields the operation and then follows reads-from down to a blind write or the initial value. */
   *#downFrom(operation: Operation): Generator<Operation> {
     const seen = new Set<Operation>();
     let at: Operation | undefined = operation;
-    for (; at !== undefined && !seen.has(at); at = this.makerFor(at)) {
+    for (; at !== undefined && !seen.has(at); at = this.sourceOf(at)) {
       seen.add(at);
       yield at;
     }
@@ -137,21 +133,21 @@ class Blocks {
   rootOf(operation: Operation): ValueKey | undefined {
     let last: Operation = operation;
     for (const at of this.#downFrom(operation)) last = at;
-    const met = observedValue(last);
-    if (met !== undefined) return valueKey(met) === this.initialRoot ? this.initialRoot : undefined;
+    const seen = observedValue(last);
+    if (seen !== undefined) return valueKey(seen) === this.initialRoot ? this.initialRoot : undefined;
     const made = producedValue(last);
     return made === undefined ? undefined : valueKey(made);
   }
 
-  /** In any legal order `one` precedes `other`, because `other` depends on it. */
+  /** Whether `one` must precede `other` because it is on a lower level of the same block. */
   isBelow(one: Operation, other: Operation): boolean {
     const [level, isRead] = levelOf(one);
     let steps = 0;
     for (const at of this.#downFrom(other)) {
       if (at === one) return steps > 0;
       // A read of a value precedes the cas that replaces it.
-      const met = observedValue(at);
-      if (isRead && met !== undefined && producedValue(at) !== undefined && valueKey(met) === level) return true;
+      const seen = observedValue(at);
+      if (isRead && seen !== undefined && producedValue(at) !== undefined && valueKey(seen) === level) return true;
       steps++;
     }
     return false;

@@ -1,20 +1,22 @@
 /**
- * Creates a legal order of a history without a break: block by block, and level by level within each block. If two
- * blocks are at the same point, a backward one goes first. The initial block precedes all others.
+ * Builds a linearization of a history without violations: block by block, and level by level within each block. The
+ * initial block comes first. If two blocks have the same linearization point, a backward block precedes a forward
+ * block.
  */
 import type { ChainZone } from './chain-zone.ts';
+import type { GroupedColumns } from './register-slice.ts';
 import { absent } from './register-log.ts';
 
-/** Operations of the log, without those of unknown outcome that nobody observed. */
-export function witnessOf(zone: ChainZone): Int32Array {
+/** Returns the log's operations in linearization order, omitting unobserved indeterminate operations. */
+export function buildWitness(zone: ChainZone): Int32Array {
   const { log, zones, producer, nextCas } = zone;
   const { starts, reads } = readsByValue(zone);
   const order = new Int32Array(log.size);
   let length = 0;
   for (const block of blocksInOrder(zone)) {
     for (let value = zones.heads[block] as number; ;) {
-      const maker = producer[value] as number;
-      if (maker !== absent) order[length++] = maker;
+      const writer = producer[value] as number;
+      if (writer !== absent) order[length++] = writer;
       for (let read = starts[value] as number; read < (starts[value + 1] as number); read++) {
         order[length++] = reads[read] as number;
       }
@@ -27,9 +29,10 @@ export function witnessOf(zone: ChainZone): Int32Array {
 }
 
 /**
- * A forward block is placed at its earliest return, and a backward one at its latest call. This is correct because a
- * block that must precede another one has a return before a call of the other, and no backward zone is inside a forward
- * one. Points and block numbers are packed into plain numbers, which sort fastest.
+ * Sorts the blocks by linearization point: the earliest return for a forward block, and the latest call for a backward
+ * block. This respects real time, because one block must precede another only if it has a return before a call of the
+ * other, and no backward zone lies inside a forward zone. Each point is packed with its block number into one float,
+ * because plain numbers sort fastest.
  */
 function blocksInOrder({ zones }: ChainZone): Float64Array {
   const { size, first, last } = zones;
@@ -64,4 +67,105 @@ function readsByValue({ log, effective }: ChainZone): { readonly starts: Int32Ar
     next[value] = (next[value] as number) + 1;
   }
   return { starts, reads };
+}
+
+// Inserts absences into a witness for the other operations. An absence is an operation that observed only that the
+// register did not hold a certain value. Each goes into the first gap that real time allows and in which the register
+// holds a different value. If all of them fit, the history is linearizable. Otherwise the result is undecided, because
+// a different witness might fit them.
+
+export interface Placed {
+  readonly index: number;
+  /** The number of witness operations that precede it. */
+  readonly gap: number;
+}
+
+/** Returns the absences in linearization order, or undefined if one does not fit. */
+export function placeAbsences(
+  zone: ChainZone,
+  witness: Int32Array,
+  operations: GroupedColumns,
+): readonly Placed[] | undefined {
+  const { log } = zone;
+  const { called, returned, observed } = operations;
+  const lastReturned = rankedBy(witness, (operation) => log.returned[operation] as number);
+  const states = statesOf(zone, witness);
+  const upper = earliestGapByCall(zone, witness);
+  const byCall = log.absences.toSorted((one, other) => (called[one] as number) - (called[other] as number));
+  const byReturn = log.absences.toSorted((one, other) => (returned[one] as number) - (returned[other] as number));
+  const gaps = new Map<number, number>();
+  let [nextReturn, gapAfterReturns, nextAbsence, gapAfterAbsences] = [0, 0, 0, 0];
+  const placed: Placed[] = [];
+  for (const index of byCall) {
+    const call = called[index] as number;
+    for (
+      ;
+      nextReturn < lastReturned.length &&
+      (log.returned[lastReturned[nextReturn]?.operation as number] as number) < call;
+      nextReturn++
+    ) {
+      gapAfterReturns = Math.max(gapAfterReturns, (lastReturned[nextReturn]?.rank as number) + 1);
+    }
+    for (
+      ;
+      nextAbsence < byReturn.length && (returned[byReturn[nextAbsence] as number] as number) < call;
+      nextAbsence++
+    ) {
+      gapAfterAbsences = Math.max(gapAfterAbsences, gaps.get(byReturn[nextAbsence] as number) as number);
+    }
+    let gap = Math.max(gapAfterReturns, gapAfterAbsences);
+    while (gap <= witness.length && states.codeAt(gap) === observed[index]) gap = states.endOf(gap);
+    if (gap > upper(returned[index] as number)) return undefined;
+    gaps.set(index, gap);
+    placed.push({ index, gap });
+  }
+  return placed.toSorted((one, other) => one.gap - other.gap);
+}
+
+interface Ranked {
+  readonly operation: number;
+  /** Its index in the witness. */
+  readonly rank: number;
+}
+
+const rankedBy = (witness: Int32Array, position: (operation: number) => number): Ranked[] =>
+  Array.from(witness, (operation, rank) => ({ operation, rank })).toSorted(
+    (one, other) => position(one.operation) - position(other.operation),
+  );
+
+/** Computes the register's value in each gap, and the gap at which that value is replaced. */
+function statesOf(
+  { log }: ChainZone,
+  witness: Int32Array,
+): { readonly codeAt: (gap: number) => number; readonly endOf: (gap: number) => number } {
+  const codes = new Int32Array(witness.length + 1);
+  const ends = new Int32Array(witness.length + 1).fill(witness.length + 1);
+  codes[0] = log.codes[log.initial] as number;
+  for (const [rank, operation] of witness.entries()) {
+    const made = log.produced[operation] as number;
+    codes[rank + 1] = made === absent ? (codes[rank] as number) : (log.codes[made] as number);
+  }
+  for (let gap = witness.length - 1; gap >= 0; gap--) {
+    const isSame = (log.produced[witness[gap] as number] as number) === absent;
+    ends[gap] = isSame ? (ends[gap + 1] as number) : gap + 1;
+  }
+  return { codeAt: (gap) => codes[gap] as number, endOf: (gap) => ends[gap] as number };
+}
+
+/** Returns a function that maps a position to the last gap before all operations called after it. */
+function earliestGapByCall({ log }: ChainZone, witness: Int32Array): (position: number) => number {
+  const byCall = rankedBy(witness, (operation) => log.called[operation] as number);
+  const first = new Int32Array(byCall.length + 1).fill(witness.length);
+  for (let index = byCall.length - 1; index >= 0; index--) {
+    first[index] = Math.min(first[index + 1] as number, byCall[index]?.rank as number);
+  }
+  return (position) => {
+    let [low, high] = [0, byCall.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((log.called[byCall[middle]?.operation as number] as number) > position) high = middle;
+      else low = middle + 1;
+    }
+    return first[low] as number;
+  };
 }

@@ -1,24 +1,22 @@
 /**
  * A breadth-first search over return events that advances all configurations together (Lowe, "Testing for
- * linearizability", 2017, and Knossos' `linear`). It examines more configurations than a depth-first search with few
- * wrong choices. But it compares all configurations at an event before any of them advances, so it never explores the
- * same thing twice, first with many indeterminate operations used and later with fewer. That matters if a history is
- * illegal, or legal in few ways only.
+ * linearizability", 2017, and Knossos's `linear`). It visits more configurations than a depth-first search that rarely
+ * backtracks. However, it prunes dominated configurations at each event before advancing any, so it never explores a
+ * subtree first with many indeterminate operations used and again with fewer. That pays off for histories that are
+ * illegal or have few legal orders.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Reached, Search, SearchResult } from '../resumable-search.ts';
 import { Expansion, later, none } from './expansion.ts';
 import { levelOf, type Moves } from './moves.ts';
-import { orderOf } from './witness.ts';
+import { reconstructOrder } from './witness.ts';
 
 export class BreadthFirst implements Search {
   readonly #moves: Moves;
   readonly #marks: Uint8Array;
   readonly #end: number;
   #event: number;
-  /**
-   * The configurations at this event, the number of them that have advanced, and the configurations at the next event.
-   */
+  /** The configurations at the current event. The first `#at` of them have been advanced into `#next`. */
   #frontier: number[];
   #at = 0;
   #next: number[] = [];
@@ -55,11 +53,11 @@ export class BreadthFirst implements Search {
       const next = this.#expansion.next();
       if (next === none) this.#expansion = undefined;
       else if (next !== later) this.#next.push(next);
-    } else if (this.#at < this.#frontier.length) this.#goOn(this.#frontier[this.#at++] as number);
+    } else if (this.#at < this.#frontier.length) this.#expand(this.#frontier[this.#at++] as number);
     else this.#toNextEvent();
   }
 
-  #goOn(configuration: number): void {
+  #expand(configuration: number): void {
     const moves = this.#moves;
     if (moves.configurations.isRedundant(configuration)) return;
     moves.load(configuration);
@@ -69,7 +67,8 @@ export class BreadthFirst implements Search {
       if (next >= 0) this.#next.push(next);
       return;
     }
-    // Configurations on the way past an event are not comparable with those that arrive there.
+    // Intermediate configurations get their own level, because they are not comparable with those that arrive at the
+    // event.
     this.#expansion = new Expansion(moves, event, levelOf(event) + 1, configuration, this.#marks);
   }
 
@@ -119,6 +118,6 @@ export class BreadthFirst implements Search {
   }
 
   order(work: number = Infinity): Operation[] | undefined {
-    return orderOf(this.#frontier[0] as number, this.#moves, work);
+    return reconstructOrder(this.#frontier[0] as number, this.#moves, work);
   }
 }

@@ -1,16 +1,21 @@
 /**
- * The position of a search just before a return event, as a record of integers in typed arrays. It contains the state;
- * the pending mutators that are in the order (`done`); those that may or may not be in it (`free`, rule R6); the
- * pending read-only operations that are in the order (`seen`); and the number of uses of each class of indeterminate
- * operations. Of two configurations with the same state, the one that has seen more, owes less and used fewer
- * indeterminate operations can do everything that the other can (rule R4), so only the best are kept.
+ * Stores the configurations of a search as integer records in typed arrays. A configuration describes the search just
+ * before a return event:
+ * - the state of the data type;
+ * - the pending mutators that are linearized (`done`), and those that may count as linearized or not (`free`, rule R6);
+ * - the pending read-only operations that are linearized (`seen`);
+ * - the number of operations used from each class of indeterminate operations.
+ *
+ * A configuration dominates another with the same state if it has seen at least the same reads, leaves at least the
+ * same choices for the mutators, and has used no more indeterminate operations (rule R4). Dominated configurations are
+ * pruned.
  */
 import { hashPair } from './pair-map.ts';
 import type { UsedClasses } from './used-classes.ts';
 
 /**
- * Counts work: inspected slots, classes and remembered configurations, at some tens of nanoseconds each. Time slices
- * are measured in this unit, because a single step of a search may take any amount of work.
+ * Counts work in inspected slots, classes and memoized configurations, each of which costs some tens of nanoseconds.
+ * Time slices are measured in this unit, because the cost of a single search step is unbounded.
  */
 export interface Meter {
   work: number;
@@ -24,12 +29,13 @@ export interface Candidate {
   readonly free: Int32Array;
   readonly seen: Int32Array;
   /**
-   * The state before the last operation, as long as nothing has needed the state after it. `hiding`: nothing has needed
-   * it, but the operation freed others, which a blind operation in its place would do as well. `busy`: it was needed.
+   * The state before the last operation, as long as no operation has depended on the state after it. `busy` means that
+   * an operation has. `hiding` means that none has, but the last operation freed others, as any blind operation in its
+   * place would.
    */
   idle: number;
   /**
-   * The previous configuration, and the step from there: an operation (its index), an info class (-1 - class), or
+   * The previous configuration and the step from it: an operation index, -1 - class for an indeterminate operation, or
    * `noStep`.
    */
   parent: number;
@@ -44,7 +50,7 @@ export const noStep: number = 0x7fffffff;
 const field = { state: 0, used: 1, idle: 2, parent: 3, via: 4, level: 5, next: 6 } as const;
 const fields = 7;
 
-/** Marks a configuration that was removed from its list. */
+/** Marks a dominated configuration, which has been unlinked from its list. */
 const redundant = -1;
 
 /** Records per chunk. One large array would need twice its memory while it grows. */
@@ -59,11 +65,11 @@ export class Configurations {
   readonly #meter: Meter;
   readonly #chunks: Int32Array[] = [];
   #size = 0;
-  /** The first configuration of each list of comparable ones, by hash; 0 if there is none. */
+  /** A hash table with the head of each list of comparable configurations. 0 marks an empty slot. */
   #heads = new Int32Array(64);
   #lists = 0;
 
-  /** `absorbs`: some operation is blind, so configurations may have free operations. */
+  /** `absorbs` must be set if configurations can have free operations, which requires a blind operation or a window. */
   constructor(
     widths: { readonly mutators: number; readonly readers: number },
     absorbs: boolean,
@@ -134,16 +140,16 @@ export class Configurations {
     for (let word = 0; word < readers; word++) chunk[base + word] = seen[word] as number;
   }
 
-  /** A later configuration can do everything that this one can. */
+  /** Whether a configuration that was added later dominates this one. */
   isRedundant(configuration: number): boolean {
     return this.#field(configuration, field.next) === redundant;
   }
 
-  /** Returns the number of the new configuration; -1 if an existing one can do everything that the candidate can. */
+  /** Adds the candidate and returns its number, or -1 if an existing configuration dominates it. */
   add(candidate: Candidate, level: number): number {
-    const place = this.#place(candidate, level);
+    const slot = this.#findSlot(candidate, level);
     let previous = -1;
-    for (let rival = this.#heads[place] as number; rival !== 0;) {
+    for (let rival = this.#heads[slot] as number; rival !== 0;) {
       this.#meter.work++;
       const chunk = this.#chunks[rival >>> chunkBits] as Int32Array;
       const base = (rival & (chunkSize - 1)) * this.#stride;
@@ -151,16 +157,16 @@ export class Configurations {
       const order = this.#compare(chunk, base, candidate);
       if (order === 'at least as good') return -1;
       if (order === 'worse') {
-        if (previous === -1) this.#heads[place] = next;
+        if (previous === -1) this.#heads[slot] = next;
         else this.#setNext(previous, next);
         chunk[base + field.next] = redundant;
       } else previous = rival;
       rival = next;
     }
-    const first = this.#heads[place] as number;
+    const first = this.#heads[slot] as number;
     if (first === 0) this.#lists++;
     const number = this.#write(candidate, level, first);
-    this.#heads[place] = number;
+    this.#heads[slot] = number;
     if (this.#lists * 2 > this.#heads.length) this.#rehash();
     return number;
   }
@@ -178,7 +184,7 @@ export class Configurations {
   #write({ state, used, idle, parent, via, done, free, seen }: Candidate, level: number, next: number): number {
     // 0 means none, so numbers start at 1.
     const number = ++this.#size;
-    this.#makeRoom(number);
+    this.#ensureCapacity(number);
     const chunk = this.#chunks[number >>> chunkBits] as Int32Array;
     const base = (number & (chunkSize - 1)) * this.#stride;
     chunk[base + field.state] = state;
@@ -201,7 +207,7 @@ export class Configurations {
   }
 
   /** The first chunk starts small, because most searches are small. */
-  #makeRoom(number: number): void {
+  #ensureCapacity(number: number): void {
     const [first] = this.#chunks;
     if (first === undefined) this.#chunks.push(new Int32Array(32 * this.#stride));
     else if (number >= chunkSize) {
@@ -241,17 +247,17 @@ export class Configurations {
     return worse && this.#used.atMost(used, mine) ? 'worse' : 'neither';
   }
 
-  /** The slot of the list of comparable configurations, or the free slot for it. */
-  #place({ state, done }: Candidate, level: number): number {
+  /** Returns the hash slot of the candidate's list of comparable configurations, or the empty slot where it belongs. */
+  #findSlot({ state, done }: Candidate, level: number): number {
     const mask = this.#heads.length - 1;
     let hash = hashPair(level, state);
     if (!this.#absorbs) for (let word = 0; word < done.length; word++) hash = hashPair(hash, done[word] as number);
-    let place = hash & mask;
-    for (let head = this.#heads[place] as number; head !== 0; head = this.#heads[place] as number) {
+    let slot = hash & mask;
+    for (let head = this.#heads[slot] as number; head !== 0; head = this.#heads[slot] as number) {
       if (this.#isComparable(head, state, done, level)) break;
-      place = (place + 1) & mask;
+      slot = (slot + 1) & mask;
     }
-    return place;
+    return slot;
   }
 
   #isComparable(configuration: number, state: number, done: Int32Array, level: number): boolean {
@@ -270,7 +276,7 @@ export class Configurations {
     for (const head of old) {
       if (head === 0) continue;
       this.load(head, moved);
-      this.#heads[this.#place(moved, this.levelOf(head))] = head;
+      this.#heads[this.#findSlot(moved, this.levelOf(head))] = head;
     }
   }
 }

@@ -1,20 +1,20 @@
 /**
- * A depth-first search over return events. An operation enters the order no earlier than a return requires it
- * (just-in-time linearization, after Lowe, "Testing for linearizability", 2017). Failed configurations are remembered
- * by event.
+ * A depth-first search over return events with backtracking. An operation is linearized only when a return requires it
+ * (just-in-time linearization, after Lowe, "Testing for linearizability", 2017). Visited configurations are memoized
+ * per event.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Reached, Search, SearchResult } from '../resumable-search.ts';
 import { Expansion, later, none } from './expansion.ts';
 import { levelOf, type Moves } from './moves.ts';
-import { orderOf } from './witness.ts';
+import { reconstructOrder } from './witness.ts';
 
 export class DepthFirst implements Search {
   readonly #moves: Moves;
   readonly #marks: Uint8Array;
-  /** By event; null if there was only one way forward. */
+  /** One expansion per event, or null if the event offered no choice. */
   readonly #stack: (Expansion | null)[] = [];
-  /** The configuration to enter next; `none` while the expansion on top of the stack continues. */
+  /** The configuration to enter next, or `none` to continue the expansion on top of the stack. */
   #arrived: number;
   #furthest: number;
   #furthestEvent = 0;
@@ -23,7 +23,7 @@ export class DepthFirst implements Search {
   constructor(moves: Moves) {
     this.#moves = moves;
     this.#marks = new Uint8Array(moves.timeline.plan.effects.length);
-    this.#arrived = moves.begin();
+    this.#arrived = moves.start();
     this.#furthest = this.#arrived;
   }
 
@@ -96,7 +96,7 @@ export class DepthFirst implements Search {
   }
 
   order(work: number = Infinity): Operation[] | undefined {
-    return orderOf(this.#furthest, this.#moves, work);
+    return reconstructOrder(this.#furthest, this.#moves, work);
   }
 
   #operationAt(event: number): Operation | undefined {

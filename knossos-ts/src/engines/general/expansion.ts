@@ -1,44 +1,51 @@
 /**
- * Enumerates all ways past one return event, likely ones first. The returning operation must be in the order by then.
- * If it is not, every sequence of other pending mutators and of indeterminate operations may come before it (rule R2),
- * with as few of the indeterminate ones as possible. Read-only operations are never chosen: they enter the order as
- * soon as the state allows them (rule R1).
+ * Enumerates the successors of a configuration at one return event, most likely first. The returning operation must be
+ * linearized by then. Any sequence of other pending mutators and indeterminate operations may precede it (rule R2), and
+ * sequences with fewer indeterminate operations are tried first. Read-only operations are never a choice: they are
+ * linearized as soon as the state allows (rule R1).
  */
 import type { Moves } from './moves.ts';
 
-/** With thousands of pending operations, expanding one configuration is too much for one piece of work. */
+/**
+ * Limits the work per call, because expanding one configuration can take too long with thousands of pending operations.
+ */
 const workPerPiece = 2_000;
 
-/** Results of `next` without a configuration: there is none, or (`later`) more time is needed. */
+/** Special results of `next`: `none` if the expansion is exhausted, and `later` if it must be called again. */
 export const none = 0;
 export const later = -1;
 
-/** What was tried for an effect: an operation that must be in the order, or a free one. */
+/**
+ * Flags for the kinds of operation that have been tried for an effect: one that must still be linearized, or a free
+ * one.
+ */
 const owed = 1;
 const free = 2;
 
 export class Expansion {
   readonly #moves: Moves;
   readonly #event: number;
-  /** The level on which configurations on the way to the returning operation are compared. */
+  /** The level on which intermediate configurations are compared. */
   readonly #level: number;
   readonly #returning: number;
   readonly #readOnly: boolean;
-  /** By effect; only used while a configuration is expanded. */
+  /** The `owed` and `free` flags of each effect. Used only while a configuration is being expanded. */
   readonly #marks: Uint8Array;
-  /** Configurations to expand: first those with equally many info operations, then those with one more. */
+  /**
+   * The configurations to expand. Those in `#later` have used one more indeterminate operation than those in `#queue`.
+   */
   #queue: number[] = [];
   #later: number[] = [];
   readonly #found: number[] = [];
   #at = 0;
   /** Whether the returning operation was tried right after the current configuration. */
   #tried = false;
-  /** The next alternative to try there: a pending mutator, or after those a class. */
+  /** The next alternative to try: first the pending mutators, then the classes. */
   #option = 0;
 
   /**
-   * Requires that `start` is loaded and at this event, and that the returning operation is not in its order. The
-   * timeline must be at this event now and whenever `next` is called. `marks` must be all zero.
+   * `start` must be loaded and at this event, with the returning operation not yet linearized. The timeline must be at
+   * this event, here and whenever `next` is called. `marks` must be all zero.
    */
   constructor(moves: Moves, event: number, level: number, start: number, marks: Uint8Array) {
     const { returns, readOnly } = moves.timeline.plan;
@@ -48,13 +55,14 @@ export class Expansion {
     this.#returning = returns[event] as number;
     this.#readOnly = readOnly[this.#returning] === 1;
     this.#marks = marks;
-    // The operation may be left out, but another one may need the state after it.
+    // A free operation can be skipped. The search also tries to linearize it, because another operation may need its
+    // state.
     if (!this.#readOnly && moves.isFree(this.#returning)) this.#find(moves.pass(start, event, this.#returning));
-    if (this.#hasWayOn()) this.#queue = [start];
+    if (this.#canBeEnabled()) this.#queue = [start];
     else if (!this.#readOnly) this.#return(start);
   }
 
-  /** A configuration at the next event, or the reason why there is none. */
+  /** Returns a configuration at the next event, `none` or `later`. */
   next(): number {
     if (this.#found.length === 0) this.#work();
     return this.#found.pop() ?? (this.#at < this.#queue.length || this.#later.length > 0 ? later : none);
@@ -80,11 +88,11 @@ export class Expansion {
   }
 
   /**
-   * If mutators overwrite, the one right before the returning operation must leave the state that it needs. If none of
-   * the remaining ones does, no sequence of them will. Without this check, a stale read would cost the whole power set
-   * of the pending operations.
+   * Pruning: if mutators overwrite the state, the mutator directly before the returning operation must leave the state
+   * that it needs. If no remaining mutator does, no sequence of them will. Without this check, a stale read would make
+   * the search try every subset of the pending operations.
    */
-  #hasWayOn(): boolean {
+  #canBeEnabled(): boolean {
     const { timeline, states, meter, used, from } = this.#moves;
     const { effectOf, classes } = timeline.plan;
     const { mutators, available } = timeline;
@@ -102,9 +110,9 @@ export class Expansion {
     return false;
   }
 
-  /** Adds the returning mutator to the order. */
+  /** Linearizes the returning mutator. */
   #return(current: number): boolean {
-    return this.#moves.make(this.#returning) && this.#find(this.#moves.leave(current, this.#event, this.#returning));
+    return this.#moves.tryMove(this.#returning) && this.#find(this.#moves.leave(current, this.#event, this.#returning));
   }
 
   #find(configuration: number): boolean {
@@ -113,7 +121,9 @@ export class Expansion {
     return true;
   }
 
-  /** Adds another mutator to the order. False if there are more alternatives than fit into one piece of work. */
+  /**
+   * Tries the other mutators as the next operation. Returns false if the work limit was reached before all were tried.
+   */
   #branch(current: number): boolean {
     const { timeline, meter } = this.#moves;
     const { effectOf } = timeline.plan;
@@ -135,8 +145,8 @@ export class Expansion {
   }
 
   /**
-   * Of operations with the same effect, the one that returns first is tried first, because two pending ones can be
-   * exchanged (rule R7). An operation that must be in the order does not wait for one that need not be.
+   * Symmetry reduction: of pending operations with the same effect, only the first to return is tried, because they are
+   * interchangeable (rule R7). A free operation does not stand in for one that must be linearized.
    */
   #isRedundant(operation: number): boolean {
     if (this.#moves.isDone(operation)) return true;
@@ -159,8 +169,8 @@ export class Expansion {
 
   #reach(current: number, via: number): void {
     const moves = this.#moves;
-    // An operation whose effect nothing reads can wait until it returns, or a blind one hides it (rule R8).
-    if (!moves.make(via) || moves.isUnread) return;
+    // If nothing reads its effect, the operation can wait until it returns or a blind operation hides it (rule R8).
+    if (!moves.tryMove(via) || moves.isUnread) return;
     const reached = moves.keep(current, this.#level);
     if (reached < 0) return;
     if (this.#readOnly && moves.wasSeen(this.#returning)) {

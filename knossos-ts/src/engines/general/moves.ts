@@ -1,7 +1,6 @@
 /**
- * The moves of a search from one configuration to the next. Each move reads `from` and writes `to`; both are allocated
- * once, so moves allocate nothing. What the moves may skip, and why, is explained by the rules of the engine
- * (docs/general-engine.md).
+ * The transitions between the configurations of a search. Each move reads `from` and writes `to`. Both are allocated
+ * once, so moves do not allocate. The pruning rules (R1 and so on) are justified in docs/general-engine.md.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import { busy, Configurations, hiding, noStep, type Candidate, type Meter } from './configurations.ts';
@@ -23,8 +22,9 @@ export class Moves {
   readonly #isWindow: boolean;
 
   /**
-   * `isWindow`: the search starts in the middle of the history. The earlier operations are unknown, and indeterminate
-   * operations may happen any number of times. This can miss violations, but never invents one.
+   * Set `isWindow` if the search starts in the middle of the history. Earlier operations are then unknown, and
+   * indeterminate operations may take effect any number of times. This can miss a violation, but causes no false
+   * positives.
    */
   constructor(dataType: DataType<unknown>, plan: Plan, states: States, used: UsedClasses, isWindow: boolean = false) {
     this.#plan = plan;
@@ -39,10 +39,10 @@ export class Moves {
   }
 
   /**
-   * Starts in the middle of the history, with this state and an arbitrary past: an operation that is pending there and
-   * was called before the last return may or may not be in the order already.
+   * Creates a start configuration in the middle of the history, with the given state and an arbitrary past. A pending
+   * operation that was called before the previous return may or may not be linearized already.
    */
-  beginAt(event: number, state: number): number {
+  startAt(event: number, state: number): number {
     const start = this.configurations.blank();
     start.state = state;
     const { timeline } = this;
@@ -56,8 +56,8 @@ export class Moves {
     return this.configurations.add(start, levelOf(event));
   }
 
-  /** The initial configuration at the first event. */
-  begin(): number {
+  /** Creates the initial configuration at the first event. */
+  start(): number {
     const start = this.configurations.blank();
     start.state = this.states.initial;
     return this.configurations.add(start, levelOf(0));
@@ -68,7 +68,8 @@ export class Moves {
   }
 
   /**
-   * Called when `from` has just reached the event: considers the operations that were called since the previous event.
+   * Linearizes the newly called read-only operations that the state allows. Call this when `from` has just reached the
+   * event.
    */
   arrive(configuration: number, event: number): void {
     const { calls, callsBefore, readOnly, effectOf, slotOf } = this.#plan;
@@ -93,7 +94,7 @@ export class Moves {
     return has(this.from.free, this.#plan.slotOf[operation] as number);
   }
 
-  /** Whether the operation that returns at the event is in the order already. */
+  /** Whether the operation that returns at this event is already linearized. */
   hasReturned(event: number): boolean {
     const { returns, readOnly, slotOf } = this.#plan;
     const returning = returns[event] as number;
@@ -101,11 +102,12 @@ export class Moves {
   }
 
   /**
-   * Creates `to` by adding an operation that may change the state. False if the operation cannot or need not be next.
-   * An operation whose effect nothing has needed since can be skipped: an info operation if mutators overwrite (rule
-   * R5), and a total one before a blind one, which frees it (rule R6). `via`: the operation, or -1 - class.
+   * Builds `to` by linearizing a mutator. `via` is the operation, or -1 - class. Returns false if the move is illegal
+   * or pruned. A move is pruned if it makes the previous operation pointless, because nothing has depended on that
+   * operation's effect. This applies to an indeterminate operation if mutators overwrite (rule R5), and to a total
+   * operation followed by a blind one, which would free it anyway (rule R6).
    */
-  make(via: number): boolean {
+  tryMove(via: number): boolean {
     const { from, states, used } = this;
     const operation = via < 0 ? (this.#plan.classes[-1 - via]?.[0] as number) : via;
     const effect = this.#plan.effectOf[operation] as number;
@@ -122,9 +124,9 @@ export class Moves {
       drop(to.free, this.#plan.slotOf[via] as number);
     } else if (!this.#isWindow) to.used = used.with(from.used, -1 - via);
     const frees = isBlind && this.#absorb();
-    // An info operation that changes and hides nothing need not have happened.
+    // An indeterminate operation that changes nothing and hides nothing can be left out.
     if (via < 0 && state === from.state && !frees) return false;
-    const isNeeded = this.#see();
+    const isNeeded = this.#linearizeReads();
     const isIdle = !isNeeded && (via < 0 || this.#plan.total[effect] === 1);
     to.idle = !isIdle ? busy : via < 0 && frees ? hiding : from.state;
     return true;
@@ -135,24 +137,27 @@ export class Moves {
     return this.states.isUnread(this.#to.state);
   }
 
-  /** Whether the read-only operation is in the order of `to`. */
+  /** Whether the read-only operation is linearized in `to`. */
   wasSeen(operation: number): boolean {
     return has(this.#to.seen, this.#plan.slotOf[operation] as number);
   }
 
-  /** Keeps `to` on the level; -1 if it cannot lead to anything new. */
+  /** Stores `to` on the given level. Returns its number, or -1 if it is dominated. */
   keep(parent: number, level: number): number {
     this.#to.parent = parent;
     return this.configurations.add(this.#to, level);
   }
 
-  /** Moves `from` unchanged past the event at which `returning` returns; -1 if it cannot lead to anything new. */
+  /**
+   * Moves `from` past the return event without linearizing anything. Returns the new configuration, or -1 if it is
+   * dominated.
+   */
   pass(parent: number, event: number, returning: number): number {
     this.#copy().via = noStep;
     return this.leave(parent, event, returning);
   }
 
-  /** Moves `to` past the event. */
+  /** Moves `to` past the return event. Returns the new configuration, or -1 if it is dominated. */
   leave(parent: number, event: number, returning: number): number {
     const to = this.#to;
     const slot = this.#plan.slotOf[returning] as number;
@@ -180,8 +185,8 @@ export class Moves {
   }
 
   /**
-   * Rule R6: pending operations that are legal in every state may have happened right before the blind operation.
-   * Returns whether that frees any.
+   * Rule R6: a pending operation that is legal in every state may have taken effect directly before the blind
+   * operation, so it becomes free. Returns true if any operation was freed.
    */
   #absorb(): boolean {
     const { total } = this.timeline;
@@ -196,8 +201,11 @@ export class Moves {
     return some;
   }
 
-  /** Rule R1: adds every pending read-only operation that is legal now to the order. Returns whether there was one. */
-  #see(): boolean {
+  /**
+   * Rule R1: linearizes every pending read-only operation that is legal in the new state. Returns true if there was
+   * any.
+   */
+  #linearizeReads(): boolean {
     const { states, meter } = this;
     const { readers } = this.timeline;
     const to = this.#to;

@@ -1,49 +1,50 @@
 /**
- * Prepares a history for a search: the return events in order, the operations called before each, a slot for every
- * pending operation, and classes of indeterminate operations. Built in pieces, because sorting a million operations
- * takes a while.
+ * Preprocesses a history for the search: sorts the return events, groups the calls between them, assigns a slot to each
+ * pending operation, and groups indeterminate operations into classes. It runs incrementally, because sorting a million
+ * operations takes too long for one time slice.
  */
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../history/value.ts';
 import type { DataType, Lookahead } from '../../data-types/data-type.ts';
 
 export interface Plan {
-  /** Without `fail` operations, and without read-only `info` operations, because they constrain nothing. */
+  /** Excludes `fail` operations and read-only `info` operations, which impose no constraint. */
   readonly operations: readonly Operation[];
-  /** What the operations reveal about the possible states. */
+  /** Lookahead pruning, based on what the operations reveal about the possible states. */
   readonly outlook: Lookahead<unknown> | undefined;
   readonly readOnly: Uint8Array;
-  /** Operations with the same effect do the same in every state, or their difference is never observed. */
+  /**
+   * The effect of each operation. Operations share an effect if they behave the same in every state, or if no operation
+   * observes the difference.
+   */
   readonly effectOf: Int32Array;
-  /** By effect: an operation that has it, and whether it is total and blind (see `DataType`). */
+  /** For each effect, a representative operation and whether it is total and blind (see `DataType`). */
   readonly effects: readonly Operation[];
   readonly total: Uint8Array;
   readonly blind: Uint8Array;
-  /** By invocation. */
+  /** The operations in invocation order. */
   readonly calls: Int32Array;
-  /** By return event: the operation that returns. */
+  /** The operation that returns at each event. */
   readonly returns: Int32Array;
-  /**
-   * By operation that returns: the index of its event. All others have the same number, which is larger than any event.
-   */
+  /** The return event of each operation. Operations that never return get a number beyond the last event. */
   readonly returnOf: Int32Array;
   /** The calls between return events e - 1 and e are those from callsBefore[e] to callsBefore[e + 1]. */
   readonly callsBefore: Int32Array;
-  /** By operation that returns: its slot among the read-only operations or among the mutators. */
+  /** The slot of each operation that returns. Read-only operations and mutators have separate slots. */
   readonly slotOf: Int32Array;
   /** The number of slots for read-only operations, and for mutators. */
   readonly widths: { readonly readers: number; readonly mutators: number };
-  /** By info operation: its class, by effect; -1 for the others. */
+  /** The class of each `info` operation, with one class per effect. Other operations have -1. */
   readonly classOf: Int32Array;
-  /** The members of each class, by invocation. */
+  /** The members of each class, in invocation order. */
   readonly classes: readonly (readonly number[])[];
 }
 
 /**
- * Yields the work of each piece, in the units of the search. Uses plain loops for speed, because hundreds of small
- * histories are prepared.
+ * Builds the plan, yielding the amount of work done after each step. Uses plain loops, because it runs for hundreds of
+ * small histories.
  */
-export function* planOf(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Plan> {
+export function* buildPlan(history: readonly Operation[], dataType: DataType<unknown>): Generator<number, Plan> {
   const isReadOnly = (operation: Operation): boolean => dataType.readOnly?.(operation) ?? false;
   const bound = history.filter(
     (operation) => operation.type !== 'fail' && !(operation.type === 'info' && isReadOnly(operation)),
@@ -117,7 +118,7 @@ function effectsOf(
   const numbers = new Map<string | number, number>();
   for (let index = 0; index < operations.length; index++) {
     const operation = operations[index] as Operation;
-    const name = outlook?.alike?.(operation) ?? dataType.effect?.(operation) ?? nameOf(operation);
+    const name = outlook?.alike?.(operation) ?? dataType.effect?.(operation) ?? defaultEffectKey(operation);
     let effect = numbers.get(name);
     if (effect === undefined) {
       effect = effects.push(operation) - 1;
@@ -128,14 +129,15 @@ function effectsOf(
   return { effectOf, effects };
 }
 
-const nameOf = ({ f, key, input, type, output }: Operation): string => `${f} ${type} ${valueKey([key, input, output])}`;
+const defaultEffectKey = ({ f, key, input, type, output }: Operation): string =>
+  `${f} ${type} ${valueKey([key, input, output])}`;
 
 /** Stable sort by position. A history is usually sorted by invocation already. */
 function sort(indices: Int32Array, position: Float64Array): void {
   const at = (index: number): number => position[index] as number;
-  let place = 1;
-  while (place < indices.length && at(indices[place - 1] as number) <= at(indices[place] as number)) place++;
-  if (place < indices.length) indices.sort((one, other) => at(one) - at(other));
+  let next = 1;
+  while (next < indices.length && at(indices[next - 1] as number) <= at(indices[next] as number)) next++;
+  if (next < indices.length) indices.sort((one, other) => at(one) - at(other));
 }
 
 /** Info operations with the same effect are interchangeable once they are invoked (rule R3). */

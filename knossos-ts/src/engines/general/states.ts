@@ -1,6 +1,6 @@
 /**
- * Assigns a small number to each state of a data type, and caches the effect of each operation on it. The data type,
- * which handles values and lists, is asked once, and the search works with numbers.
+ * Interns the states of a data type as small integers and memoizes its transitions. The data type is consulted once per
+ * state and effect, and the search handles only numbers.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ValueKey } from '../../history/value.ts';
@@ -10,21 +10,23 @@ import { PairMap } from './pair-map.ts';
 
 export class States {
   readonly #dataType: DataType<unknown>;
-  /** By effect: an operation that has it. */
+  /** A representative operation for each effect. */
   readonly #examples: readonly Operation[];
   readonly #outlook: Lookahead<unknown> | undefined;
-  /** Where calls of the data type are charged. The caller sets it. */
+  /** The meter that is charged for calls to the data type. The caller sets it. */
   meter: Meter = { work: 0 };
   readonly #states: unknown[] = [];
-  /** By state: the cost of inspecting it. */
+  /** The cost of inspecting each state. */
   readonly #sizes: number[] = [];
   readonly #numbers = new Map<ValueKey, number>();
   readonly #after = new PairMap();
-  /** By effect: the state after it, for data types whose mutators overwrite; -1 if it is not computed yet. */
+  /** The state that each effect leaves, if mutators overwrite. -1 until it is computed. */
   readonly #left: Int32Array;
   readonly initial: number;
 
-  /** States that the outlook rules out are never reached, and states that it considers equivalent are merged. */
+  /**
+   * With lookahead (`outlook`), states that cannot lead to a legal order are pruned, and equivalent states are merged.
+   */
   constructor(dataType: DataType<unknown>, examples: readonly Operation[], outlook?: Lookahead<unknown>) {
     this.#outlook = outlook;
     this.#dataType = dataType;
@@ -38,7 +40,7 @@ export class States {
     return this.#states.length * 200 + this.#after.bytes;
   }
 
-  /** The state after the effect; -1 if it is illegal in this state. */
+  /** Returns the state after the effect, or -1 if the effect is illegal in this state. */
   after(state: number, effect: number): number {
     const known = this.#after.get(state, effect);
     if (known !== undefined) return known;
@@ -55,7 +57,7 @@ export class States {
     return this.after(state, effect) >= 0;
   }
 
-  /** Whether nothing reads the state, nor any that follows it before a blind operation. */
+  /** Whether no operation reads this state, or any state that follows it before the next blind operation. */
   isUnread(state: number): boolean {
     return this.#outlook?.isUnread?.(this.#states[state]) === true;
   }

@@ -6,14 +6,14 @@ import type { Plan } from './plan.ts';
 
 export class Timeline {
   readonly plan: Plan;
-  /** The pending read-only operation in each slot; -1 if there is none. */
+  /** The pending read-only operation in each slot, or -1. */
   readonly readers: Int32Array;
-  /** The pending mutators, ordered by return. Valid for the first `pending`. */
+  /** The pending mutators, sorted by return. Only the first `pending` entries are valid. */
   readonly mutators: Int32Array;
   pending = 0;
-  /** The slots of operations that are legal in every state. */
+  /** A bit set of the slots whose operations are legal in every state. */
   readonly total: Int32Array;
-  /** By class: how many members have been called. */
+  /** The number of members of each class that have been called. */
   readonly available: Int32Array;
 
   constructor(plan: Plan) {
@@ -50,7 +50,7 @@ export class Timeline {
     return calls.subarray(callsBefore[event], callsBefore[event + 1]);
   }
 
-  /** The number of these calls, which is the cost of a step to this event or back from it. */
+  /** The number of calls in `callsAt(event)`, which is the cost of stepping to or from this event. */
   callCount(event: number): number {
     const { callsBefore } = this.plan;
     return (callsBefore[event + 1] as number) - (callsBefore[event] as number);
@@ -79,7 +79,7 @@ export class Timeline {
     const { mutators } = this;
     const returns = returnOf[operation] as number;
     let at = this.pending++;
-    // An operation that comes back goes first, and a new one usually last.
+    // An operation that backtracking restores belongs at the front. A newly called one usually belongs at the end.
     if (at > 0 && returns < (returnOf[mutators[0] as number] as number)) {
       mutators.copyWithin(1, 0, at);
       at = 0;

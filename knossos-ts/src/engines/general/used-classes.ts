@@ -1,6 +1,7 @@
 /**
- * Records how often an order uses each class of indeterminate operations. An order uses few of the many classes in a
- * history, so this is a short list of pairs (class, count), sorted by class. Equal lists share one number.
+ * Records how many operations an order uses from each class of indeterminate operations. An order uses few of the many
+ * classes, so this is a short list of (class, count) pairs, sorted by class. Lists are interned, so equal lists have
+ * the same number.
  */
 export class UsedClasses {
   readonly #lists: (readonly number[])[] = [[]];
@@ -8,7 +9,6 @@ export class UsedClasses {
   readonly #next = new Map<number, number>();
   readonly #classes: number;
 
-  /** `classes`: the number of classes. */
   constructor(classes: number) {
     this.#classes = classes;
   }
@@ -28,16 +28,16 @@ export class UsedClasses {
     return 0;
   }
 
-  /** The list with one more use of the class. */
+  /** Returns the list with one more use of the class. */
   with(used: number, kind: number): number {
-    const question = used * this.#classes + kind;
-    const known = this.#next.get(question);
+    const cacheKey = used * this.#classes + kind;
+    const known = this.#next.get(cacheKey);
     if (known !== undefined) return known;
     const more = useOnce(this.#lists[used] as readonly number[], kind);
     const name = more.join(' ');
     const number = this.#numbers.get(name) ?? this.#lists.push(more) - 1;
     this.#numbers.set(name, number);
-    this.#next.set(question, number);
+    this.#next.set(cacheKey, number);
     return number;
   }
 

@@ -1,9 +1,11 @@
 /**
- * Searches for local violations. In most illegal histories the last few operations have no legal order regardless of
- * what came before. So this only tries those, with every possible state before them, and with every pending operation
- * either done or not. If even that fails, no order of the whole history exists, because each legal order of the whole
- * contains one of the window, cut at its first return. The cost does not depend on the length of the history. It
- * requires a data type whose mutators overwrite, because the possible states can then be listed.
+ * Searches for local violations. In most illegal histories, the last few operations before the violation have no legal
+ * order, whatever preceded them. This search checks only such a window, starting from every possible state and with
+ * every pending operation either linearized or not. A legal order of the whole history would contain a legal order of
+ * the window, so an illegal window refutes the history.
+ *
+ * The cost does not depend on the length of the history. The data type's mutators must overwrite the state, so that the
+ * possible start states can be enumerated.
  */
 import type { DataType } from '../../data-types/data-type.ts';
 import type { SearchResult } from '../resumable-search.ts';
@@ -16,14 +18,14 @@ import type { UsedClasses } from './used-classes.ts';
 /** The number of returns per window, and its work limit. */
 export type WindowSize = readonly [returns: number, work: number];
 
-const usualSizes: readonly WindowSize[] = [
+const defaultSizes: readonly WindowSize[] = [
   [10, 50_000],
   [40, 300_000],
   [160, 2_000_000],
   [640, 10_000_000],
 ];
 
-const mostStates = 200;
+const maxStates = 200;
 
 export class Windows {
   readonly #dataType: DataType<unknown>;
@@ -34,8 +36,9 @@ export class Windows {
   readonly #starts: ReadonlySet<number>;
   #search: BreadthFirst | undefined;
   #size = 0;
-  /** The event before which the windows end, and the ends that are finished. */
+  /** The event at which the current windows end. */
   #event = -1;
+  /** The last end event for which all window sizes have been tried. */
   #done = -1;
   #spent = 0;
 
@@ -44,27 +47,30 @@ export class Windows {
     plan: Plan,
     states: States,
     used: UsedClasses,
-    sizes: readonly WindowSize[] = usualSizes,
+    sizes: readonly WindowSize[] = defaultSizes,
   ) {
     this.#sizes = sizes;
     this.#dataType = dataType;
     this.#plan = plan;
     this.#states = states;
     this.#used = used;
-    this.#starts = statesOf(plan, states);
+    this.#starts = possibleStates(plan, states);
   }
 
-  /** Continues for about this much work. Undefined if nothing was found. `furthest`: the current end. */
+  /**
+   * Runs for about `work` units on windows that end at event `furthest`. Returns undefined if no violation was found.
+   */
   advance(work: number, furthest: number): SearchResult | undefined {
     const until = this.work + work;
     while (this.work < until) {
       this.#search ??= this.#next(furthest);
       if (this.#search === undefined) return undefined;
-      const most = this.#sizes[this.#size]?.[1] ?? 0;
-      const result = this.#search.advance(Math.min(until - this.work, most - this.#search.work));
+      const maxWork = this.#sizes[this.#size]?.[1] ?? 0;
+      const result = this.#search.advance(Math.min(until - this.work, maxWork - this.#search.work));
       if (result?.legal === false) return result;
-      if (result === undefined && this.#search.work < most) continue;
-      // If the window is legal, a larger one may show more. If it exceeded its limit, a larger one would, too.
+      if (result === undefined && this.#search.work < maxWork) continue;
+      // After a legal window, try the next size. After one that hit its work limit, stop, because larger ones would
+      // too.
       this.#size = result === undefined ? this.#sizes.length : this.#size + 1;
       this.#spent += this.#search.work;
       this.#search = undefined;
@@ -80,7 +86,7 @@ export class Windows {
     return this.#search?.bytes ?? 0;
   }
 
-  /** Whether there is anything left to try for this end. */
+  /** Whether any window that ends at this event remains to be tried. */
   hasMore(furthest: number): boolean {
     return this.#starts.size > 0 && (this.#search !== undefined || furthest !== this.#done);
   }
@@ -99,20 +105,20 @@ export class Windows {
     const moves = new Moves(this.#dataType, this.#plan, this.#states, this.#used, true);
     for (let event = 0; event < from; event++) moves.timeline.forward(event);
     this.#spent += from;
-    const starts = [...this.#starts].map((state) => moves.beginAt(from, state));
+    const starts = [...this.#starts].map((state) => moves.startAt(from, state));
     return new BreadthFirst(moves, from, starts, furthest + 1);
   }
 }
 
-/** All possible states; empty if they are unknown or too many. */
-function statesOf(plan: Plan, states: States): ReadonlySet<number> {
+/** Returns all possible states, or an empty set if they are unknown or too many. */
+function possibleStates(plan: Plan, states: States): ReadonlySet<number> {
   const all = new Set([states.initial]);
   for (const [operation, effect] of plan.effectOf.entries()) {
     if (plan.readOnly[operation] === 1) continue;
     const left = states.leftBy(effect);
     if (left === undefined) return new Set();
     all.add(left);
-    if (all.size > mostStates) return new Set();
+    if (all.size > maxStates) return new Set();
   }
   return all;
 }

@@ -1,43 +1,43 @@
 /**
- * Reconstructs the order of a configuration. A path only contains the choices. Following it again adds the read-only
- * operations, which enter the order as soon as they can, and the operations that were freed and never used: each goes
- * right before the blind operation that hid it.
+ * Reconstructs the linearization that leads to a configuration. The path of configurations records only the choices.
+ * Replaying it adds the read-only operations, each as early as possible, and the freed operations that were never used,
+ * each directly before the blind operation that hid it.
  */
 import type { Operation } from '../../history/operation.ts';
 import { noStep } from './configurations.ts';
 import type { Moves } from './moves.ts';
 
-/** Undefined if this takes more than the given work. */
-export function orderOf(end: number, moves: Moves, work: number): Operation[] | undefined {
+/** Returns undefined if the reconstruction exceeds `work`. */
+export function reconstructOrder(end: number, moves: Moves, work: number): Operation[] | undefined {
   const { configurations, timeline } = moves;
   const path: number[] = [];
   for (let at = end; at > 0; at = configurations.parentOf(at)) path.push(at);
-  const walk = new Walk(moves);
+  const replay = new Replay(moves);
   for (const configuration of path.toReversed()) {
     const via = configurations.viaOf(configuration);
     const parent = configurations.parentOf(configuration);
     if (parent <= 0) continue;
     const event = configurations.levelOf(parent) >>> 1;
-    while (walk.event < event && walk.work < work) walk.arrive();
-    if (walk.work >= work) return undefined;
-    if (via !== noStep) walk.take(via);
+    while (replay.event < event && replay.work < work) replay.arrive();
+    if (replay.work >= work) return undefined;
+    if (via !== noStep) replay.take(via);
   }
-  return walk.order().map((operation) => timeline.plan.operations[operation] as Operation);
+  return replay.order().map((operation) => timeline.plan.operations[operation] as Operation);
 }
 
 /** An operation in the order, and the operations that it hides, which come before it. */
-interface Place {
+interface Entry {
   readonly operation: number;
   hidden: number[] | undefined;
 }
 
-class Walk {
+class Replay {
   readonly #moves: Moves;
   readonly #readers = new Set<number>();
-  /** Total operations that are pending and not in the order, with the place that may hide each. */
-  readonly #open = new Map<number, Place | undefined>();
+  /** The pending total operations that are not linearized, each with the entry that can hide it. */
+  readonly #open = new Map<number, Entry | undefined>();
   readonly #used: number[] = [];
-  readonly #places: Place[] = [];
+  readonly #entries: Entry[] = [];
   #state: number;
   /** The current event; -1 before the first. */
   event = -1;
@@ -50,8 +50,8 @@ class Walk {
   }
 
   /**
-   * Moves to the next return event, and adds the operations called since the previous one. Earlier operations have seen
-   * this state.
+   * Advances to the next return event and processes the operations called since the previous one. Earlier operations
+   * have already been checked against the current state.
    */
   arrive(): void {
     const { plan } = this.#moves.timeline;
@@ -64,7 +64,7 @@ class Walk {
         this.#open.set(operation, undefined);
       }
     }
-    this.#see(called);
+    this.#linearizeReads(called);
   }
 
   take(via: number): void {
@@ -78,38 +78,38 @@ class Walk {
     } else this.#open.delete(via);
     const effect = plan.effectOf[operation] as number;
     this.#state = this.#moves.states.after(this.#state, effect);
-    const place: Place = { operation, hidden: undefined };
-    this.#places.push(place);
+    const entry: Entry = { operation, hidden: undefined };
+    this.#entries.push(entry);
     if (plan.blind[effect] === 1) {
       this.work += this.#open.size;
-      for (const pending of this.#open.keys()) this.#open.set(pending, place);
+      for (const pending of this.#open.keys()) this.#open.set(pending, entry);
     }
-    this.#see(this.#readers);
+    this.#linearizeReads(this.#readers);
   }
 
   order(): number[] {
-    // Operations that are still pending may be in the order. They are, if their return or a later one requires it.
+    // Handle the final return. Other pending operations are included only if a return has required them.
     if (this.event >= 0 && this.event < this.#moves.timeline.plan.returns.length) {
       this.#return(this.#moves.timeline.plan.returns[this.event] as number);
     }
-    return this.#places.flatMap(({ operation, hidden = [] }) => [...hidden, operation]);
+    return this.#entries.flatMap(({ operation, hidden = [] }) => [...hidden, operation]);
   }
 
-  /** An operation that was freed and not used by its return is hidden. */
+  /** An operation that was freed but not linearized by the time it returns is hidden. */
   #return(operation: number): void {
-    const place = this.#open.get(operation);
+    const entry = this.#open.get(operation);
     this.#open.delete(operation);
-    if (place !== undefined) (place.hidden ??= []).push(operation);
+    if (entry !== undefined) (entry.hidden ??= []).push(operation);
   }
 
-  #see(among: Iterable<number>): void {
+  #linearizeReads(among: Iterable<number>): void {
     this.work++;
     for (const operation of among) {
       this.work++;
       if (!this.#readers.has(operation)) continue;
       const { plan } = this.#moves.timeline;
       if (!this.#moves.states.allows(this.#state, plan.effectOf[operation] as number)) continue;
-      this.#places.push({ operation, hidden: undefined });
+      this.#entries.push({ operation, hidden: undefined });
       this.#readers.delete(operation);
     }
   }

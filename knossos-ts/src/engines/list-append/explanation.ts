@@ -1,88 +1,96 @@
-/** Turns a flaw of a list into a readable counterexample. */
+/** Turns a list violation into a readable counterexample. */
 import { bruteForceLimit, hasLegalOrder } from '../../explain/brute-force.ts';
-import { ValueIndex } from '../../explain/value-index.ts';
 import { forcedOrders } from '../../explain/forced-orders.ts';
 import { analyzeExcerpt, isSelfContained, truncateProof, analyzeOrders } from '../../explain/orders.ts';
-import type { Operation } from '../../history/operation.ts';
+import { describeGap, nameWithProcess } from '../../explain/phrases.ts';
+import { ValueIndex } from '../../explain/value-index.ts';
+import type { Operation, Value } from '../../history/operation.ts';
+import { isList, sameValue, showKey, showValue } from '../../history/value.ts';
+import { capital, count, counted, instant } from '../../text/format.ts';
 import type { Counterexample, ForcedOrder } from '../../verdict.ts';
-import { accusedRead } from './accused-read.ts';
-import type { ListHistory } from './list-append.ts';
+import type { ListSlice, ResolvedViolation } from './list-slice.ts';
+import { findOffendingRead, type ListHistory, type ListViolation } from './list-append.ts';
 import { ListKind } from './list-columns.ts';
-import type { ListFlaw } from './list-flaw.ts';
-import { readsFrom, sentenceOf } from './list-sentences.ts';
-import { flawHolds } from './verify.ts';
-import type { ListPlace, ListAccusation } from './accusation.ts';
+import { verifyListViolation } from './verify.ts';
 
-/** `found`: nothing is impossible before the operation that completes it. */
-export function explainFlaw(place: ListPlace, found: ListFlaw): Counterexample {
-  const flaw = withLaterAppend(place, found);
-  const accused = accusedRead(place.history, flaw);
-  const accusation = accusationOf(place, flaw, accused);
-  const numbers = numbersOf(place, flaw);
-  const byNumber = new Map([...numbers].map((number) => [number, place.operation(number)]));
+/** `found` must be the first violation, so that no earlier operation is impossible. */
+export function explainListViolation(slice: ListSlice, found: ListViolation): Counterexample {
+  const violation = withLaterAppend(slice, found);
+  const offender = findOffendingRead(slice.history, violation);
+  const resolved = resolveViolation(slice, violation, offender);
+  const numbers = selectOperations(slice, violation);
+  const byNumber = new Map([...numbers].map((number) => [number, slice.operation(number)]));
   const operations = [...byNumber.values()].toSorted((one, other) => one.called - other.called || one.id - other.id);
-  const subject = byNumber.get(accused) as Operation;
-  const proof = truncateProof(place.dataType, operations, subject);
+  const subject = byNumber.get(offender) as Operation;
+  const proof = truncateProof(slice.dataType, operations, subject);
   const isFew = operations.length <= bruteForceLimit;
-  // If appends are left out, another read may look impossible among these operations.
+  // If appends are omitted, another read may look impossible within this excerpt.
   const {
     found: _,
     alternatives,
-    ...story
-  } = isFew && !isSelfContained(place.dataType, proof.known, subject)
-    ? analyzeExcerpt(place.dataType, operations, operations, subject)
-    : analyzeOrders(place.dataType, proof, subject);
+    ...analysis
+  } = isFew && !isSelfContained(slice.dataType, proof.known, subject)
+    ? analyzeExcerpt(slice.dataType, operations, operations, subject)
+    : analyzeOrders(slice.dataType, proof, subject);
   return {
-    key: place.key,
-    sentence: sentenceOf(accusation, place.key),
+    key: slice.key,
+    sentence: describeListViolation(resolved, slice.key),
     operations,
-    ...story,
+    ...analysis,
     forced: forcedIn(operations),
     alternatives: alternatives ?? [],
-    verified: flawHolds(place, accusation) && (!isFew || !hasLegalOrder(place.dataType, proof.known)),
+    verified: verifyListViolation(slice, resolved) && (!isFew || !hasLegalOrder(slice.dataType, proof.known)),
   };
 }
 
 /** If an element was read before it was appended, the append is part of the explanation. */
-function withLaterAppend({ history }: ListPlace, flaw: ListFlaw): ListFlaw {
-  if (flaw.kind !== 'thin-air') return flaw;
+function withLaterAppend({ history }: ListSlice, violation: ListViolation): ListViolation {
+  if (violation.kind !== 'thin-air') return violation;
   const { columns, members } = history;
-  const code = columns.codes.codeOf(columns.lists[flaw.read]?.[flaw.at] ?? null);
+  const code = columns.codes.codeOf(columns.lists[violation.read]?.[violation.at] ?? null);
   const isAppend = (operation: number): boolean => {
     const kind = columns.kind.cells[operation];
     return (kind === ListKind.append || kind === ListKind.info) && columns.element.cells[operation] === code;
   };
   const late = members.find(isAppend);
-  return late === undefined ? flaw : { kind: 'order', late, early: flaw.read, longest: flaw.read };
+  return late === undefined ? violation : { kind: 'order', late, early: violation.read, longest: violation.read };
 }
 
-function accusationOf({ operation, dataType: { words } }: ListPlace, flaw: ListFlaw, last: number): ListAccusation {
+function resolveViolation(
+  { operation, dataType: { words } }: ListSlice,
+  violation: ListViolation,
+  last: number,
+): ResolvedViolation {
   const subject = operation(last);
-  const plain = { flaw, accused: subject, other: undefined, longest: undefined, last: subject, words };
-  if (flaw.kind === 'incompatible') {
-    return { ...plain, other: operation(last === flaw.read ? flaw.longest : flaw.read) };
+  const plain = { violation, offender: subject, other: undefined, longest: undefined, last: subject, words };
+  if (violation.kind === 'incompatible') {
+    return { ...plain, other: operation(last === violation.read ? violation.longest : violation.read) };
   }
-  if (flaw.kind !== 'order') return plain;
-  const [late, early] = [operation(flaw.late), operation(flaw.early)];
-  const accused = late.type === 'ok' ? late : early;
-  const longest = late.f === 'append' && early.f === 'append' ? operation(flaw.longest) : undefined;
-  return { ...plain, accused, other: accused === late ? early : late, longest };
+  if (violation.kind !== 'order') return plain;
+  const [late, early] = [operation(violation.late), operation(violation.early)];
+  const offender = late.type === 'ok' ? late : early;
+  const longest = late.f === 'append' && early.f === 'append' ? operation(violation.longest) : undefined;
+  return { ...plain, offender, other: offender === late ? early : late, longest };
 }
 
 /**
- * The operations that show the flaw. If they are few enough to read, also the appends of everything that was read
- * there.
+ * Selects the operations to show: those involved in the violation and, if few enough, the appends of all elements that
+ * they read.
  */
-function numbersOf({ history, initial }: ListPlace, flaw: ListFlaw): ReadonlySet<number> {
+function selectOperations({ history, initial }: ListSlice, violation: ListViolation): ReadonlySet<number> {
   const { columns } = history;
   const kinds = columns.kind.cells;
   const isRead = (operation: number): boolean => kinds[operation] === ListKind.read;
   const core =
-    flaw.kind === 'order'
-      ? [flaw.late, flaw.early, ...(isRead(flaw.late) || isRead(flaw.early) ? [] : [flaw.longest])]
-      : flaw.kind === 'incompatible'
-        ? [flaw.read, flaw.longest]
-        : [flaw.read];
+    violation.kind === 'order'
+      ? [
+          violation.late,
+          violation.early,
+          ...(isRead(violation.late) || isRead(violation.early) ? [] : [violation.longest]),
+        ]
+      : violation.kind === 'incompatible'
+        ? [violation.read, violation.longest]
+        : [violation.read];
   const elements = new Set(core.flatMap((operation) => codesOf(history, operation).slice(initial.length)));
   const appends = [...history.members].filter(
     (operation) =>
@@ -90,18 +98,21 @@ function numbersOf({ history, initial }: ListPlace, flaw: ListFlaw): ReadonlySet
       elements.has(columns.element.cells[operation] as number),
   );
   const all = new Set([...core, ...appends]);
-  if (all.size <= bruteForceLimit && mostAtOnce(history, appends) <= fewAtOnce) return all;
-  const at = 'at' in flaw ? flaw.at : 0;
+  if (all.size <= bruteForceLimit && peakConcurrency(history, appends) <= maxConcurrentAppends) return all;
+  const at = 'at' in violation ? violation.at : 0;
   const shown = new Set(core.flatMap((operation) => codesOf(history, operation).slice(at, at + 1)));
   const relevant = appends.filter((operation) => shown.has(columns.element.cells[operation] as number));
-  return new Set([...core, ...('at' in flaw ? relevant : [])]);
+  return new Set([...core, ...('at' in violation ? relevant : [])]);
 }
 
-/** Appends in progress together, such as those of unknown outcome, have more orders than anyone could read. */
-const fewAtOnce = 5;
+/**
+ * The maximum number of concurrent appends to show. More, which is typical of indeterminate appends, have too many
+ * orders to list.
+ */
+const maxConcurrentAppends = 5;
 
-/** The largest number of these appends that were in progress together. */
-function mostAtOnce({ columns, called, returned }: ListHistory, appends: readonly number[]): number {
+/** Returns the largest number of these appends that were pending at the same time. */
+function peakConcurrency({ columns, called, returned }: ListHistory, appends: readonly number[]): number {
   const isOpenAt = (append: number, position: number): boolean =>
     (called[append] as number) <= position &&
     (columns.kind.cells[append] === ListKind.info || (returned[append] as number) >= position);
@@ -115,3 +126,73 @@ const codesOf = ({ columns }: ListHistory, operation: number): number[] =>
 function forcedIn(operations: readonly Operation[]): ForcedOrder[] {
   return [...forcedOrders(new ValueIndex(null, [], []), operations), ...readsFrom(operations)];
 }
+
+// Describes list violations. Lists can be long, so only the relevant element is shown.
+
+/** Longer lists are described by their length. */
+const maxShownElements = 8;
+
+function describeListViolation(resolved: ResolvedViolation, key: Value): string {
+  const { violation, offender, other } = resolved;
+  const from = key === null ? '' : ` from key ${showKey(key)}`;
+  const who = `Process ${offender.process} read ${formatList(offender)}${from}${offender.node === undefined ? '' : ` at node ${offender.node}`}`;
+  switch (violation.kind) {
+    case 'thin-air':
+      return `${who}, which contains ${elementAt(offender, violation.at)}, but no append of ${elementAt(offender, violation.at)} took effect.`;
+    case 'lost-beginning':
+      return `${who}, which does not start with the list's initial elements.`;
+    case 'duplicate':
+      return `${who}, which contains ${elementAt(offender, violation.at)} twice, although it was appended only once.`;
+    case 'incompatible': {
+      const rival = other as Operation;
+      return `${who} and process ${rival.process} read ${formatList(rival)}, but neither is a prefix of the other: element ${count(violation.at + 1)} is ${elementAt(offender, violation.at)} in the first and ${elementAt(rival, violation.at)} in the second.`;
+    }
+    case 'order':
+    default:
+      return outOfOrder(resolved, key, who);
+  }
+}
+
+function outOfOrder({ offender, other, longest, words }: ResolvedViolation, key: Value, who: string): string {
+  const rival = other as Operation;
+  const named = key === null ? '' : ` on key ${showKey(key)}`;
+  if (offender.f === 'read' && rival.returned < offender.called) {
+    const observer = rival.process === offender.process ? 'it' : `process ${rival.process}`;
+    const owner = rival.process === offender.process ? 'its own' : `process ${rival.process}'s`;
+    const earlier =
+      rival.f === 'read'
+        ? `${observer} had read ${formatList(rival)}`
+        : `${owner} append of ${showValue(rival.input)} was acknowledged`;
+    return `${who}, ${describeGap(rival.completedAt, offender.invokedAt, 'after')} ${earlier}.`;
+  }
+  const [early, late] = rival.returned < offender.called ? [rival, offender] : [offender, rival];
+  if (early.f === 'read') {
+    const gap = describeGap(early.completedAt, late.invokedAt, 'before');
+    return `${capital(describeRead(early))}${named}, ${gap} ${nameWithProcess(late, words)} started.`;
+  }
+  const order = longest === undefined ? 'the list' : `the list that process ${longest.process} read`;
+  return `${capital(nameWithProcess(early, words))}${named} completed ${describeGap(early.completedAt, late.invokedAt, 'before')} ${nameWithProcess(late, words)} started, but does not precede it in ${order}.`;
+}
+
+const describeRead = (read: Operation): string => `process ${read.process} read ${formatList(read)}`;
+
+/** Yields the reads-from orderings between the appends and the reads that contain their elements. */
+function* readsFrom(operations: readonly Operation[]): Generator<ForcedOrder> {
+  const appends = operations.filter(({ f }) => f === 'append');
+  for (const read of operations.filter(({ f, type }) => f === 'read' && type === 'ok')) {
+    for (const append of appends) {
+      if (!isList(read.output) || !read.output.some((element) => sameValue(element, append.input))) continue;
+      const shown = showValue(append.input);
+      const why = `The read of ${formatList(read)} returned ${shown} at ${instant(read.completedAt)}, and only the append invoked at ${instant(append.invokedAt)} adds that element.`;
+      yield { before: append.id, after: read.id, rule: 'reads-from', why };
+    }
+  }
+}
+
+function formatList({ output }: Operation): string {
+  if (!isList(output) || output.length <= maxShownElements) return showValue(output ?? []);
+  return `a list of ${counted(output.length, 'element')} ending in ${showValue(output.at(-1) ?? null)}`;
+}
+
+const elementAt = ({ output }: Operation, at: number): string =>
+  isList(output) && at < output.length ? showValue(output[at] ?? null) : 'missing';

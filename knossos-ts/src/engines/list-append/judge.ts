@@ -1,13 +1,132 @@
-/** Judges one list after the other. */
-import type { Judgement } from '../judgement.ts';
-import { type ListPlace } from './accusation.ts';
-import { FirstFlaw } from './first-flaw.ts';
-import { judgeList, levelOrder } from './list-append.ts';
+/** Checks the history of one list for linearizability. */
+import { searchEarlier } from '../../explain/explain.ts';
+import { firstViolated, type Violated } from '../../explain/first-violated.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Counterexample } from '../../verdict.ts';
+import type { Judgement, Violation } from '../judgement.ts';
+import type { ListSlice } from './list-slice.ts';
+import { explainListViolation } from './explanation.ts';
+import { judgeList, levelOrder, findOffendingRead, type ListViolation, type ListHistory } from './list-append.ts';
+import { ListKind } from './list-columns.ts';
 
-export function* judgeListAppend(place: ListPlace): Generator<void, Judgement> {
-  const { history } = place;
+export function* judgeListAppend(slice: ListSlice): Generator<void, Judgement> {
+  const { history } = slice;
   const finding = yield* judgeList(history);
   if (finding.kind === 'undecided') return finding;
   if (finding.kind === 'legal') return { kind: 'legal', witness: () => levelOrder(history, finding.levels) };
-  return new FirstFlaw(place, finding.flaw);
+  return new FirstListViolation(slice, finding.violation);
+}
+
+// Finds the first impossible operation of a list that is known to have a violation, by checking prefixes of its
+// history. If the engine cannot decide a prefix because elements are not unique, a search takes over.
+
+export class FirstListViolation implements Violation {
+  readonly kind = 'violated';
+  readonly anomaly: ListViolation['kind'];
+  readonly #slice: ListSlice;
+  readonly #prefixes: ListPrefixes;
+  /** The earliest violation found so far. */
+  #found: ListViolation;
+  /** The end of the longest prefix that the engine left undecided. */
+  #undecidedEnd: number | undefined;
+  /** The explanation of a violation that only the search found. */
+  #searched: Counterexample | undefined;
+
+  constructor(slice: ListSlice, violation: ListViolation) {
+    this.anomaly = violation.kind;
+    this.#slice = slice;
+    this.#found = violation;
+    this.#prefixes = new ListPrefixes(slice.history);
+  }
+
+  *search(): Generator<void> {
+    try {
+      yield* firstViolated(this.#violated(), (end) => this.#judge(end));
+    } finally {
+      this.#prefixes.restore();
+    }
+    if (this.#undecidedEnd !== undefined) yield* this.#searchUntil(this.#undecidedEnd);
+  }
+
+  explain(): Counterexample {
+    return this.#searched ?? explainListViolation(this.#slice, this.#found);
+  }
+
+  #violated(): Violated {
+    const { history } = this.#slice;
+    return { to: this.#prefixes.endOf(history.members.indexOf(findOffendingRead(history, this.#found))) };
+  }
+
+  *#judge(end: number): Generator<void, Violated | undefined> {
+    const finding = yield* judgeList(this.#prefixes.cut(end));
+    if (finding.kind === 'undecided') this.#undecidedEnd = Math.max(end, this.#undecidedEnd ?? end);
+    if (finding.kind !== 'violated') return undefined;
+    this.#found = finding.violation;
+    return this.#violated();
+  }
+
+  *#searchUntil(end: number): Generator<void> {
+    const { dataType, key, history, operation } = this.#slice;
+    const all = Array.from(history.members, (number): Operation => operation(number));
+    yield;
+    const last = all[this.#prefixes.lastIn(end)];
+    if (last !== undefined) this.#searched = yield* searchEarlier(dataType, key, all, last);
+  }
+}
+
+// Restricts a list to a prefix of its history. An append that returns after the end of the prefix becomes
+// indeterminate, and such a read is dropped. The columns are modified in place and restored, which is cheap because few
+// operations are pending at any time.
+
+export class ListPrefixes {
+  readonly #history: ListHistory;
+  readonly #changed: (readonly [operation: number, kind: number])[] = [];
+
+  constructor(history: ListHistory) {
+    this.#history = history;
+  }
+
+  /**
+   * Returns the end of the prefix whose last completed operation is `members[index]`. Later returns have larger ends.
+   */
+  endOf(index: number): number {
+    const { returned, members } = this.#history;
+    return (returned[members[index] as number] as number) * members.length + index;
+  }
+
+  /** Returns the index of the last completed member in the prefix, or -1. */
+  lastIn(end: number): number {
+    let last = -1;
+    for (let index = 0; index < this.#history.members.length; index++) {
+      if (!this.#hasReturned(index) || this.endOf(index) > end) continue;
+      if (last === -1 || this.endOf(index) > this.endOf(last)) last = index;
+    }
+    return last;
+  }
+
+  #hasReturned(index: number): boolean {
+    const { columns, members } = this.#history;
+    const kind = columns.kind.cells[members[index] as number];
+    return kind === ListKind.append || kind === ListKind.read;
+  }
+
+  /** Call `restore` after the last prefix. */
+  cut(end: number): ListHistory {
+    this.restore();
+    const { columns, called, members } = this.#history;
+    const position = Math.floor(end / members.length);
+    let size = 0;
+    for (; size < members.length && (called[members[size] as number] as number) <= position; size++) {
+      if (!this.#hasReturned(size) || this.endOf(size) <= end) continue;
+      const operation = members[size] as number;
+      const kind = columns.kind.cells[operation] as number;
+      this.#changed.push([operation, kind]);
+      columns.kind.cells[operation] = kind === ListKind.read ? ListKind.dropped : ListKind.info;
+    }
+    return { ...this.#history, members: members.subarray(0, size) };
+  }
+
+  restore(): void {
+    for (const [operation, kind] of this.#changed.splice(0)) this.#history.columns.kind.cells[operation] = kind;
+  }
 }

@@ -35,29 +35,29 @@ test('reads determine the order of appends, and an unobserved append comes last'
   expect(judged(events)).toEqual({ valid: true, witness: [1, 0, 3, 2] });
 });
 
-test('an append of unknown outcome may have happened or not, but not before it was called', () => {
+test('an indeterminate append is optional, but cannot take effect before its call', () => {
   const unknown = new Script().invoke(1, 'append', 1).info(1, 'append');
 
   expect(judged(unknown.does(2, 'read', null, null).events)).toEqual({ valid: true, witness: [2] });
   expect(judged(unknown.does(2, 'read', null, [1]).events)).toEqual({ valid: true, witness: [2, 0, 4] });
   expect(sentenceOf(new Script().does(2, 'read', null, [1]).invoke(1, 'append', 1).events)).toBe(
-    "Process 2 read [1] on key 17, 1 ms before process 1's append of 1 began.",
+    "Process 2 read [1] on key 17, 1 ms before process 1's append of 1 started.",
   );
 });
 
-const flaws: readonly (readonly [string, Script, string])[] = [
+const violations: readonly (readonly [string, Script, string])[] = [
   [
-    'an element from nowhere',
+    'an element that was never appended',
     new Script().does(1, 'append', 1, null).does(2, 'read', null, [1, 9]),
-    'Process 2 read [1, 9] from key 17 with 9 in it, but nothing that can have appended 9 took effect.',
+    'Process 2 read [1, 9] from key 17, which contains 9, but no append of 9 took effect.',
   ],
   [
-    'an element twice',
+    'a duplicate element',
     new Script().does(1, 'append', 1, null).does(2, 'read', null, [1, 1]),
-    'Process 2 read [1, 1] from key 17 with 1 in it twice, although that was appended once.',
+    'Process 2 read [1, 1] from key 17, which contains 1 twice, although it was appended only once.',
   ],
   [
-    'two orders',
+    'incompatible orders',
     new Script()
       .invoke(1, 'append', 1)
       .invoke(2, 'append', 2)
@@ -65,7 +65,7 @@ const flaws: readonly (readonly [string, Script, string])[] = [
       .does(4, 'read', null, [2])
       .ok(1, 'append')
       .ok(2, 'append'),
-    'Process 4 read [2] from key 17 and process 3 read [1, 2]: neither continues the other, as element 1 is 2 in the one and 1 in the other.',
+    'Process 4 read [2] from key 17 and process 3 read [1, 2], but neither is a prefix of the other: element 1 is 2 in the first and 1 in the second.',
   ],
   [
     'a lost append',
@@ -75,11 +75,11 @@ const flaws: readonly (readonly [string, Script, string])[] = [
   [
     'a long stale read',
     growing(100).does(9, 'read', null, [0, 1, 2, 3, 4, 5, 6, 7, 8]),
-    "Process 9 read a list of 9 elements up to 8 from key 17, 363 ms after process 1's append of 9 was acknowledged.",
+    "Process 9 read a list of 9 elements ending in 8 from key 17, 363 ms after process 1's append of 9 was acknowledged.",
   ],
 ];
 
-test.each(flaws)('%s', (_, { events }, sentence) => {
+test.each(violations)('%s', (_, { events }, sentence) => {
   expect(sentenceOf(events)).toBe(sentence);
 });
 
@@ -88,11 +88,11 @@ test('a list may have initial elements', () => {
 
   expect(judged(events, [7])).toEqual({ valid: true, witness: [0, 2] });
   expect(sentenceOf(events, [8])).toMatchInlineSnapshot(
-    `"Process 2 read [7, 1] from key 17, which does not begin with what was there at the beginning."`,
+    `"Process 2 read [7, 1] from key 17, which does not start with the list's initial elements."`,
   );
 });
 
-test('elements that were appended twice are left to the general search, and transactions are not', () => {
+test('duplicate appends go to the general search, but transactions do not', () => {
   const twice = new Script().does(1, 'append', 1, null).does(1, 'append', 1, null).does(2, 'read', null, [1, 1]);
   const transaction = new Script().does(1, 'append', 1, null).does(2, 'txn', [['r', '17', null]], [['r', '17', [1]]]);
   const engines = [twice, transaction].map(({ events }) => checkSync(events, { model: 'list-append' }).keys);
@@ -103,7 +103,7 @@ test('elements that were appended twice are left to the general search, and tran
   ]);
 });
 
-test('appends of unknown outcome that have too many orders are left out of the proof', () => {
+test('indeterminate appends with too many possible orders are omitted from the counterexample', () => {
   const script = new Script();
   for (let element = 0; element < 8; element++) script.invoke(10 + element, 'append', element);
   script.does(1, 'read', null, [7, 6, 5, 4, 3, 2, 1, 0]).does(1, 'read', null, [7, 6, 5, 4, 3, 2, 1]);
@@ -116,7 +116,7 @@ test('appends of unknown outcome that have too many orders are left out of the p
   });
 });
 
-test('of two reads that differ, the later one is impossible, also if the appends that explain the first are left out', () => {
+test('the later of two incompatible reads is blamed, even if the appends behind the first are omitted', () => {
   const script = new Script();
   const elements = [1, 2, 3, 4, 5, 6];
   for (const element of elements) script.invoke(element, 'append', element);

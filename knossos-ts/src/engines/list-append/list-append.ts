@@ -1,22 +1,23 @@
 /**
- * Checks whether the history of one list is linearizable if each element is appended once, in time linear in the number
- * of operations and the length of the reads. The idea is Elle's (Kingsbury & Alvaro 2020): the longest read shows the
- * order of all observed appends, and every other read must be a prefix of it. This gives each operation a level: append
- * number p is below the reads of p elements, and those are below append number p + 1. Unobserved appends are above all
- * others; those with an unknown outcome need not have happened. The levels are a legal order unless an operation
- * returned before one on a lower level was called.
+ * Checks whether the history of one list is linearizable, provided that each element is appended once. The time is
+ * linear in the number of operations and the length of the reads.
+ *
+ * The idea is Elle's (Kingsbury & Alvaro 2020): the longest read reveals the order of all observed appends, and every
+ * other read must be a prefix of it. This assigns each operation a level. The p-th append is below the reads of p
+ * elements, which are below the next append. Unobserved appends are above everything else, and indeterminate ones among
+ * them need not have taken effect. The levels form a legal order unless an operation returned before an operation on a
+ * lower level was called.
  */
 import { IntTable, none } from '../../intake/int-table.ts';
 import { ListKind, type ListColumns } from './list-columns.ts';
-import type { ListFlaw } from './list-flaw.ts';
 
-/** The operations of one list. Positions are by operation. */
+/** The operations of one list. `called` and `returned` are indexed by operation number. */
 export interface ListHistory {
   readonly columns: ListColumns;
   readonly called: Int32Array;
   /** Only valid for operations that returned. */
   readonly returned: Int32Array;
-  /** The numbers of its operations, by invocation. */
+  /** The numbers of the list's operations, in invocation order. */
   readonly members: Int32Array;
   /** The codes of the initial elements. */
   readonly initial: readonly number[];
@@ -24,15 +25,15 @@ export interface ListHistory {
 
 export type ListFinding =
   | { readonly kind: 'legal'; readonly levels: Levels }
-  | { readonly kind: 'violated'; readonly flaw: ListFlaw }
-  /** An element was appended twice, or some operation is not one of a single list. */
+  | { readonly kind: 'violated'; readonly violation: ListViolation }
+  /** An element was appended twice, or an operation is not supported. */
   | { readonly kind: 'undecided' };
 
-/** From the lowest level up. */
+/** The appends, from the lowest level up. */
 export interface Levels {
-  /** By number of elements: the append that produced this length; -1 for initial elements. */
+  /** The append of each element of the longest read, or -1 for an initial element. */
   readonly appends: Int32Array;
-  /** The unobserved appends, by invocation. */
+  /** The unobserved appends, in invocation order. */
   readonly unseen: readonly number[];
 }
 
@@ -47,16 +48,16 @@ export function* judgeList(history: ListHistory): Generator<void, ListFinding> {
   const order = Int32Array.from(longest < 0 ? [] : (columns.lists[longest] as []), (value) =>
     columns.codes.codeOf(value),
   );
-  const wrong = yield* compare(history, order, longest);
-  if (wrong !== undefined) return { kind: 'violated', flaw: wrong };
+  const mismatch = yield* compare(history, order, longest);
+  if (mismatch !== undefined) return { kind: 'violated', violation: mismatch };
   yield;
   const appends = appendsByElement(history);
-  const placed = place(history, order, longest, appends);
-  if ('kind' in placed) return { kind: 'violated', flaw: placed };
+  const placed = assignLevels(history, order, longest, appends);
+  if ('kind' in placed) return { kind: 'violated', violation: placed };
   if (appends.isAmbiguous) return { kind: 'undecided' };
   yield;
-  const flaw = yield* sweep(history, placed, longest);
-  return flaw === undefined ? { kind: 'legal', levels: placed } : { kind: 'violated', flaw };
+  const violation = yield* sweep(history, placed, longest);
+  return violation === undefined ? { kind: 'legal', levels: placed } : { kind: 'violated', violation };
 }
 
 function longestRead({ columns, members }: ListHistory): number {
@@ -74,7 +75,7 @@ function* compare(
   { columns, members, initial }: ListHistory,
   order: Int32Array,
   longest: number,
-): Generator<void, ListFlaw | undefined> {
+): Generator<void, ListViolation | undefined> {
   let work = 0;
   for (const operation of members) {
     if (columns.kind.cells[operation] !== ListKind.read) continue;
@@ -91,14 +92,14 @@ function* compare(
 
 interface Appends {
   readonly byElement: IntTable;
-  /** Some element was appended twice, or was there initially. */
+  /** Whether an element was appended twice, or appended although it was an initial element. */
   readonly isAmbiguous: boolean;
 }
 
 function appendsByElement({ columns, members, initial }: ListHistory): Appends {
   const byElement = new IntTable(members.length);
   let isAmbiguous = false;
-  const beginning = new Set(initial);
+  const initialElements = new Set(initial);
   for (const operation of members) {
     if (
       (columns.kind.cells[operation] as number) >= ListKind.dropped ||
@@ -107,19 +108,19 @@ function appendsByElement({ columns, members, initial }: ListHistory): Appends {
       continue;
     }
     const element = columns.element.cells[operation] as number;
-    if (byElement.get(element) !== none || beginning.has(element)) isAmbiguous = true;
+    if (byElement.get(element) !== none || initialElements.has(element)) isAmbiguous = true;
     byElement.set(element, operation);
   }
   return { byElement, isAmbiguous };
 }
 
 /** Finds the append of each element of the longest read. */
-function place(
+function assignLevels(
   { columns, members, initial }: ListHistory,
   order: Int32Array,
   longest: number,
   { byElement, isAmbiguous }: Appends,
-): Levels | ListFlaw {
+): Levels | ListViolation {
   const appends = new Int32Array(Math.max(order.length, initial.length)).fill(-1);
   const seen = new Set<number>();
   for (let at = initial.length; at < order.length; at++) {
@@ -137,12 +138,12 @@ function place(
   return { appends, unseen: Array.from(members.filter(isUnseen)) };
 }
 
-/** From the lowest level up: no operation may have returned before one on a lower level was called. */
+/** Checks the levels from the bottom up. No operation may return before an operation on a lower level is called. */
 function* sweep(
   history: ListHistory,
   { appends, unseen }: Levels,
   longest: number,
-): Generator<void, ListFlaw | undefined> {
+): Generator<void, ListViolation | undefined> {
   const { columns, called, returned, initial } = history;
   const readers = readersByLength(history, appends.length);
   let late = -1;
@@ -166,13 +167,13 @@ function* sweep(
   return early === undefined ? undefined : { kind: 'order', late, early, longest };
 }
 
-/** By length: the read that returned first, and the one that was called last; -1 if there is none. */
+/** For each list length, finds the read that returned first and the read that was called last, or -1. */
 function readersByLength(
   { columns, members, called, returned }: ListHistory,
-  most: number,
+  maxLength: number,
 ): { readonly first: Int32Array; readonly last: Int32Array } {
-  const first = new Int32Array(most + 1).fill(-1);
-  const last = new Int32Array(most + 1).fill(-1);
+  const first = new Int32Array(maxLength + 1).fill(-1);
+  const last = new Int32Array(maxLength + 1).fill(-1);
   for (const operation of members) {
     if (columns.kind.cells[operation] !== ListKind.read) continue;
     const length = columns.lists[operation]?.length ?? 0;
@@ -183,7 +184,7 @@ function readersByLength(
   return { first, last };
 }
 
-/** A legal order, level by level. */
+/** Builds the witness, level by level. */
 export function levelOrder({ columns, members, initial }: ListHistory, { appends, unseen }: Levels): number[] {
   const reads = Array.from({ length: appends.length + 1 }, (): number[] => []);
   for (const operation of members) {
@@ -195,4 +196,30 @@ export function levelOrder({ columns, members, initial }: ListHistory, { appends
     for (const read of reads[length] ?? []) order.push(read);
   }
   return [...order, ...unseen];
+}
+
+/** A violation, in terms of operation numbers. explanation.ts turns it into a counterexample. */
+export type ListViolation =
+  /** At this index the read contains an element that was never appended. */
+  | { readonly kind: 'thin-air'; readonly read: number; readonly at: number }
+  /** The read does not start with the initial elements. */
+  | { readonly kind: 'lost-beginning'; readonly read: number; readonly at: number }
+  /** The read contains an element twice, although it was appended once. */
+  | { readonly kind: 'duplicate'; readonly read: number; readonly at: number }
+  /** Neither of two reads is a prefix of the other: they differ at this index. */
+  | { readonly kind: 'incompatible'; readonly read: number; readonly longest: number; readonly at: number }
+  /** `early` returned before `late` was called, but is on a higher level. `longest` establishes the levels. */
+  | { readonly kind: 'order'; readonly late: number; readonly early: number; readonly longest: number };
+
+/** Returns the read that completes a violation: the last to return among the reads involved. */
+export function findOffendingRead({ columns, returned }: ListHistory, violation: ListViolation): number {
+  if (violation.kind !== 'incompatible' && violation.kind !== 'order') return violation.read;
+  const isRead = (operation: number): boolean => columns.kind.cells[operation] === ListKind.read;
+  const shown =
+    violation.kind === 'incompatible'
+      ? [violation.read, violation.longest]
+      : [violation.late, violation.early].filter(isRead);
+  const isLater = (one: number, other: number): boolean =>
+    (returned[one] as number) - (returned[other] as number) > 0 || (returned[one] === returned[other] && one > other);
+  return shown.reduce((last, read) => (isLater(read, last) ? read : last), shown[0] ?? violation.longest);
 }

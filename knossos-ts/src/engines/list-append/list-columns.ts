@@ -1,4 +1,4 @@
-/** The operations of append-only lists that are read as a whole, as columns, for all keys together. */
+/** A columnar encoding of the operations on append-only lists, for all keys together. */
 import { reportsNoEffect } from '../../history/results.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList } from '../../history/value.ts';
@@ -6,10 +6,10 @@ import { ByteColumn, IntColumn } from '../../intake/columns.ts';
 import { noValue, ValueCodes } from '../../intake/value-codes.ts';
 
 export const ListKind = {
-  /** It certainly appended its element. */
+  /** A successful append. */
   append: 0,
   read: 1,
-  /** An append with an unknown outcome. */
+  /** An indeterminate append. */
   info: 2,
   /** It failed, or the result of the read is unknown. */
   dropped: 3,

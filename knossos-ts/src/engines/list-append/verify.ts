@@ -1,57 +1,59 @@
-/** Verifies a flaw from the operations alone, by the definition of its rule, without the sweep that found it. */
+/** Verifies a list violation from the definition of its rule, independently of the sweep that found it. */
 import type { Operation, Value } from '../../history/operation.ts';
 import { isList, sameValue } from '../../history/value.ts';
-import type { ListPlace, ListAccusation } from './accusation.ts';
+import type { ListSlice, ResolvedViolation } from './list-slice.ts';
 
-export function flawHolds(place: ListPlace, accusation: ListAccusation): boolean {
-  const { initial } = place;
-  const { flaw, accused, other, last } = accusation;
-  const list = elementsOf(accused);
-  switch (flaw.kind) {
+export function verifyListViolation(slice: ListSlice, resolved: ResolvedViolation): boolean {
+  const { initial } = slice;
+  const { violation, offender, other, last } = resolved;
+  const list = elementsOf(offender);
+  switch (violation.kind) {
     case 'lost-beginning':
-      return !isBeginning(initial, list);
+      return !isPrefix(initial, list);
     case 'thin-air':
       return (
-        flaw.at >= initial.length &&
-        appendsOf(place, list[flaw.at] as Value, last).length === 0 &&
-        !has(initial, list[flaw.at] as Value)
+        violation.at >= initial.length &&
+        appendsOf(slice, list[violation.at] as Value, last).length === 0 &&
+        !has(initial, list[violation.at] as Value)
       );
     case 'duplicate': {
-      const element = list[flaw.at] as Value;
+      const element = list[violation.at] as Value;
       const times = list.filter((one) => sameValue(one, element)).length;
-      return times > appendsOf(place, element, last).length + initial.filter((one) => sameValue(one, element)).length;
+      return times > appendsOf(slice, element, last).length + initial.filter((one) => sameValue(one, element)).length;
     }
     case 'incompatible': {
       const rival = elementsOf(other as Operation);
-      return !isBeginning(list, rival) && !isBeginning(rival, list);
+      return !isPrefix(list, rival) && !isPrefix(rival, list);
     }
     case 'order':
     default: {
       const [late, early] =
-        accused.called > (other as Operation).returned ? [accused, other as Operation] : [other as Operation, accused];
-      return early.returned < late.called && isAbove(place, early, late, accusation);
+        offender.called > (other as Operation).returned
+          ? [offender, other as Operation]
+          : [other as Operation, offender];
+      return early.returned < late.called && isAbove(slice, early, late, resolved);
     }
   }
 }
 
-/** In any legal order `late` must precede `early`. */
-function isAbove(place: ListPlace, early: Operation, late: Operation, { longest, last }: ListAccusation): boolean {
+/** Whether `late` must precede `early` in every legal order. */
+function isAbove(slice: ListSlice, early: Operation, late: Operation, { longest, last }: ResolvedViolation): boolean {
   if (late.f === 'read' && early.f === 'read') {
-    return isBeginning(elementsOf(late), elementsOf(early)) && elementsOf(late).length < elementsOf(early).length;
+    return isPrefix(elementsOf(late), elementsOf(early)) && elementsOf(late).length < elementsOf(early).length;
   }
   const isOnly = (append: Operation): boolean =>
-    appendsOf(place, append.input, last).every(({ id }) => id === append.id) && !has(place.initial, append.input);
+    appendsOf(slice, append.input, last).every(({ id }) => id === append.id) && !has(slice.initial, append.input);
   if (late.f === 'read') return isOnly(early) && !has(elementsOf(late), early.input);
   if (early.f === 'read') return isOnly(late) && has(elementsOf(early), late.input);
   if (longest === undefined || !isOnly(early) || !isOnly(late)) return false;
   const list = elementsOf(longest);
-  const place1 = list.findIndex((element) => sameValue(element, late.input));
-  const place2 = list.findIndex((element) => sameValue(element, early.input));
-  return place1 >= 0 && (place2 < 0 || place2 > place1);
+  const lateIndex = list.findIndex((element) => sameValue(element, late.input));
+  const earlyIndex = list.findIndex((element) => sameValue(element, early.input));
+  return lateIndex >= 0 && (earlyIndex < 0 || earlyIndex > lateIndex);
 }
 
 /** The appends that may have taken effect before `last` returned. */
-function appendsOf({ history, operation }: ListPlace, element: Value, last: Operation): Operation[] {
+function appendsOf({ history, operation }: ListSlice, element: Value, last: Operation): Operation[] {
   const { columns, members } = history;
   const code = columns.codes.codeOf(element);
   return [...members]
@@ -64,5 +66,5 @@ const elementsOf = ({ output }: Operation): readonly Value[] => (isList(output) 
 
 const has = (list: readonly Value[], element: Value): boolean => list.some((one) => sameValue(one, element));
 
-const isBeginning = (one: readonly Value[], other: readonly Value[]): boolean =>
+const isPrefix = (one: readonly Value[], other: readonly Value[]): boolean =>
   one.length <= other.length && one.every((element, at) => sameValue(element, other[at] as Value));

@@ -10,7 +10,7 @@ const runs = sampleSize(300, 2_000, 3_000);
 const seed = Number(process.env['KNOSSOS_SEED'] ?? Date.now() % 2 ** 31);
 
 test.each(['key-value', 'list-append'] as const)(
-  `%s: a key refutes only what has no legal order, and most of that, on ${runs} small histories (seed ${seed})`,
+  `%s: projection refutes only illegal histories, and many of them, among ${runs} small ones (seed ${seed})`,
   (name) => {
     const counts = { legal: 0, refuted: 0, 'illegal, not refuted': 0 };
     for (let run = 0; run < runs; run++) {
@@ -35,8 +35,8 @@ function afterTimeouts(
   for (let number = 0; number < count; number++) script.invoke(10 + number, 'txn', write(number));
   for (let number = 0; number < count; number++) script.info(10 + number, 'txn');
   for (const read of reads) {
-    const asked = read.map((part) => [...(part as readonly Value[]).slice(0, 2), null]);
-    script.does(1, 'txn', asked, read);
+    const request = read.map((part) => [...(part as readonly Value[]).slice(0, 2), null]);
+    script.does(1, 'txn', request, read);
   }
   return script.events;
 }
@@ -60,7 +60,7 @@ test('a list that shrinks is explained by two reads and their appends, regardles
   });
 });
 
-test('a value that comes back is explained by one key, with the parts of the transactions that touch it', () => {
+test('a value that reappears is explained by one key, with the transactions restricted to that key', () => {
   const both = (value: Value): Value[] => [
     ['r', 'x', value],
     ['r', 'y', value],

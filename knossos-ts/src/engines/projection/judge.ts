@@ -1,4 +1,4 @@
-/** Refutes transactions by looking at single keys, in linear time. */
+/** Refutes a transactional history in linear time by checking each key on its own. */
 import type { DataType } from '../../data-types/data-type.ts';
 import type { Part } from '../../data-types/parts.ts';
 import { explainFirst, explainDirectViolation } from '../../explain/explain.ts';
@@ -6,31 +6,34 @@ import { firstImpossible } from '../../explain/first-impossible.ts';
 import type { Operation, Value } from '../../history/operation.ts';
 import { knownAt } from '../../history/prefix.ts';
 import type { Counterexample, EngineName } from '../../verdict.ts';
-import { placeOf } from '../chain-zone/from-operations.ts';
+import { toRegisterSlice } from '../chain-zone/register-slice.ts';
 import { RegisterJudge } from '../chain-zone/judge.ts';
 import { registerFunctions } from '../chain-zone/register-columns.ts';
 import type { Judgement, Violation } from '../judgement.ts';
-import { listPlaceOf } from '../list-append/from-operations.ts';
+import { toListSlice } from '../list-append/list-slice.ts';
 import { judgeListAppend } from '../list-append/judge.ts';
-import { asList, asRegister, narrowedTo, projectionsOf, type Projection } from './projections.ts';
+import { asList, asRegister, narrowedTo, projectByKey, type Projection } from './projections.ts';
 
 /**
- * `dataType`: list-append with the initial value `initial`, or key-value. Undefined if every key has a legal order or
- * may have one, which proves nothing about all keys together.
+ * `dataType` must be key-value, or list-append with the initial value `initial`. Returns undefined if no single key has
+ * a violation, which does not prove that the whole history is legal.
  */
 export function* refuteByKey(
   dataType: DataType<unknown>,
   initial: Value,
   part: Part,
 ): Generator<void, Refutation | undefined> {
-  const found = yield* brokenKey(dataType, initial, part.operations);
+  const found = yield* findViolatedKey(dataType, initial, part.operations);
   return found && new Refutation(dataType, initial, part, found);
 }
 
-/** Looks for the first impossible transaction, which may contradict others on several keys. */
+/**
+ * A violation found on one key. `search` looks for the first impossible transaction, whose conflict may span several
+ * keys.
+ */
 export class Refutation implements Violation {
   readonly kind = 'violated';
-  readonly flaw = 'key';
+  readonly anomaly = 'key';
   readonly engine: EngineName;
   readonly #dataType: DataType<unknown>;
   readonly #initial: Value;
@@ -38,7 +41,7 @@ export class Refutation implements Violation {
   #found: Counterexample;
 
   constructor(dataType: DataType<unknown>, initial: Value, part: Part, found: Counterexample) {
-    this.engine = isOfLists(dataType) ? 'list-append' : 'chain-zone';
+    this.engine = isListType(dataType) ? 'list-append' : 'chain-zone';
     this.#dataType = dataType;
     this.#initial = initial;
     this.#part = part;
@@ -48,11 +51,11 @@ export class Refutation implements Violation {
   *search(): Generator<void> {
     const { key, operations } = this.#part;
     const known = operations.find(({ id }) => id === this.#found.impossible);
-    const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#accused(some);
+    const refute = (some: readonly Operation[]): Generator<void, Operation | undefined> => this.#findOffender(some);
     const last = yield* firstImpossible(this.#dataType, operations, { to: known }, { refute });
     // A proof may need operations whose results came later.
     if (last === undefined || (last === known && this.#found.verified)) return;
-    const found = yield* brokenKey(this.#dataType, this.#initial, knownAt(last, operations));
+    const found = yield* findViolatedKey(this.#dataType, this.#initial, knownAt(last, operations));
     this.#found = found?.impossible === last.id ? found : yield* explainFirst(this.#dataType, key, operations, last);
   }
 
@@ -60,30 +63,31 @@ export class Refutation implements Violation {
     return this.#found;
   }
 
-  *#accused(operations: readonly Operation[]): Generator<void, Operation | undefined> {
-    const found = yield* brokenKey(this.#dataType, this.#initial, operations);
+  *#findOffender(operations: readonly Operation[]): Generator<void, Operation | undefined> {
+    const found = yield* findViolatedKey(this.#dataType, this.#initial, operations);
     return found && operations.find(({ id }) => id === found.impossible);
   }
 }
 
-const isOfLists = ({ name }: DataType<unknown>): boolean => name === 'list-append';
+const isListType = ({ name }: DataType<unknown>): boolean => name === 'list-append';
 
-/** The counterexample of the first key without a legal order. */
-function* brokenKey(
+/** Returns the counterexample for the first key that has no legal order. */
+function* findViolatedKey(
   dataType: DataType<unknown>,
   initial: Value,
   history: readonly Operation[],
 ): Generator<void, Counterexample | undefined> {
   const registers = new RegisterJudge();
-  for (const projection of projectionsOf(history, isOfLists(dataType) ? asList : asRegister)) {
+  for (const projection of projectByKey(history, isListType(dataType) ? asList : asRegister)) {
     yield;
-    const judgement = yield* isOfLists(dataType)
-      ? judgeListAppend(listPlaceOf(dataType, initial, projection.operations))
+    const judgement = yield* isListType(dataType)
+      ? judgeListAppend(toListSlice(dataType, initial, projection.operations))
       : judgeRegister(registers, dataType, projection);
     if (judgement.kind === 'violated') return inTransactions(dataType, projection, judgement.explain());
   }
   return undefined;
 }
+
 function* judgeRegister(
   judge: RegisterJudge,
   dataType: DataType<unknown>,
@@ -91,11 +95,11 @@ function* judgeRegister(
 ): Generator<void, Judgement> {
   const register = dataType.narrowed?.(operations) as DataType<Value> | undefined;
   if (register === undefined) return { kind: 'undecided' };
-  const { place, initial } = placeOf(register, registerFunctions['key-value'] ?? new Set(), operations);
-  return yield* judge.judge(place, initial);
+  const { slice, initial } = toRegisterSlice(register, registerFunctions['key-value'] ?? new Set(), operations);
+  return yield* judge.judge(slice, initial);
 }
 
-/** Expresses a counterexample of single operations in the transactions that contain them. */
+/** Maps a counterexample from the projected operations back to their transactions. */
 function inTransactions(
   dataType: DataType<unknown>,
   { key, sources }: Projection,

@@ -1,7 +1,7 @@
 /**
- * Projects transactions to one key, as single operations with the same duration. A legal order of the whole history is
- * also one for each key (locality, Herlihy & Wing 1990), so a key without a legal order refutes the transactions. The
- * reverse does not hold, because keys may contradict each other.
+ * Projects transactions onto one key, as single operations with the same call and return times. A legal order of the
+ * whole history is also legal for each key (locality; Herlihy & Wing 1990), so a key without a legal order refutes the
+ * history. The converse does not hold, because the orders of different keys may conflict.
  */
 import type { Operation, Value } from '../../history/operation.ts';
 import { valueKey, type ValueKey } from '../../history/value.ts';
@@ -9,28 +9,30 @@ import { keysOf, microsOf, type Micro } from '../../data-types/cells.ts';
 
 export interface Projection {
   readonly key: Value;
-  /** Numbered by `id`. */
+  /** The projected operations. Each one's `id` is its index. */
   readonly operations: readonly Operation[];
-  /** By that number: the original operation. */
+  /** The original operation for each projected one. */
   readonly sources: readonly Operation[];
 }
 
-/** Combines the parts of one transaction on one key into operations of that key; undefined if that is impossible. */
-export type Summary = (micros: readonly Micro[], isOk: boolean) => readonly Deed[] | undefined;
+/**
+ * Reduces a transaction's micro-operations on one key to single operations. Returns undefined if that is not possible.
+ */
+export type Projector = (micros: readonly Micro[], isOk: boolean) => readonly Call[] | undefined;
 
-export type Deed = Pick<Operation, 'f' | 'input' | 'output'>;
+export type Call = Pick<Operation, 'f' | 'input' | 'output'>;
 
-/** In order of first appearance. Keys that the summary cannot express are omitted. */
-export function projectionsOf(history: readonly Operation[], summary: Summary): Projection[] {
+/** Returns one projection per key, in order of first appearance. Omits the keys that `project` cannot express. */
+export function projectByKey(history: readonly Operation[], project: Projector): Projection[] {
   const drafts = new Map<ValueKey, { key: Value; operations: Operation[]; sources: Operation[]; isWhole: boolean }>();
   for (const source of history) {
     if (source.type === 'fail') continue;
     for (const key of keysOf(source)) {
       const draft = drafts.get(valueKey(key)) ?? { key, operations: [], sources: [], isWhole: true };
       drafts.set(valueKey(key), draft);
-      const deeds = source.f === 'txn' ? summary(partsOn(key, source), source.type === 'ok') : [source];
-      draft.isWhole &&= deeds !== undefined;
-      for (const { f, input, output } of deeds ?? []) {
+      const calls = source.f === 'txn' ? project(partsOn(key, source), source.type === 'ok') : [source];
+      draft.isWhole &&= calls !== undefined;
+      for (const { f, input, output } of calls ?? []) {
         draft.operations.push({ ...source, id: draft.operations.length, key, f, input, output });
         draft.sources.push(source);
       }
@@ -42,8 +44,8 @@ export function projectionsOf(history: readonly Operation[], summary: Summary): 
 const partsOn = (key: Value, transaction: Operation): readonly Micro[] =>
   microsOf(transaction).filter((micro) => valueKey(micro.key) === valueKey(key));
 
-/** The last write counts, and a read before the first write. Together they are a cas. */
-export const asRegister: Summary = (micros, isOk) => {
+/** Keeps the last write and a read that precedes all writes. If there are both, they form a cas. */
+export const asRegister: Projector = (micros, isOk) => {
   if (micros.some(({ f }) => f === 'append')) return undefined;
   const [first] = micros;
   const seen = isOk && first?.f === 'r' ? (first.value ?? null) : undefined;
@@ -53,7 +55,7 @@ export const asRegister: Summary = (micros, isOk) => {
   return [{ f: 'cas', input: [seen, written], output: { swapped: true } }];
 };
 
-export const asList: Summary = (micros, isOk) => {
+export const asList: Projector = (micros, isOk) => {
   if (micros.some(({ f }) => f === 'w')) return undefined;
   return micros
     .filter(({ f }) => isOk || f === 'append')
@@ -62,11 +64,11 @@ export const asList: Summary = (micros, isOk) => {
     );
 };
 
-/** The transaction with only its parts on the key. Other operations stay unchanged. */
+/** Restricts a transaction to its micro-operations on the key. Other operations are returned unchanged. */
 export const narrowedTo = (key: Value, operation: Operation): Operation =>
   narrowedToAll(new Set([valueKey(key)]), operation);
 
-/** The same for several keys, by their `valueKey`. */
+/** Like `narrowedTo`, for a set of keys given by their `valueKey`. */
 export function narrowedToAll(keys: ReadonlySet<ValueKey>, operation: Operation): Operation {
   if (operation.f !== 'txn') return operation;
   const onKeys = (parts: Value): Value =>

@@ -105,6 +105,8 @@ export const joinNames = (names: readonly string[]): string =>
 
 /** Lowercases the first letter if the sentence starts with an ordinary word rather than a name. */
 const decapitalize = (sentence: string): string =>
-  /^(?:Process|Processes|Replica|Operation|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(sentence)
+  /^(?:Process|Processes|Replica|Replicas|Operation|Only|Every|All|No|Nothing|The|A|An|With|Of|Two|Three) /.test(
+    sentence,
+  )
     ? sentence.charAt(0).toLowerCase() + sentence.slice(1)
     : sentence;

@@ -43,7 +43,7 @@ function expandInferredEdges(cycle: readonly AnyEdge[]): readonly Reason[] {
 
 function toReadsFrom({ rule, from, to, read, because }: Edge): Reason {
   const source = rule === 'seen-before-source' ? to : (because[0]?.from ?? 'initial');
-  const why = 'the second observed what the first had written';
+  const why = 'the latter observed the value that the former wrote';
   return { before: source, after: read ?? from, why, rule: 'reads-from' };
 }
 

@@ -1,0 +1,34 @@
+/** Normalizes the results that clients recorded, before the index interprets them. */
+import type { Operation } from '../../history/operation.ts';
+import { keyValue } from '../../data-types/key-value.ts';
+import { listAppend } from '../../data-types/list-append.ts';
+import { refusal } from '../../data-types/register-values.ts';
+import { isListHistory } from './build-index.ts';
+
+/** @throws Error for the first unsupported operation. */
+export function normalizeResults(operations: readonly Operation[]): readonly Operation[] {
+  // Without this check, a bank history whose transfers all failed would look like a register that was never written.
+  const unsupported = operations.find(({ type, f }) => type === 'fail' && !functions.has(f));
+  if (
+    unsupported !== undefined &&
+    operations.every(({ type, f }) => f === 'read' || (type === 'fail' && !functions.has(f)))
+  )
+    throw new Error(`Expected read, write, cas or append, found ${unsupported.f} in operation ${unsupported.id}`);
+  const isList = isListHistory(operations);
+  if (isList && operations.some(({ f }) => f !== 'append' && f !== 'read')) return operations;
+  const dataType = isList ? listAppend(null) : keyValue(null);
+  const read = dataType.reader?.(operations) ?? ((operation: Operation) => operation);
+  return operations.map((operation) =>
+    operation.type === 'fail' || !functions.has(operation.f) ? operation : rejectedWriteAsRead(read(operation)),
+  );
+}
+
+/** The functions that the index supports. Any other function is an error. */
+const functions: ReadonlySet<string> = new Set(['read', 'write', 'cas', 'append']);
+
+/** Converts a rejected write that returned the current value into a read. */
+function rejectedWriteAsRead(operation: Operation): Operation {
+  if (operation.f !== 'write') return operation;
+  const { current } = refusal(operation) ?? {};
+  return current === undefined ? operation : { ...operation, f: 'read', input: null, output: current };
+}

@@ -1,0 +1,115 @@
+/**
+ * Combines three search strategies. Depth-first search runs alone at first, which is nearly always enough for a legal
+ * history. Then three strategies take turns until one reaches a verdict: windows around the point where the search got
+ * stuck, breadth-first search, and depth-first search. The total cost is a small multiple of the cost of the best
+ * strategy.
+ */
+import type { Operation } from '../../history/operation.ts';
+import type { DataType } from '../../data-types/data-type.ts';
+import type { Reached, Search, SearchResult } from '../resumable-search.ts';
+import { BreadthFirst } from './breadth-first.ts';
+import { DepthFirst } from './depth-first.ts';
+import { Moves } from './moves.ts';
+import type { Plan } from './plan.ts';
+import { States } from './states.ts';
+import { UsedClasses } from './used-classes.ts';
+import { Windows } from './windows.ts';
+
+/** The budget of the initial depth-first phase, which is ample for a search that rarely backtracks. */
+const initialBudget = { atLeast: 100_000, perReturn: 60 };
+
+const workPerTurn = 50_000;
+
+type Turn = 'windows' | 'breadth' | 'depth';
+
+export class PortfolioSearch implements Search {
+  readonly #dataType: DataType<unknown>;
+  readonly #plan: Plan;
+  readonly #states: States;
+  readonly #used: UsedClasses;
+  /** Whether lookahead pruning can reject a state because of operations that are called later. */
+  readonly #usesLookahead: boolean;
+  readonly #depth: DepthFirst;
+  #breadth: BreadthFirst | undefined;
+  #windows: Windows | undefined;
+  #turn: Turn = 'depth';
+  /** The remaining work budget of the current turn. */
+  #left: number;
+
+  constructor(dataType: DataType<unknown>, plan: Plan) {
+    this.#dataType = dataType;
+    this.#plan = plan;
+    this.#usesLookahead = plan.outlook?.isViable !== undefined;
+    this.#states = new States(dataType, plan.effects, plan.outlook);
+    this.#used = new UsedClasses(plan.classes.length);
+    this.#depth = new DepthFirst(this.#moves());
+    this.#left = Math.max(initialBudget.atLeast, plan.returns.length * initialBudget.perReturn);
+  }
+
+  advance(work: number): SearchResult | undefined {
+    const until = this.work + work;
+    while (this.work < until) {
+      const before = this.work;
+      const result = this.#runTurn(Math.min(until - before, this.#left));
+      if (result !== undefined) return this.#usesLookahead && !result.legal ? this.#violationAtEnd() : result;
+      this.#left -= this.work - before;
+      if (this.#left <= 0 || this.work === before) this.#nextTurn();
+    }
+    return undefined;
+  }
+
+  #runTurn(work: number): SearchResult | undefined {
+    if (this.#turn === 'depth') return this.#depth.advance(work);
+    if (this.#turn === 'breadth') {
+      if (this.#breadth === undefined) {
+        const moves = this.#moves();
+        this.#breadth = new BreadthFirst(moves, 0, [moves.start()]);
+      }
+      return this.#breadth.advance(work);
+    }
+    this.#windows ??= new Windows(this.#dataType, this.#plan, this.#states, this.#used);
+    const { events } = this.reached;
+    return this.#windows.hasMore(events) ? this.#windows.advance(work, events) : undefined;
+  }
+
+  /**
+   * Blames the last return. With lookahead, the operation that ruled out a state may come after the point where the
+   * search got stuck.
+   */
+  #violationAtEnd(): SearchResult {
+    const { returns, operations } = this.#plan;
+    return { legal: false, at: operations[returns.at(-1) as number] as Operation };
+  }
+
+  #nextTurn(): void {
+    this.#turn = this.#turn === 'depth' ? 'windows' : this.#turn === 'windows' ? 'breadth' : 'depth';
+    this.#left = workPerTurn;
+  }
+
+  #moves(): Moves {
+    return new Moves(this.#dataType, this.#plan, this.#states, this.#used);
+  }
+
+  get work(): number {
+    return this.#depth.work + (this.#breadth?.work ?? 0) + (this.#windows?.work ?? 0);
+  }
+
+  get bytes(): number {
+    const all = [this.#depth, this.#breadth, this.#windows, this.#states, this.#used];
+    return all.reduce((sum, one) => sum + (one?.bytes ?? 0), 0);
+  }
+
+  get reached(): Reached {
+    return this.#further.reached;
+  }
+
+  order(work: number = Infinity): Operation[] | undefined {
+    return this.#further.order(work);
+  }
+
+  /** The search that got further. If either has found a complete order, this is that search. */
+  get #further(): DepthFirst | BreadthFirst {
+    const [depth, breadth] = [this.#depth, this.#breadth];
+    return breadth !== undefined && breadth.reached.events > depth.reached.events ? breadth : depth;
+  }
+}

@@ -1,0 +1,338 @@
+/**
+ * The linearization under construction: the operations ordered so far, and the pending ones. An undo log supports
+ * backtracking without copying. It uses the pruning rules of the general search (docs/general-engine.md): a read is
+ * linearized as early as possible (R1), equivalent indeterminate operations are only counted (R3), and a write may be
+ * hidden by the next write (R6).
+ */
+import { cellsOf } from '../../intake/columns.ts';
+import { absent, before, type RegisterLog, never } from '../chain-zone/register-log.ts';
+import { hashPair } from '../general/pair-map.ts';
+
+/** The kinds of undo log entry. The kind occupies the low two bits, and the operation or class the rest. */
+const called = 0;
+const settled = 1;
+const known = 2;
+const used = 3;
+
+export class Linearization {
+  readonly log: RegisterLog;
+  readonly pending: PendingList = new PendingList();
+  readonly classes: InfoClasses = new InfoClasses();
+  value = 0;
+  /** The order so far. Only the first `length` entries are valid. */
+  order: Int32Array = new Int32Array(0);
+  length = 0;
+  /** The index in the order of the last blind write, or `before` if there is none. */
+  blind: number = before;
+  /** The length of the undo log. */
+  steps = 0;
+  /** The number of operations inspected, which counts as work. */
+  inspected = 0;
+  /** A hash of how many members of each class are in the order. */
+  usage = 0;
+  /** For each called operation, 1 if it is in the order or hidden. */
+  isSettled: Uint8Array = new Uint8Array(0);
+  /** For each operation, the length of the order when it was called. */
+  #called: Int32Array = new Int32Array(0);
+  /** For each hidden operation, the index in the order of the write that hides it. */
+  #hidden: Int32Array = new Int32Array(0);
+  #steps: Int32Array = new Int32Array(0);
+
+  constructor(log: RegisterLog) {
+    this.log = log;
+  }
+
+  /** Resets to the empty order. Returns false if there are too many classes of indeterminate operations. */
+  reset(): Generator<void, boolean> {
+    const { size, initial } = this.log;
+    if (this.order.length < size) {
+      this.order = cellsOf(size);
+      this.#called = cellsOf(size);
+      this.#hidden = cellsOf(size);
+      this.#steps = cellsOf(size * 2);
+      this.isSettled = new Uint8Array(size);
+    }
+    this.#hidden.fill(absent, 0, size);
+    this.pending.clear(size);
+    this.value = initial;
+    this.length = 0;
+    this.blind = before;
+    this.steps = 0;
+    this.usage = 0;
+    return this.classes.classify(this.log);
+  }
+
+  call(operation: number): void {
+    const { observed, produced } = this.log;
+    this.#called[operation] = this.length;
+    this.isSettled[operation] = 0;
+    if (produced[operation] === absent && observed[operation] === this.value) {
+      this.isSettled[operation] = 1;
+      this.order[this.length++] = operation;
+      return;
+    }
+    this.pending.append(operation);
+    this.#pushUndo(operation, called);
+  }
+
+  /** Makes one more member of the class available. */
+  callClassMember(kind: number): void {
+    const { classes } = this;
+    classes.called[kind] = (classes.called[kind] as number) + 1;
+    this.#pushUndo(kind, known);
+  }
+
+  /** Whether this mutator is legal in the current state. */
+  canBeNext(operation: number): boolean {
+    const seen = this.log.observed[operation] as number;
+    return seen === absent || seen === this.value;
+  }
+
+  /** Linearizes a pending mutator, followed by the pending reads of its value. */
+  linearize(operation: number): void {
+    this.#settle(operation);
+    this.#append(operation);
+  }
+
+  /** Linearizes the next member of the class. */
+  use(kind: number): void {
+    const { classes } = this;
+    const times = classes.used[kind] as number;
+    classes.used[kind] = times + 1;
+    this.usage = (this.usage + hashPair(kind, 0)) | 0;
+    this.#pushUndo(kind, used);
+    this.#append(classes.members[kind]?.[times] as number);
+  }
+
+  /**
+   * Whether the operation is a blind write that can be hidden, because another blind write was linearized after its
+   * call.
+   */
+  isFree(operation: number): boolean {
+    return this.log.observed[operation] === absent && this.blind >= (this.#called[operation] as number);
+  }
+
+  /** Whether it is the only pending operation and there are no indeterminate operations to consider. */
+  isAlone(operation: number): boolean {
+    const { pending, classes } = this;
+    return (
+      pending.next[pending.end] === operation && pending.next[operation] === pending.end && classes.members.length === 0
+    );
+  }
+
+  /** Hides a free operation. */
+  hide(operation: number): void {
+    this.#settle(operation);
+    this.#hidden[operation] = this.blind;
+  }
+
+  /** Undoes all but the first `steps` steps. The caller must restore `value`, `length`, `blind` and `usage`. */
+  undoTo(steps: number): void {
+    const { classes, pending } = this;
+    while (this.steps > steps) {
+      const step = this.#steps[--this.steps] as number;
+      const subject = step >> 2;
+      if ((step & 3) === called) pending.remove(subject);
+      else if ((step & 3) === settled) {
+        pending.restore(subject);
+        this.isSettled[subject] = 0;
+      } else if ((step & 3) === known) classes.called[subject] = (classes.called[subject] as number) - 1;
+      else classes.used[subject] = (classes.used[subject] as number) - 1;
+    }
+  }
+
+  /** Hashes the configuration for memoization. Configurations that allow the same continuations get the same hash. */
+  hash(event: number): number {
+    const { pending } = this;
+    let hash = hashPair(event, this.value) ^ this.usage;
+    for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
+      hash ^= hashPair(one, Number(this.isFree(one)));
+      this.inspected++;
+    }
+    return hash;
+  }
+
+  /** Returns the complete order, with each hidden operation directly before the write that hides it. */
+  toOrder(): number[] {
+    const { order, length } = this;
+    const hidden = this.#hidden.subarray(0, this.log.size);
+    const ahead = new Map<number, number[]>();
+    for (const [operation, index] of hidden.entries()) {
+      if (index === absent) continue;
+      const others = ahead.get(index);
+      if (others === undefined) ahead.set(index, [operation]);
+      else others.push(operation);
+    }
+    return Array.from(order.subarray(0, length)).flatMap((one, index) => [...(ahead.get(index) ?? []), one]);
+  }
+
+  #settle(operation: number): void {
+    this.pending.remove(operation);
+    this.isSettled[operation] = 1;
+    this.#hidden[operation] = absent;
+    this.#pushUndo(operation, settled);
+  }
+
+  #append(operation: number): void {
+    const { log, pending } = this;
+    if (log.observed[operation] === absent) this.blind = this.length;
+    this.order[this.length++] = operation;
+    const value = log.produced[operation] as number;
+    this.value = value;
+    for (let one = pending.next[pending.end] as number; one !== pending.end; one = pending.next[one] as number) {
+      this.inspected++;
+      if (log.observed[one] !== value || log.produced[one] !== absent) continue;
+      this.#settle(one);
+      this.order[this.length++] = one;
+    }
+  }
+
+  #pushUndo(subject: number, kind: number): void {
+    this.#steps[this.steps++] = subject * 4 + kind;
+  }
+}
+
+// A doubly linked list of the operations that have been called but not linearized. Removed operations can be restored
+// in reverse order (dancing links; Knuth, "The Art of Computer Programming" 4B, section 7.2.2.1).
+
+export class PendingList {
+  /** The successor of each operation. The entry after the last operation is the sentinel. */
+  next: Int32Array = new Int32Array(1);
+  #previous: Int32Array = new Int32Array(1);
+  /** The sentinel. Iteration starts here and ends when `next` leads back to it. */
+  end = 0;
+
+  clear(size: number): void {
+    if (this.next.length <= size) {
+      this.next = cellsOf(size + 1);
+      this.#previous = cellsOf(size + 1);
+    }
+    this.end = size;
+    this.next[size] = size;
+    this.#previous[size] = size;
+  }
+
+  append(operation: number): void {
+    const last = this.#previous[this.end] as number;
+    this.next[last] = operation;
+    this.#previous[operation] = last;
+    this.next[operation] = this.end;
+    this.#previous[this.end] = operation;
+  }
+
+  remove(operation: number): void {
+    const [previous, next] = [this.#previous[operation] as number, this.next[operation] as number];
+    this.next[previous] = next;
+    this.#previous[next] = previous;
+  }
+
+  /**
+   * Reinserts the operation at its previous position. All operations that were removed after it must have been
+   * restored.
+   */
+  restore(operation: number): void {
+    this.next[this.#previous[operation] as number] = operation;
+    this.#previous[this.next[operation] as number] = operation;
+  }
+}
+
+// Groups the indeterminate operations of one register into equivalence classes. Operations that expect and write the
+// same values are interchangeable once they have been called. Operations whose value was never observed are omitted,
+// because they cannot explain any result.
+
+/** The maximum number of classes, per value and in total. Beyond that, the general search takes over. */
+const maxClasses = { perValue: 64, total: 1_000 };
+/** The amount of work between two yields, about a millisecond. */
+const perPiece = 2 ** 14;
+
+export class InfoClasses {
+  /** The class of each indeterminate operation, or `absent` if it was omitted. */
+  classOf: Int32Array = new Int32Array(0);
+  /** For each value, the first class that writes it. */
+  first: Int32Array = new Int32Array(0);
+  /** For each class, the next class that writes the same value. */
+  readonly next: number[] = [];
+  /** The value that each class expects, and the value that it writes. */
+  readonly observed: number[] = [];
+  readonly produced: number[] = [];
+  /**
+   * For each class, the number of members that have been called and the number that are linearized. Members are used in
+   * invocation order.
+   */
+  readonly called: number[] = [];
+  readonly used: number[] = [];
+  /** The members of each class, in invocation order. */
+  readonly members: number[][] = [];
+  /** For each value, 1 if an operation observed it. */
+  isObserved: Uint8Array = new Uint8Array(0);
+
+  /** Builds the classes. Returns false if there are too many. Yields periodically. */
+  *classify({ size, values, returned, observed, produced }: RegisterLog): Generator<void, boolean> {
+    if (this.classOf.length < size) this.classOf = cellsOf(size);
+    if (this.first.length < values) {
+      this.first = cellsOf(values);
+      this.isObserved = new Uint8Array(values);
+    }
+    this.first.fill(absent, 0, values);
+    this.isObserved.fill(0, 0, values);
+    for (const list of [this.next, this.observed, this.produced, this.called, this.used, this.members]) list.length = 0;
+    for (let operation = 0; operation < size; operation++) {
+      if ((observed[operation] as number) >= 0) this.isObserved[observed[operation] as number] = 1;
+    }
+    for (let operation = 0; operation < size; operation++) {
+      if (operation % perPiece === perPiece - 1) yield;
+      if (returned[operation] !== never) continue;
+      const [seen, left] = [observed[operation] as number, produced[operation] as number];
+      const kind = this.isObserved[left] === 1 ? this.#classFor(seen, left) : absent;
+      if (kind === undefined) return false;
+      this.classOf[operation] = kind;
+      if (kind !== absent) (this.members[kind] as number[]).push(operation);
+    }
+    return true;
+  }
+
+  #classFor(seen: number, left: number): number | undefined {
+    let kind = this.first[left] as number;
+    for (let looked = 0; kind !== absent; kind = this.next[kind] as number) {
+      if (this.observed[kind] === seen) return kind;
+      if (++looked === maxClasses.perValue) return undefined;
+    }
+    if (this.next.length === maxClasses.total) return undefined;
+    kind = this.next.push(this.first[left] as number) - 1;
+    this.first[left] = kind;
+    this.observed.push(seen);
+    this.produced.push(left);
+    this.called.push(0);
+    this.used.push(0);
+    this.members.push([]);
+    return kind;
+  }
+
+  /** Returns a class with an unused member that writes `value` and is legal in `state`, or `absent`. */
+  findWriter(value: number, state: number): number {
+    for (let kind = this.first[value] as number; kind !== absent; kind = this.next[kind] as number) {
+      if (this.hasUnused(kind) && (this.observed[kind] === absent || this.observed[kind] === state)) return kind;
+    }
+    return absent;
+  }
+
+  /** Whether a class that writes this value has an unused member. */
+  hasWriter(value: number): boolean {
+    for (let kind = this.first[value] as number; kind !== absent; kind = this.next[kind] as number) {
+      if (this.hasUnused(kind)) return true;
+    }
+    return false;
+  }
+
+  /** Whether a class with an unused member changes the value `from` to `to`. */
+  canChange(from: number, to: number): boolean {
+    for (let kind = this.first[to] as number; kind !== absent; kind = this.next[kind] as number) {
+      if (this.observed[kind] === from && this.hasUnused(kind)) return true;
+    }
+    return false;
+  }
+
+  hasUnused(kind: number): boolean {
+    return (this.called[kind] as number) > (this.used[kind] as number);
+  }
+}

@@ -1,0 +1,47 @@
+/** Tries the order that the data type guesses. A legal guess saves the search, and a wrong one costs little. */
+import type { Operation } from '../history/operation.ts';
+import { Rejection, type DataType, type Lookahead } from '../data-types/data-type.ts';
+
+/** The maximum number of operations. Guessing for more would exceed one time slice. */
+const maxOperations = 200_000;
+
+/** The work charged per step, in the units of the search. Some steps copy a large state. */
+const workPerStep = 10;
+
+/**
+ * Returns the guessed order if it is legal. `operations` must not contain `fail` operations, and `outlook` must have
+ * been built from them. Yields the amount of work done after each step.
+ */
+export function* tryGuessedOrder(
+  dataType: DataType<unknown>,
+  operations: readonly Operation[],
+  outlook?: Lookahead<unknown>,
+): Generator<number, readonly Operation[] | undefined> {
+  if (operations.length > maxOperations) return undefined;
+  const order = dataType.guess?.(operations);
+  if (order === undefined || !respectsRealTime(operations, order)) return undefined;
+  let state = dataType.init;
+  for (const operation of order) {
+    const next = outlook?.after?.(state, operation) ?? dataType.step(state, operation);
+    if (next instanceof Rejection) return undefined;
+    // Only unobserved effects lead to several possible states.
+    state = operation.type === 'info' ? (outlook?.simplest?.(next) ?? next) : next;
+    yield workPerStep;
+  }
+  return order;
+}
+
+/** Whether the order contains every successful operation, has no duplicates, and respects real time. */
+function respectsRealTime(operations: readonly Operation[], order: readonly Operation[]): boolean {
+  const placed = new Set(order);
+  const known = new Set(operations);
+  if (placed.size !== order.length || order.some((operation) => !known.has(operation))) return false;
+  if (operations.some((operation) => operation.type === 'ok' && !placed.has(operation))) return false;
+  let latestCall = -Infinity;
+  for (const { called, returned } of order) {
+    // Every earlier operation in the order must have been called before this one returned.
+    if (latestCall > returned) return false;
+    latestCall = Math.max(latestCall, called);
+  }
+  return true;
+}
