@@ -4,28 +4,29 @@ import { configDefaults, defineConfig } from 'vitest/config';
 const knossos = fileURLToPath(new URL('./knossos-ts/src/index.ts', import.meta.url));
 
 /**
- * What keeps no state between files, so that each worker loads the modules once and not once a file, which took longer
- * than most of these tests. What a test changes in the environment is put back after it.
+ * Options for tests that keep no state between files. Each worker loads the modules once rather than once per file,
+ * which would take longer than most of these tests. Stubbed environment variables are restored after each test.
  */
 const shared = { isolate: false, unstubEnvs: true, maxWorkers: '100%' };
-/** What needs all of the machine runs when the others have finished, one file after the other. */
+/** Options for tests that need the whole machine. They run last, one file at a time. */
 const alone = { fileParallelism: false, sequence: { groupOrder: 2 } };
 
-/** The ends of the names of the files that a mode runs, and how many random cases each has (`sampleSize`). */
+/** The file name suffixes that each mode runs, and its number of random cases (see `sampleSize`). */
 const modes: { readonly [mode: string]: { readonly endings: string; readonly samples: 'more' | 'many' } } = {
   slow: { endings: '.{slow,random}', samples: 'more' },
   random: { endings: '.random', samples: 'many' },
 };
 
 /**
- * `npm test` runs all files but `*.slow.test.ts`; `npm run test:slow` runs those, and `*.random.test.ts` once more, as does
- * `npm run test:random`. Who runs both of the first can leave the random ones out of `npm test` with `--mode no-random`.
+ * `npm test` runs all files except `*.slow.test.ts`. `npm run test:slow` runs those, and `*.random.test.ts` with more
+ * cases. `npm run test:random` runs only the random tests, with the most cases. If you run the slow tests too, `--mode
+ * no-random` omits the random tests from `npm test`.
  */
 export default defineConfig(({ mode }) => {
   const { endings = '', samples = 'few' } = modes[mode] ?? {};
   const slow = endings !== '';
   const others = slow ? [] : ['**/*.slow.test.ts', ...(mode === 'no-random' ? ['**/*.random.test.ts'] : [])];
-  // Slow tests start clusters and threads, which need a core of their own; vitest leaves them one by itself.
+  // Slow tests start clusters and threads, which need a core of their own. By default, vitest leaves one core free.
   const programs = { sequence: { groupOrder: 1 }, ...(slow ? {} : { maxWorkers: '100%' }) };
   const project = (
     name: string,
@@ -36,12 +37,14 @@ export default defineConfig(({ mode }) => {
     test: {
       name,
       include: [`${folders}/**/*${endings}.test.ts`],
-      // Only a test that hangs reaches its limit, however busy the machine is.
+      // The timeouts are long enough that only a hung test reaches them, even on a busy machine.
       testTimeout: 900_000,
       hookTimeout: 300_000,
       expect: { poll: { timeout: 120_000, interval: 10 } },
       // Programs that tests start should print the same everywhere, and contact no image registry.
       env: { SAMPLES: samples, CI: '', GITHUB_ACTIONS: '', HARNESS_PULL: 'never' },
+      // Node loads compiled code faster than vitest does.
+      server: { deps: { external: [/\/dist\/program\//] } },
       ...more,
       exclude: [...configDefaults.exclude, ...others, ...exclude],
     },
@@ -52,7 +55,7 @@ export default defineConfig(({ mode }) => {
       projects: [
         project('knossos-ts', 'knossos-ts', { ...shared, setupFiles: 'knossos-ts/src/testing/processor-time.ts' }),
         project('unit', '{src,systems,workloads,nemeses,reports}', shared),
-        project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs }),
+        project('whole', 'tests', { exclude: ['tests/{docker,browser}/**'], ...programs, ...(slow ? {} : shared) }),
         project('pages', 'tests/browser', programs),
         project('docker', 'tests/docker', alone),
       ],

@@ -1,9 +1,10 @@
-// Reads vitest's JSON report and exit status, and writes "PASSED FAILED" into a file. Skipped tests count as failed, because
-// a suite that skips silently would pass without testing anything. Exception: tests of ../shared/data if that is missing.
+// Reads vitest's JSON report and exit status, and writes "PASSED FAILED" to a file. Skipped tests count as failed,
+// because a suite that silently skips would pass without testing anything. Tests that need ../shared/data may be
+// skipped if that folder is missing.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
-const [report, counts, ended] = process.argv.slice(2);
+const [report, counts, exitStatus] = process.argv.slice(2);
 const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
 const dataIsMissing = !existsSync('../shared/data');
 const maySkip = (file) => dataIsMissing && readFileSync(file, 'utf8').includes('shared/data');
@@ -20,8 +21,8 @@ for (const { name, status, message, assertionResults } of testResults) {
     else if (!maySkip(name)) failures.push(`${file}: skipped: ${test.fullName}`);
   }
 }
-if (passed === 0) failures.push('no test has passed: the suite did not run');
+if (passed === 0) failures.push('no test passed: the suite did not run');
 // An unhandled rejection belongs to no test, and is missing from the report.
-if (failures.length === 0 && ended !== '0') failures.push(`vitest ended with ${ended}, although no test failed`);
+if (failures.length === 0 && exitStatus !== '0') failures.push(`vitest exited with ${exitStatus}, although no test failed`);
 for (const failure of failures) console.log(`FAIL  ${failure}`);
 writeFileSync(counts, `${passed} ${failures.length}\n`);

@@ -1,5 +1,6 @@
-// Runs the code of docs/adding-a-*.md in the current folder, where harness is installed, as somebody does who writes such
-// parts in a repository of their own: everything is imported from the package, and a configuration names the parts.
+// Runs the code in docs/adding-a-*.md in the current folder, where harness is installed. This mimics a user who writes
+// plugins in a separate repository: everything is imported from the package, and a configuration file registers the
+// plugins.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -39,14 +40,14 @@ export default defineConfig({
 `,
 );
 
-// The tests of the guides need vitest, which the checkout has.
+// The tests in the guides need vitest, so borrow it from the checkout.
 symlinkSync(join(checkout, 'node_modules/vitest'), 'node_modules/vitest');
 const rules = ['--strict', '--noEmit', '--allowImportingTsExtensions', '--skipLibCheck', '--types', ''];
 const options = { stdio: 'inherit' };
 execFileSync(tool('tsc'), [...rules, '--module', 'nodenext', '--target', 'es2023', ...files], options);
 execFileSync(tool('vitest'), ['run', '--root', '.'], options);
 
-/** Tests a system in the simulation, and compares the exit status. */
+/** Tests a system in simulation, and checks the exit status. */
 function expectRun(wanted, words) {
   const command = `--no-install harness test --config guides.config.ts --env sim --seed 1 ${words}`;
   const { status } = spawnSync('npx', command.split(' '), options);
@@ -54,5 +55,5 @@ function expectRun(wanted, words) {
 }
 expectRun(1, '--system lonely --workload pairs --nemesis none');
 expectRun(0, '--system raft --workload pairs --nemesis followers');
-// What the report of the guides has written.
+// Throws unless the CSV report from the guides wrote its file.
 readFileSync('store/latest/history.csv');

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""A client for harness: it reads one request per line, and answers each with one line.
+"""A client for harness: reads one request per line, and writes one response line for each.
 
-docs/other-languages.md describes the requests and answers. Only the standard library is needed.
+docs/other-languages.md describes the protocol. Only the standard library is needed.
 """
 import json
 import sys
@@ -12,7 +12,7 @@ import urllib.request
 direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
-def say(message):
+def send(message):
     print(json.dumps(message), flush=True)
 
 
@@ -23,7 +23,7 @@ def http(method, node, key, value=None):
         return response.read()
 
 
-def answer(request):
+def handle(request):
     node, key = request["node"], request["key"]
     if request["f"] == "read":
         return {"type": "ok", "value": json.loads(http("GET", node, key))}  # null: the key does not exist
@@ -31,15 +31,15 @@ def answer(request):
     return {"type": "ok"}
 
 
-say({"functions": ["read", "write"]})
+send({"functions": ["read", "write"]})
 for line in sys.stdin:
     request = json.loads(line)
     try:
-        result = answer(request)
+        result = handle(request)
     except urllib.error.HTTPError as error:
-        # Only if your store says so: "fail" means that the operation did not happen and never will.
+        # "fail" means that the operation did not and will not take effect. Use it only if your store guarantees that.
         result = {"type": "fail" if error.code == 400 else "info", "error": str(error)}
     except Exception as error:
-        # Nobody knows whether a request without an answer was carried out.
+        # A request that got no response may or may not have taken effect.
         result = {"type": "info", "error": str(error)}
-    say({"id": request["id"], **result})
+    send({"id": request["id"], **result})

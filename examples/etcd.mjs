@@ -12,14 +12,14 @@ export default defineStore({
       --advertise-client-urls http://${me.client} --listen-peer-urls http://${me.peer} --initial-advertise-peer-urls
       http://${me.peer} --initial-cluster ${all.map((node) => `${node.name}=http://${node.peer}`).join()}`.split(/\s+/),
   client({ url, options: { serializable } }) {
-    const ask = async (path, body) => {
+    const post = async (path, body) => {
       const response = await fetch(`${url}/v3/kv/${path}`, { method: 'POST', body: JSON.stringify(body) });
       if (response.ok) return await response.json();
       throw new Error(await response.text());
     };
     return {
-      read: async (key) => parse((await ask('range', { key: base64(key), serializable })).kvs?.[0]),
-      write: (key, value) => ask('put', { key: base64(key), value: base64(value) }),
+      read: async (key) => parse((await post('range', { key: base64(key), serializable })).kvs?.[0]),
+      write: (key, value) => post('put', { key: base64(key), value: base64(value) }),
     };
   },
   version: async (_client, { url }) => (await (await fetch(`${url}/version`)).json()).etcdserver,

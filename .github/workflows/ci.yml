@@ -1,4 +1,4 @@
-# What every change must pass: the fast tests on each supported version of Node, and all checks from a clean clone.
+# Checks for every change: the fast tests on each supported Node version, and the full suite from a clean clone.
 name: ci
 
 on:
@@ -42,5 +42,5 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 20
-      # Root, because it installs what is missing and shapes networks.
+      # Needs root to install missing packages and to inject network faults.
       - run: sudo env "PATH=$PATH" .ci/run

@@ -1,6 +1,6 @@
-# Every system under every nemesis in containers, by the commands of the README, and many new seeds of each in the
-# simulation. What a run leaves behind is kept, so that a red night can be read in the morning, and repeated with the
-# command that its report names.
+# Tests every system in containers under every nemesis, using the commands in the README, and runs many new seeds in
+# simulation. The results are uploaded, so that a failure can be inspected later and reproduced with the command in its
+# report.
 name: nightly
 
 on:
@@ -21,7 +21,7 @@ jobs:
       matrix:
         system: [craq, quorum, raft, two-phase-commit]
     env:
-      # The summary of the job says that reports are in this artifact.
+      # The job summary points to this artifact for the reports.
       HARNESS_ARTIFACT: reports-${{ matrix.system }}
       HISTORY: history
     steps:
@@ -30,7 +30,7 @@ jobs:
         with:
           node-version: 20
       - run: npm ci
-      # The results of earlier nights, with which this one is compared.
+      # Restore the results of earlier nights for comparison.
       - uses: actions/cache/restore@v6
         with:
           path: history
@@ -42,7 +42,7 @@ jobs:
         with:
           path: history
           key: history-${{ matrix.system }}-${{ github.run_id }}-${{ github.run_attempt }}
-      # Links to the latest runs are left out, because they would be uploaded as copies.
+      # Exclude the symlinks to the latest runs, which would be uploaded as copies.
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -55,7 +55,7 @@ jobs:
           retention-days: 30
 
   simulation:
-    name: ${{ matrix.system }} in the simulation, shard ${{ matrix.shard }}
+    name: ${{ matrix.system }} in simulation, shard ${{ matrix.shard }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     strategy:
@@ -65,7 +65,7 @@ jobs:
         shard: [1, 2, 3, 4, 5]
     env:
       SEEDS: 100000
-      # No night repeats the seeds of another.
+      # Each night uses a new range of seeds.
       FIRST: ${{ github.run_number }}000000
     steps:
       - uses: actions/checkout@v7
@@ -87,7 +87,7 @@ jobs:
           retention-days: 30
 
   stores:
-    name: ${{ matrix.store }}, as it is known
+    name: known results of ${{ matrix.store }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     strategy:
@@ -126,7 +126,7 @@ jobs:
       - run: npm run test:random
 
   merge:
-    name: all of the simulation
+    name: merge the simulation shards
     needs: simulation
     if: always()
     runs-on: ubuntu-latest

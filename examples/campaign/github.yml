@@ -1,4 +1,4 @@
-# Ten million seeds in 25 jobs, and a last job that joins their results. Copy it to .github/workflows/.
+# Runs ten million seeds in 25 jobs, then merges their results. Copy this file to .github/workflows/.
 name: campaign
 
 on: workflow_dispatch

@@ -1,4 +1,4 @@
-# Joins the results of the campaign in the folder all of the volume. kubectl logs job/harness-merge shows them.
+# Merges the campaign's results into /results/all. View them with: kubectl logs job/harness-merge
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,4 +1,4 @@
-# Ten million seeds in 100 shards, of which 50 run at a time. Its image is made from the Dockerfile beside it.
+# Runs ten million seeds in 100 shards, 50 at a time. Build the image from the Dockerfile in this folder.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -20,10 +20,10 @@ spec:
   backoffLimitPerIndex: 3
   podFailurePolicy:
     rules:
-      # The first rule that fits decides. harness exits with 2 as well when its machine is taken away.
+      # The first matching rule applies. This one comes first because an evicted harness also exits with 2.
       - action: Ignore
         onPodConditions: [{ type: DisruptionTarget, status: 'True' }]
-      # A shard that found something, or proved too little, has its result. It is not repeated, and the others continue.
+      # A failed or inconclusive shard has a result, so it is not retried. The other shards continue.
       - action: FailIndex
         onExitCodes: { containerName: harness, operator: In, values: [1, 2] }
   template:

@@ -11,7 +11,7 @@ permissions:
   contents: read
 
 env:
-  # What the uploaded runs are called, so that the summary can say where each report is.
+  # The name of the uploaded artifact. The job summary uses it to point to each report.
   HARNESS_ARTIFACT: harness-runs
 
 jobs:
@@ -24,13 +24,13 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      # The results of earlier nights, with which harness compares these.
+      # Restore the results of earlier nights for comparison.
       - uses: actions/cache/restore@v6
         with:
           path: harness-history
           key: harness-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: harness-
-      # Name the faults that your store supports. The job fails if one of them cannot be injected.
+      # List the faults that your store supports. The job fails if one of them cannot be injected.
       - run: >-
           npx harness matrix --env docker --nemesis partition,kill,pause --fail-on-skip
           --time-limit 30 --past-results harness-history
@@ -39,7 +39,7 @@ jobs:
         with:
           path: harness-history
           key: harness-${{ github.run_id }}-${{ github.run_attempt }}
-      # Links are left out, because they would be uploaded as copies.
+      # Exclude symlinks, which would be uploaded as copies.
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -1,6 +1,6 @@
-# Tests your store in scheduled pipelines, and shows the results in the tab "Tests" of the pipeline.
+# Tests your store in scheduled pipelines, and shows the results in the pipeline's Tests tab.
 # Copy this job to .gitlab-ci.yml in the repository of your store.
-# Partitions use network namespaces, so the runner must be privileged, as the Linux runners of GitLab.com are.
+# Partitions use network namespaces, so the runner must be privileged, like GitLab.com's Linux runners.
 # For your own runner, set privileged = true under [runners.docker] in its config.toml.
 harness:
   image: node:24
@@ -11,11 +11,11 @@ harness:
     - apt-get update
     - apt-get install -y --no-install-recommends iproute2 iptables
     - npm ci
-    # Name the faults that your store supports. The job fails if one of them cannot be injected.
+    # List the faults that your store supports. The job fails if one of them cannot be injected.
     - >-
       npx harness matrix --env local --nemesis partition,kill,pause --fail-on-skip
       --time-limit 30 --past-results harness-history --reporter junit
-  # The results of earlier nights, with which harness compares these.
+  # Keep the results of earlier nights for comparison.
   cache:
     key: harness-history
     paths:

@@ -1,15 +1,15 @@
 #!/bin/sh
-# Faults for a cluster in docker compose. docs/running-clusters.md explains the calls. Copy drop-packets.sh with it.
+# Faults for a cluster in docker compose. See docs/running-clusters.md. Needs drop-packets.sh in the same folder.
 # Compose finds the project as usual: run harness in its folder, or export COMPOSE_FILE or COMPOSE_PROJECT_NAME.
 set -eu
 
-# The service behind each address in --nodes.
+# Maps each address in --nodes to its service.
 service() {
   case $1 in
     *:8081) echo kv1 ;;
     *:8082) echo kv2 ;;
     *:8083) echo kv3 ;;
-    *) fail "$0 knows no service for $1" ;;
+    *) fail "$0 has no service for the address $1" ;;
   esac
 }
 

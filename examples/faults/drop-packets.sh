@@ -1,7 +1,7 @@
 #!/bin/sh
 # drop-packets.sh [ADDRESS...]: drops all packets from these IP addresses, and confirms that open connections to them
-# receive nothing more. Without addresses, it heals the partition. The scripts beside this file run it in the network
-# of a node, which needs iptables, ip, ss and ping.
+# receive no more data. Without addresses, it heals the partition. The other scripts in this folder run it in a node's
+# network namespace. Needs iptables, ip, ss and ping.
 set -eu
 
 # Set this to no if some nodes of your store never talk to each other, for example two replicas of one primary.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Faults for a StatefulSet in Kubernetes. docs/running-clusters.md explains the calls. Copy drop-packets.sh with it.
+# Faults for a StatefulSet in Kubernetes. See docs/running-clusters.md. Needs drop-packets.sh in the same folder.
 #
 # A NetworkPolicy may leave established connections open, and even a forced deletion sends SIGTERM first. So the faults
 # are injected from a sidecar. Add this to the pod template, and keep the data on a persistent volume:
@@ -15,7 +15,7 @@ set -eu
 # The name of the store's program, as pidof finds it.
 program=mykv
 
-# The pod behind each address in --nodes. This one is for addresses such as kv-0.kv:8080, from inside the cluster.
+# Maps each address in --nodes to its pod. This version handles in-cluster addresses such as kv-0.kv:8080.
 pod() { echo "${1%%[.:]*}"; }
 
 [ "$1" = list ] && echo kill partition && exit

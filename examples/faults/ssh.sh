@@ -1,6 +1,6 @@
 #!/bin/sh
-# Faults for a store that runs as a systemd service on machines that root can reach with ssh. docs/running-clusters.md
-# explains the calls. Copy drop-packets.sh with it. Run harness on another machine than the nodes.
+# Faults for a store that runs as a systemd service on machines that root can reach with ssh. See
+# docs/running-clusters.md. Needs drop-packets.sh in the same folder. Do not run harness on one of the nodes.
 set -eu
 
 service=mykv
@@ -26,8 +26,8 @@ case $action in
     for _ in 1 2 3; do ps -o stat=,pid=,comm= -p \$pid | grep ^T && exit; sleep 1; done; echo \$pid still runs; exit 1" ;;
   'end pause') on "$node" "if systemctl is-active --quiet $service; then systemctl kill --signal CONT $service; fi" ;;
   'begin partition')
-    # Replication often uses another network than clients, so each peer is asked for all of its addresses.
-    # Behind NAT, these lack the address in --nodes, so the node resolves that one too.
+    # Replication often uses a different network than clients do, so ask each peer for all of its addresses. Behind NAT,
+    # that list lacks the address in --nodes, so the node resolves that one too.
     addresses=
     for peer; do
       found=$(on "$peer" 'hostname --all-ip-addresses')

@@ -1,5 +1,5 @@
 /** End-to-end tests against a cluster that is already running. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { program } from '../integration/harness-program.ts';
@@ -74,16 +74,10 @@ test('a pause is not confirmed if the script has no effect', async () => {
 });
 
 test('faults are healed even if harness is killed', async () => {
-  const args = testArgs(
-    '--fault-script',
-    './faults.sh',
-    '--nemesis',
-    'pause:one',
-    '--nemesis-interval',
-    '60',
-    '--time-limit',
-    '90',
-  );
+  // The pause starts early and lasts long, so that harness cannot have healed it before it is killed.
+  const pause = { fault: { kind: 'pause', nodes: ['n1'] }, begunAt: 0.5e9, endAt: 600e9 };
+  writeFileSync(running.place.path('pause.json'), JSON.stringify({ timesFrom: 'main-phase', faults: [pause] }));
+  const args = testArgs('--fault-script', './faults.sh', '--schedule', 'pause.json');
   const harness = execa(process.execPath, [program, ...args], { cwd: running.place.folder, reject: false });
   await expect.poll(() => running.states().includes('T')).toBe(true);
   harness.kill('SIGKILL');

@@ -1,4 +1,4 @@
-/** The old names of options and network keys lead to the same plans as the current ones. */
+/** The aliases of options and network keys produce the same plans as the current names. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
@@ -10,8 +10,8 @@ import { Workplace } from './harness-program.ts';
 const environment = { ...simulation(), reason: '' };
 
 test('--set and --network accept the old names', () => {
-  const plan = (set: string, weather: string) =>
-    expand({ system: 'two-phase-commit', workload: 'counter', set: [set], weather, seed: 1 }, environment, catalogue)
+  const plan = (set: string, network: string) =>
+    expand({ system: 'two-phase-commit', workload: 'counter', set: [set], weather: network, seed: 1 }, environment, catalogue)
       .plan;
   expect(plan('patience=300,system.mostOpen=9,most=2', 'slowest=80,old=0.1,oldest=9')).toEqual(
     plan('timeout=300,maxOpen=9,max-increment=2', 'slow-max=80,late-duplicate=0.1,late-duplicate-max=9'),
@@ -27,13 +27,11 @@ test.each([
   expect(resolve(stored, catalogue).plan).toEqual(plan);
 });
 
-test.each(['test.json', 'results.json'])(
-  '%s keeps the original option names for programs that read it',
-  async (file) => {
-    using place = new Workplace();
-    await place.harness(...'test --env sim --system quorum --time-limit 1 --set timeout=300'.split(' '));
+test('test.json and results.json keep the original option names for programs that read them', async () => {
+  using place = new Workplace();
+  await place.inProcess(...'test --env sim --system quorum --time-limit 1 --set timeout=300'.split(' '));
+  for (const file of ['test.json', 'results.json'])
     expect(JSON.parse(readFileSync(place.path('store/latest', file), 'utf8'))).toMatchObject({
       plan: { systemOptions: { patience: 300 }, workloadOptions: { 'hot-key-share': 0 } },
     });
-  },
-);
+});

@@ -1,27 +1,20 @@
-/** `harness analyze` on history files of any origin. */
+/** Tests `harness analyze` on history files from other tools. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { formatNames } from 'knossos-ts';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { main } from '../../src/main.ts';
 import { type Ended, Workplace, program } from './harness-program.ts';
 
 let place: Workplace;
 beforeAll(() => void (place = new Workplace()));
 afterAll(() => place[Symbol.dispose]());
 
-/** Runs in this process, which is much faster. */
+/** Writes the history file and analyzes it. The project folder appears as F in errors. */
 async function analyze(name: string, text: string, ...words: readonly string[]): Promise<Ended> {
   writeFileSync(place.path(name), text);
-  const [out, err]: [string[], string[]] = [[], []];
-  const screen = {
-    print: (line: string): void => void out.push(line),
-    note: (line: string): void => void err.push(line),
-    colour: false,
-  };
-  const code = await main(['analyze', place.path(name), ...words], screen);
-  return { code, out: out.join('\n'), err: err.join('\n').replaceAll(place.folder, 'F') };
+  const result = await place.inProcess('analyze', place.path(name), ...words);
+  return { ...result, err: result.err.replaceAll(place.folder, 'F') };
 }
 
 const kv = [
@@ -31,7 +24,7 @@ const kv = [
   '{:process 1, :type :ok, :f :get, :key "0", :value ""}',
 ].join('\n');
 
-it('in the notation of Porcupine, which is found out', async () => {
+it('detects Porcupine\'s format', async () => {
   const { code, out } = await analyze('c1.txt', kv, '--model', 'append-string');
   expect(out).toMatch(/^linearizable as append-string: false \(0 of 1 key passed; violated on key 0\)\n/);
   expect(out).toContain('├ append "x" ┤\n');
@@ -39,7 +32,7 @@ it('in the notation of Porcupine, which is found out', async () => {
   expect(code).toBe(1);
 });
 
-it('in the order of the times, where the lines have another one and there is no index', async () => {
+it('sorts events by time if the lines are out of order and have no index', async () => {
   const lines = [
     '{:process 0, :type :invoke, :f :write, :value 1, :time 1766000000000000010}',
     '{:process 0, :type :ok, :f :write, :value 1, :time 1766000000000000040}',
@@ -55,7 +48,7 @@ it('in the order of the times, where the lines have another one and there is no 
   }
 });
 
-it('in the JSON of Elle, with transactions over several keys', async () => {
+it('reads Elle\'s JSON, with multi-key transactions', async () => {
   const json = `[{"index":0,"process":0,"type":"invoke","f":"txn","value":[["append",1,5],["r",2,null]]},
 {"index":1,"process":0,"type":"ok","f":"txn","value":[["append",1,5],["r",2,[]]]},
 {"index":2,"process":1,"type":"invoke","value":[["r",1,null]]},
@@ -65,17 +58,17 @@ it('in the JSON of Elle, with transactions over several keys', async () => {
   expect(code).toBe(0);
 });
 
-it('with the initial value that is given, and the convention of Knossos where it is asked for', async () => {
+it('honors --init and --nil-reads-match-anything', async () => {
   const read = (value: string): string =>
     `({:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${value}})`;
   expect((await analyze('a.edn', read('0'))).code).toBe(1);
   expect((await analyze('a.edn', read('0'), '--init', '0')).code).toBe(0);
   expect((await analyze('a.edn', read('nil'), '--init', '0')).code).toBe(1);
-  // Then it is unknown what that read saw, and there is no other operation.
+  // With this flag the result of the read is unknown, which leaves nothing to check.
   expect((await analyze('a.edn', read('nil'), '--init', '0', '--nil-reads-match-anything')).code).toBe(2);
 });
 
-it('for the consistency models that it keeps', async () => {
+it('checks several consistency models with --models', async () => {
   const stale = [
     [0, 'write', '1', '1'],
     [0, 'write', '2', '2'],
@@ -105,11 +98,11 @@ it.each<[readonly string[], string]>([
     ['--format', 'jsonl'],
     'F/c1.txt: Line 1: expected a JSON object, found "{:process 0, :type :invoke, :f :append, :key \\"0\\", :value \\"x\\""....',
   ],
-])('refuses %j in one sentence, with 254', async (words, message) => {
+])('rejects %j with exit code 254', async (words, message) => {
   expect(await analyze('c1.txt', kv, ...words)).toEqual({ code: 254, out: '', err: message });
 });
 
-it('refuses a process that acts after its info, naming the line', async () => {
+it('rejects a process that continues after an info, and reports the line', async () => {
   const text = kv.replace('{:process 0, :type :ok', '{:process 0, :type :info').replace('{:process 1', '{:process 0');
   const { code, err } = await analyze('c2.txt', text, '--model', 'append-string');
   expect(err).toMatchInlineSnapshot(
@@ -118,36 +111,33 @@ it('refuses a process that acts after its info, naming the line', async () => {
   expect(code).toBe(254);
 });
 
-describe('wherever the history comes from', () => {
-  const judged = 'linearizable as append-string: false (0 of 1 key passed; violated on key 0)';
+describe('reads the history', () => {
+  const verdict = 'linearizable as append-string: false (0 of 1 key passed; violated on key 0)';
 
   it.each([
     ['standard input', 'analyze - < kv.edn'],
-    ['standard input by its name', 'analyze /dev/stdin < kv.edn'],
+    ['/dev/stdin', 'analyze /dev/stdin < kv.edn'],
     ['a pipe', 'cat kv.edn | analyze /dev/stdin'],
     ['process substitution', 'analyze <(cat kv.edn)'],
   ])('from %s', async (_, command) => {
     writeFileSync(place.path('kv.edn'), kv);
     const start = `analyze() { "${process.execPath}" "${program}" analyze "$@" --model append-string; }; ${command}`;
     const { exitCode, stdout, stderr } = await execa('bash', ['-c', start], { cwd: place.folder, reject: false });
-    expect([exitCode, stdout.split('\n')[0], stderr]).toEqual([1, judged, '']);
+    expect([exitCode, stdout.split('\n')[0], stderr]).toEqual([1, verdict, '']);
   });
 
-  it("from the folder of a run of Jepsen's, and compressed", async () => {
+  it('from a compressed file in a Jepsen run folder', async () => {
     mkdirSync(place.path('jepsen'));
     writeFileSync(place.path('jepsen', 'history.edn.gz'), gzipSync(kv));
-    const screen = { print: (line: string): void => void out.push(line), note: () => undefined, colour: false };
-    const out: string[] = [];
-    expect(await main(['analyze', place.path('jepsen'), '--model', 'append-string'], screen)).toBe(1);
-    expect(out.join('\n').split('\n')[0]).toBe(judged);
+    const { code, out } = await place.inProcess('analyze', 'jepsen', '--model', 'append-string');
+    expect([code, out.split('\n')[0]]).toEqual([1, verdict]);
   });
 
-  it('and says where to look in a folder without one', async () => {
+  it('or suggests a subfolder if the folder has none', async () => {
     mkdirSync(place.path('store', 'latest'), { recursive: true });
-    const said: string[] = [];
-    const screen = { print: () => undefined, note: (line: string): void => void said.push(line), colour: false };
-    expect(await main(['analyze', place.path('store')], screen)).toBe(254);
-    expect(said.join('\n').replaceAll(place.folder, 'F')).toBe(
+    const { code, err } = await place.inProcess('analyze', place.path('store'));
+    expect(code).toBe(254);
+    expect(err.replaceAll(place.folder, 'F')).toBe(
       'F/store: expected a history, found a folder without history.edn, history.jsonl or history.txt; specify F/store/latest.',
     );
   });

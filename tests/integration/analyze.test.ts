@@ -1,4 +1,4 @@
-/** `harness analyze` on complete and damaged folders of runs. */
+/** Tests `harness analyze` on intact and damaged run folders. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Workplace } from './harness-program.ts';
@@ -6,10 +6,10 @@ import { Workplace } from './harness-program.ts';
 let place: Workplace;
 beforeAll(async () => {
   place = new Workplace();
-  const words = ['test', '--system', 'raft', '--env', 'sim', '--nemesis', 'partition', '--time-limit', '10'];
-  const good = await place.harness(...words, '--seed', '1', '--store', 'good');
-  const bad = await place.harness(...words, '--bug', 'stale-read', '--seeds', '30', '--seed', '1', '--store', 'bad');
-  if (good.code !== 0 || bad.code !== 1) throw new Error(`The runs to analyse went wrong:\n${good.out}\n${bad.out}`);
+  const run = (flags: string) => place.inProcess(...`test --system raft --env sim --seed 1 ${flags}`.split(' '));
+  const good = await run('--node-count 3 --time-limit 3 --rate 20 --store good');
+  const bad = await run('--bug stale-read --nemesis partition --time-limit 10 --store bad');
+  if (good.code !== 0 || bad.code !== 1) throw new Error(`Unexpected results during setup:\n${good.out}\n${bad.out}`);
 });
 afterAll(() => place[Symbol.dispose]());
 
@@ -27,56 +27,56 @@ const withoutEnd = (history: string): string => history.replace(/[^\n]*\n$/, '')
 const torn = (history: string): string => history.slice(0, -20);
 
 describe('analyze', () => {
-  it('gives the verdict of the run again, with its exit code', async () => {
-    const good = await place.harness('analyze', '--store', 'good');
+  it('reproduces the verdict and exit code of the run', async () => {
+    const good = await place.inProcess('analyze', '--store', 'good');
     expect(good.out).toContain('✓ Raft passed: the history is linearizable.');
     expect(good.code).toBe(0);
-    const bad = await place.harness('analyze', 'bad/latest');
+    const bad = await place.inProcess('analyze', 'bad/latest');
     expect(bad.out).toContain('✗ Raft with the bug stale-read violated linearizability.');
     expect(bad.code).toBe(1);
   });
 
-  it('gives the verdict also where nothing can be written, and names what could not', async () => {
+  it('warns about a file that it cannot write, and still reports the verdict', async () => {
     const copy = damaged('good', (history) => history);
     rmSync(`${copy}/history.edn`);
     mkdirSync(`${copy}/history.edn`);
-    const { code, out, err } = await place.harness('analyze', copy);
+    const { code, out, err } = await place.inProcess('analyze', copy);
     expect(err).toMatch(/^Warning: history\.edn could not be written: /);
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(code).toBe(0);
   });
 
-  it('proves nothing by a bare history without operations, and prints its answer as JSON where that is wanted', async () => {
+  it('is inconclusive for an empty history, and supports --json', async () => {
     const empty = place.path('empty.jsonl');
     writeFileSync(empty, '');
-    const { code, out } = await place.harness('analyze', empty);
+    const { code, out } = await place.inProcess('analyze', empty);
     expect(out).toContain('nothing was checked: the history has no operations');
     expect(code).toBe(2);
-    const json = await place.harness('analyze', `${place.path('good/latest')}/history.jsonl`, '--json');
+    const json = await place.inProcess('analyze', `${place.path('good/latest')}/history.jsonl`, '--json');
     expect(JSON.parse(json.out)).toMatchObject({ verdict: { valid: true } });
     expect(json.code).toBe(0);
   });
 
-  it('drops a torn last line with a warning, and is then inconclusive: the end mark was in it', async () => {
-    const { code, out, err } = await place.harness('analyze', damaged('good', torn));
+  it('ignores a torn last line with a warning, and is inconclusive because that line was the end mark', async () => {
+    const { code, out, err } = await place.inProcess('analyze', damaged('good', torn));
     expect(err).toMatchInlineSnapshot(`"Warning: the last line of the history is incomplete and was ignored."`);
     expect(out).toContain('The run was cut short: its history has no end mark. Run it again.');
     expect(code).toBe(2);
   });
 
-  it('is at best inconclusive without an end mark, and a violation is one all the same', async () => {
-    expect((await place.harness('analyze', damaged('good', withoutEnd))).code).toBe(2);
-    expect((await place.harness('analyze', damaged('bad', withoutEnd))).code).toBe(1);
+  it('never passes a history without an end mark, but still reports a violation', async () => {
+    expect((await place.inProcess('analyze', damaged('good', withoutEnd))).code).toBe(2);
+    expect((await place.inProcess('analyze', damaged('bad', withoutEnd))).code).toBe(1);
   });
 
-  it('refuses any other malformed line with its number, also where it is JSON but no event', async () => {
+  it('rejects any other malformed line, and reports its number', async () => {
     const lineTen = (line: string) => (history: string) => {
       const lines = history.split('\n');
       lines[9] = line;
       return lines.join('\n');
     };
     const half = damaged('good', lineTen('{"index":9,"ti'));
-    expect(await place.harness('analyze', half)).toEqual({
+    expect(await place.inProcess('analyze', half)).toEqual({
       code: 254,
       out: '',
       err: `${half}/history.jsonl: Line 10: expected a JSON object, found "{\\"index\\":9,\\"ti".`,
@@ -85,24 +85,24 @@ describe('analyze', () => {
       'good',
       lineTen('{"index":9,"time":1,"process":-3,"type":"ok","f":"read","key":"k","value":1}'),
     );
-    expect((await place.harness('analyze', other)).err).toBe(
+    expect((await place.inProcess('analyze', other)).err).toBe(
       `${other}/history.jsonl: Line 10: expected "process" to be a non-negative integer or "nemesis", found "-3".`,
     );
     const ghost = damaged(
       'good',
       lineTen('{"index":9,"time":1,"process":99,"type":"ok","f":"read","key":"k","value":1}'),
     );
-    const { code, err } = await place.harness('analyze', ghost);
+    const { code, err } = await place.inProcess('analyze', ghost);
     expect(err).toMatch(/history\.jsonl: Event 9: process 99 completes read without having invoked it \(line 10\)\.$/);
     expect(code).toBe(254);
   });
 
-  it('judges a bare history, as JSON lines or as EDN', async () => {
+  it('checks a history file on its own, in JSON Lines or EDN', async () => {
     for (const file of ['history.jsonl', 'history.edn']) {
-      const good = await place.harness('analyze', `good/latest/${file}`);
+      const good = await place.inProcess('analyze', `good/latest/${file}`);
       expect(good.out).toMatch(/^linearizable as cas-register: true \(/);
       expect(good.code).toBe(0);
-      const bad = await place.harness('analyze', `bad/latest/${file}`);
+      const bad = await place.inProcess('analyze', `bad/latest/${file}`);
       expect(bad.out).toMatch(/^linearizable as cas-register: false \(/);
       expect(bad.code).toBe(1);
     }

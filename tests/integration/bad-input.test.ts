@@ -1,24 +1,16 @@
-/** Errors that only the user can fix exit with 254 and one sentence that includes the fix. */
-import { describe, expect, it, vi } from 'vitest';
-import { main } from '../../src/main.ts';
+/** Usage errors exit with 254 and print a message that includes the fix. */
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { reporters } from '../../src/cli/reporters.ts';
 import { stores } from '../../stores/index.ts';
 import { workloads } from '../../workloads/index.ts';
-import { type Ended, Workplace, program } from './harness-program.ts';
+import { Workplace, program } from './harness-program.ts';
 import { execa } from 'execa';
 
-/** Runs in this process, which is much faster. Nothing is started, because all of it is refused before. */
-async function harness(...words: readonly string[]): Promise<Ended> {
-  const [out, err]: [string[], string[]] = [[], []];
-  const screen = {
-    print: (text: string) => void out.push(text),
-    note: (text: string) => void err.push(text),
-    colour: false,
-  };
-  const code = await main(words, screen);
-  return { code, out: out.join('\n'), err: err.join('\n') };
-}
+const place = new Workplace();
+afterAll(() => place[Symbol.dispose]());
+
+const harness = (...words: readonly string[]) => place.inProcess(...words);
 
 const explore = (words: string): readonly string[] => ['explore', '--system', 'raft', ...words.split(' ')];
 const test = (words: string): readonly string[] => ['test', '--env', 'sim', ...words.split(' ')];
@@ -190,7 +182,7 @@ describe('bad arguments', () => {
     expect({ code, out, err }).toEqual({ code: 254, out: '', err: message });
   });
 
-  it('suggests the nearest flag for one that does not exist', async () => {
+  it('suggests the closest match for an unknown flag', async () => {
     const { code, err } = await harness(...test('--system raft --node-cuont 3'));
     expect(err).toMatch(
       /^Unknown flag of harness test "--node-cuont"\. Did you mean --node-count\? Known: --attempt-timeout, --bug, /,
@@ -198,7 +190,7 @@ describe('bad arguments', () => {
     expect(code).toBe(254);
   });
 
-  it('explains a wrong flag in English in a shell of another language', async () => {
+  it('reports an unknown flag in English regardless of the locale', async () => {
     vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
     const { code, err } = await harness('list', '--al');
     vi.unstubAllEnvs();
@@ -214,14 +206,14 @@ describe('bad arguments', () => {
     expect(code).toBe(254);
   });
 
-  it('refuses a word too many', async () => {
+  it('rejects an extra argument', async () => {
     const { code, err } = await harness(...test('--system raft now'));
     expect(err).toBe('Unexpected argument "now". See harness test --help.');
     expect(code).toBe(254);
   });
 });
 
-describe('a refusal with --json', () => {
+describe('an error with --json', () => {
   const cases: readonly (readonly [kind: string, words: string])[] = [
     ['usage', 'test --env sim --system rfat'],
     ['usage', 'test --nonsense'],
@@ -237,8 +229,8 @@ describe('a refusal with --json', () => {
   });
 });
 
-describe('a system whose options contradict each other', () => {
-  it('is refused before anything starts', async () => {
+describe('a system with contradictory options', () => {
+  it('is rejected before anything starts', async () => {
     const { code, out, err } = await harness(...test('--system raft --set electionMin=900 --set electionMax=600'));
     expect(out).toBe('');
     expect(err).toMatch(/election/);
@@ -247,9 +239,8 @@ describe('a system whose options contradict each other', () => {
   });
 });
 
-describe('a store where no folder can be made', () => {
-  it('is refused, also where the file system has folders that take none', async () => {
-    using place = new Workplace();
+describe('a results folder that cannot be created', () => {
+  it('is rejected, even under /proc, where the parent folder exists', async () => {
     const words = [program, 'test', '--env', 'sim', '--system', 'raft', '--seed', '1', '--store', '/proc/store'];
     // SIGKILL, in case the process hangs and handles no signals.
     const { exitCode, stderr } = await execa(process.execPath, words, {
@@ -263,10 +254,9 @@ describe('a store where no folder can be made', () => {
   });
 });
 
-describe('output that nobody reads to its end', () => {
-  it('costs neither the run nor its exit code', async () => {
-    using place = new Workplace();
-    const pipe = `"${process.execPath}" "${program}" test --env sim --system raft --time-limit 5 --seed 1 | head -n 1; echo "\${PIPESTATUS[0]}"`;
+describe('a closed output pipe', () => {
+  it('affects neither the run nor its exit code', async () => {
+    const pipe = `"${process.execPath}" "${program}" test --env sim --system raft --node-count 3 --time-limit 3 --rate 20 --seed 1 | head -n 1; echo "\${PIPESTATUS[0]}"`;
     const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: place.folder });
     expect(stdout.split('\n').at(-1)).toBe('0');
     expect(stderr).toBe('');
@@ -274,8 +264,7 @@ describe('output that nobody reads to its end', () => {
 });
 
 describe('help', () => {
-  it('has examples and exits 0, and the program itself passes exit codes on', async () => {
-    using place = new Workplace();
+  it('has examples and exits 0, and bin/harness propagates exit codes', async () => {
     expect(await place.harness('test', '--system', 'rfat')).toMatchInlineSnapshot(`
       {
         "code": 254,
@@ -295,19 +284,17 @@ describe('help', () => {
     ['help', '--help'],
     ['-h', '--help'],
   ])('harness %s is the same as harness %s', async (short, long) => {
-    using place = new Workplace();
-    const ended = await place.harness(...short.split(' '));
-    expect(ended).toEqual(await place.harness(...long.split(' ')));
-    expect([ended.code, ended.out]).toEqual([0, expect.stringContaining('-v, --version')]);
+    const result = await harness(...short.split(' '));
+    expect(result).toEqual(await harness(...long.split(' ')));
+    expect([result.code, result.out]).toEqual([0, expect.stringContaining('-v, --version')]);
   });
 
-  it('has the version, also as -v', async () => {
-    using place = new Workplace();
-    const { code, out } = await place.harness('-v');
+  it('prints the version for -v', async () => {
+    const { code, out } = await harness('-v');
     expect([code, out]).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+$/)]);
   });
 
-  it('lists only what has the name', async () => {
+  it('lists only the named item', async () => {
     const { out } = await harness('list', 'kill');
     expect(out).toMatch(/^kill \(nemesis\)\n( .*\n)+\nVariants \(--nemesis\):\n( {2}kill:\w+ .*\n?( {3}.*\n?)*)+$/);
     expect(JSON.parse((await harness('list', 'raft', '--json')).out)).toMatchObject({
@@ -321,7 +308,7 @@ describe('help', () => {
     expect(claims.out).not.toContain('raft');
   });
 
-  it('lists everything there is, also as JSON', async () => {
+  it('lists everything, as text or as JSON', async () => {
     const text = await harness('list');
     for (const word of ['raft', 'etcd', 'register', 'partition', 'html']) expect(text.out).toContain(word);
     const { systems } = JSON.parse((await harness('list', '--json')).out) as {

@@ -1,4 +1,4 @@
-/** What the log and the pages of a CI service show of a matrix in which one cell has a planted bug. */
+/** Tests the CI log and reports of a matrix in which one cell has a planted bug. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parseWorkflowCommands } from '../../reports/testing/github-runner.ts';
@@ -9,23 +9,23 @@ const words =
   'matrix --system raft,quorum --nemesis partition --env sim --seeds 1 --seed 1 --time-limit 10 --bug raft:stale-read';
 const sentence = /^While n1 \(primary\) was cut off .* that 7 was written\.$/;
 
-/** Runs the matrix, and returns the sentence of its failure besides what it printed and wrote. */
-async function failing(place: Workplace) {
+/** Runs the matrix. Returns its output, its JUnit file and the sentence that describes the failure. */
+async function runMatrix(place: Workplace) {
   const { code, out } = await place.harness(...words.split(' '), '--reporter', 'junit,json');
   const file = (name: string): string => readFileSync(place.path('store', name), 'utf8');
   const record = JSON.parse(file('record.json')) as CommandRecord;
   const [failed] = record.rows.filter(({ exitCode }) => exitCode === 1);
   expect(failed?.sentence).toMatch(sentence);
-  return { code, out, said: failed?.sentence ?? '', junit: file('junit.xml') };
+  return { code, out, message: failed?.sentence ?? '', junit: file('junit.xml') };
 }
 
-test('a plain log has five lines for the failure and one for what passed, and the JUnit file says the same', async () => {
+test('a plain log has five lines per failure and one per pass, and the JUnit file has the same message', async () => {
   using place = new Workplace({ CI: 'true' });
-  const { code, out, said, junit } = await failing(place);
+  const { code, out, message, junit } = await runMatrix(place);
   expect(code).toBe(1);
   const lines = out.split('\n');
   const first = lines.findIndex((line) => line.startsWith('✗'));
-  expect(lines[first + 1]).toBe(`  ${said} (first of 4 failures)`);
+  expect(lines[first + 1]).toBe(`  ${message} (first of 4 failures)`);
   expect(lines.slice(first, first + 5).map((line) => /^ *\S+/.exec(line)?.[0])).toEqual([
     '✗',
     '  While',
@@ -36,19 +36,19 @@ test('a plain log has five lines for the failure and one for what passed, and th
   expect(lines).toContainEqual(
     expect.stringMatching(/^✓ quorum × partition {3}linearizability holds, [\d,]+ operations$/),
   );
-  expect(junit).toContain(`<failure message="${said} (first of 4 failures)" type="linearizability violated">`);
+  expect(junit).toContain(`<failure message="${message} (first of 4 failures)" type="linearizability violated">`);
 });
 
-test('on GitHub, the annotation, the summary of the job and the JUnit file have the same sentence', async () => {
+test('on GitHub, the annotation, the job summary and the JUnit file have the same message', async () => {
   using place = new Workplace({ GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: 'summary.md' });
-  const { code, out, said, junit } = await failing(place);
+  const { code, out, message, junit } = await runMatrix(place);
   expect(code).toBe(1);
   const errors = parseWorkflowCommands(out).filter(({ command }) => command === 'error');
-  expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([`${said} (first of 4 failures)`]);
-  for (const text of [readFileSync(place.path('summary.md'), 'utf8'), junit]) expect(text).toContain(said);
+  expect(errors.map(({ data }) => data.split('\n')[0])).toEqual([`${message} (first of 4 failures)`]);
+  for (const text of [readFileSync(place.path('summary.md'), 'utf8'), junit]) expect(text).toContain(message);
 });
 
-test('on GitHub, no message is a command', async () => {
+test('on GitHub, messages cannot inject workflow commands', async () => {
   using place = new Workplace({ GITHUB_ACTIONS: 'true' });
   const { code, err } = await place.harness('test', '--system', 'a\n::error::b\n##[error]c');
   expect(code).toBe(254);

@@ -1,17 +1,21 @@
-/** The script of `harness completion`, in bash. */
+/** Tests the script from `harness completion` in bash. */
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { program } from './harness-program.ts';
 
-/** What bash would insert for its current word, which begins after a space, a colon or an equals sign. */
-async function offered(line: string): Promise<readonly string[]> {
+let script: string;
+beforeAll(async () => {
+  script = (await execa(program, ['completion'])).stdout;
+});
+/** Returns the completions for the last word of the line. Bash splits words at spaces, colons and equals signs. */
+async function complete(line: string): Promise<readonly string[]> {
   const press = `
-    eval "$("$1" completion)"
+    eval "$3"
     COMP_WORDBREAKS=$' \\t\\n"\\'><=;|&(:'
     COMP_LINE="$1 $2" COMP_POINT=$((\${#1} + 1 + \${#2})) COMP_WORDS=("$1")
     _harness
     printf '%s\\n' "\${COMPREPLY[@]}"`;
-  const { stdout } = await execa('bash', ['-u', '-c', press, 'bash', program, line]);
+  const { stdout } = await execa('bash', ['-u', '-c', press, 'bash', program, line, script]);
   return stdout.split('\n');
 }
 
@@ -23,5 +27,5 @@ it.each([
   ['test --workload reg', ['register']],
   ['test --store fold', ['']],
 ])('harness %s', async (line, expected) => {
-  expect(await offered(line)).toEqual(expected);
+  expect(await complete(line)).toEqual(expected);
 });

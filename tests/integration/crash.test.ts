@@ -13,7 +13,7 @@ const failing = (how: string): string =>
 it.each([
   ['thrown', "throw new Error('half a line')"],
   ['rejected', "void Promise.reject(new Error('half a line'))"],
-])('what is %s where nobody waits for it ends the program with 255, and without its stack', async (_, how) => {
+])('an unhandled error that is %s exits with 255 and no stack trace', async (_, how) => {
   const ended = await execa(process.execPath, ['--import', failing(how), program, 'doctor', '--env', 'local'], {
     reject: false,
   });
@@ -21,7 +21,7 @@ it.each([
   expect(ended.exitCode).toBe(255);
 });
 
-it('--verbose shows where in the sources', async () => {
+it('--verbose shows a stack trace with source positions', async () => {
   const broken = 'data:text/javascript,process.stdout.write = () => { throw new Error("broken"); }';
   const ended = await execa(process.execPath, ['--import', broken, program, 'list', '--verbose'], { reject: false });
   expect(ended.stderr).toMatch(/^The harness itself failed: broken\nError: broken\n(?: +at .*\n)+/);

@@ -1,4 +1,4 @@
-/** The check of determinism, on a system that is deterministic and on one that is not. */
+/** Tests the determinism check on a deterministic system and on a nondeterministic one. */
 import { describe, expect, it } from 'vitest';
 import { milliseconds } from '../../src/core/time.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -12,18 +12,18 @@ import type { ProtocolTypes, Protocol } from '../../src/protocol/protocol.ts';
 import type { AnyProtocolSystem } from '../../src/protocol/system.ts';
 import { workloads } from '../../workloads/index.ts';
 
-/** Sends a number to its peers from time to time, and answers every request with null. */
-const whispering = (number: (life: number) => number): Protocol<ProtocolTypes> => ({
+/** Periodically sends a number to its peers, and acknowledges every request. */
+const whispering = (number: (incarnation: number) => number): Protocol<ProtocolTypes> => ({
   name: 'whispering',
   start(_now, context, _records, effects) {
     effects.setTimer('whisper', milliseconds(50));
     return {
-      step(_at, input, given) {
-        if (input.kind === 'request') given.reply(input.id, { type: 'done' });
+      step(_at, input, out) {
+        if (input.kind === 'request') out.reply(input.id, { type: 'done' });
         if (input.kind !== 'timer') return;
-        given.setTimer('whisper', milliseconds(50));
+        out.setTimer('whisper', milliseconds(50));
         for (const peer of context.nodes)
-          if (peer !== context.self) given.send(peer, { type: `whisper ${number(context.life)}` });
+          if (peer !== context.self) out.send(peer, { type: `whisper ${number(context.life)}` });
       },
       inspect: () => ({ role: 'whisperer' }),
       peek: () => null,
@@ -59,7 +59,7 @@ const system = (protocol: Protocol<ProtocolTypes>): AnyProtocolSystem => ({
 });
 
 /** Uses a new simulation for each run, as the threads do. */
-function twinOf(protocol: Protocol<ProtocolTypes>): SeedThread {
+function createThread(protocol: Protocol<ProtocolTypes>): SeedThread {
   const catalogue = {
     systems: { whispering: system(protocol) },
     workloads,
@@ -68,7 +68,7 @@ function twinOf(protocol: Protocol<ProtocolTypes>): SeedThread {
     },
   };
   const { signal } = new AbortController();
-  const play = async (seed: number, steps: Step[]): Promise<SeedResult> => {
+  const runSeed = async (seed: number, steps: Step[]): Promise<SeedResult> => {
     const environment = simulation({ observe: (at, who, kind, input) => void steps.push({ at, who, kind, input }) });
     const choice = { ...environment, reason: '' };
     const request = { system: 'whispering', nodeCount: 2, timeLimit: 1, seed, set: ['read=1', 'write=0', 'cas=0'] };
@@ -80,28 +80,28 @@ function twinOf(protocol: Protocol<ProtocolTypes>): SeedThread {
     );
   };
   return {
-    run: (seed) => play(seed, []),
+    run: (seed) => runSeed(seed, []),
     record: async (seed) => {
       const steps: Step[] = [];
-      await play(seed, steps);
+      await runSeed(seed, steps);
       return steps;
     },
   };
 }
 
-describe('the check of determinism', () => {
+describe('the determinism check', () => {
   it('passes a system that takes the same steps every time', async () => {
-    const steady = twinOf(whispering((life) => life));
+    const steady = createThread(whispering((incarnation) => incarnation));
     const result = await runTwice(steady, steady)(7);
     expect(result.kind).not.toBe('finding');
     expect(result.trace?.events).toBeGreaterThan(50);
   });
 
-  it('names the first step that differs of a system that counts over its runs', async () => {
+  it('reports the first differing step of a system that keeps state between runs', async () => {
     let count = 0;
-    // State outside of the machine, which the next run inherits.
-    const careless = twinOf(whispering(() => ++count));
-    const result = await runTwice(careless, careless)(7);
+    // The counter lives outside the state machine, so the next run inherits it.
+    const leaky = createThread(whispering(() => ++count));
+    const result = await runTwice(leaky, leaky)(7);
     expect(result.kind).toBe('finding');
     expect(result.headline).toMatch(/^The run is not deterministic: it produced the traces \w{16} and \w{16}\.$/);
     expect(result.reasons[0]).toMatch(

@@ -74,7 +74,7 @@ describe('harness explore', () => {
 
   it('refuses an unwritable results folder before running any seed', async () => {
     for (const store of ['/dev/null', '/dev/full/x', '/dev/full']) {
-      const { code, out, err } = await explore(`--bug no-fsync --seeds 6 --seed 77 --store ${store}`);
+      const { code, out, err } = await place.inProcess(...`explore --system raft --bug no-fsync --seeds 6 --seed 77 --store ${store}`.split(' '));
       expect(err).toMatch(/^Cannot write to \/dev\/.* is not a folder\. Choose another folder with --store\.$/);
       expect(out).toBe('');
       expect(code).toBe(254);
@@ -190,7 +190,7 @@ describe('harness bugs', () => {
 
   it('rejects bad output paths and seeds before running any campaign', async () => {
     const refused = async (words: string): Promise<string> => {
-      const { code, out, err } = await bugs(`--bug no-fsync --campaigns 1 ${words}`);
+      const { code, out, err } = await place.inProcess(...`bugs --bug no-fsync --campaigns 1 ${words}`.split(' '));
       expect([code, out]).toEqual([254, '']);
       return err;
     };

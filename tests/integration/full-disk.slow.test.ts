@@ -1,4 +1,4 @@
-/** If a disk is full, harness names it and the fix, and still checks what was recorded. */
+/** If a disk is full, harness reports which one and how to fix it, and still checks the recorded history. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -17,7 +17,7 @@ beforeEach(({ skip }) => skip(whyNot !== null, whyNot ?? ''));
 const noSpace = (path: string): string =>
   `No space left on ${path}. Free some space, or choose another folder with --store DIR.`;
 const simulated = (store: string, ...more: readonly string[]) =>
-  place.harness(
+  place.inProcess(
     'test',
     '--system',
     'raft',
@@ -32,15 +32,15 @@ const simulated = (store: string, ...more: readonly string[]) =>
     ...more,
   );
 
-describe('a store that is full', () => {
-  it('is refused before the run, and no folder is left', async () => {
+describe('a full results folder', () => {
+  it('is rejected before the run, and no run folder is created', async () => {
     using disk = new SmallDisk(256);
     disk.fill(0);
     expect(await simulated(disk.path)).toMatchObject({ code: 254, err: noSpace(disk.path) });
     expect(existsSync(join(disk.path, 'latest'))).toBe(false);
   });
 
-  it('costs the record and not the verdict when it fills up during the run', async () => {
+  it('truncates the saved history if it fills up during the run, but the history is still checked', async () => {
     using disk = new SmallDisk(256);
     disk.fill(32);
     const { code, out } = await simulated(disk.path);
@@ -55,7 +55,7 @@ describe('a store that is full', () => {
     expect(again.code).toBe(2);
   });
 
-  it('costs the files that find no room, and not the verdict, when only the reports are left to write', async () => {
+  it('loses only the reports, not the verdict, if it fills up after the run', async () => {
     using disk = new SmallDisk(256);
     disk.fill(180);
     const { code, out, err } = await simulated(disk.path);
@@ -68,7 +68,7 @@ describe('a store that is full', () => {
     expect(code).toBe(2);
   });
 
-  it('does not take the verdicts of many seeds, but a command that lost its results has not passed', async () => {
+  it('does not affect the verdicts of a batch, but the command exits 2 because its results were lost', async () => {
     using disk = new SmallDisk(256);
     disk.fill(0);
     const { code, out, err } = await simulated(disk.path, '--seeds', '2');
@@ -85,7 +85,7 @@ describe('a store that is full', () => {
   });
 });
 
-test('a read-only store is refused before the run', async () => {
+test('a read-only results folder is rejected before the run', async () => {
   using disk = new SmallDisk(256);
   disk.makeReadOnly();
   expect(await simulated(disk.path)).toMatchObject({
@@ -98,7 +98,7 @@ test('a read-only store is refused before the run', async () => {
   });
 });
 
-test('runs on a read-only file system cannot be deleted, which is said once', async () => {
+test('deleting runs on a read-only file system reports a single error', async () => {
   using disk = new SmallDisk(8192);
   await simulated(disk.path);
   disk.makeReadOnly();
@@ -110,7 +110,7 @@ test('runs on a read-only file system cannot be deleted, which is said once', as
   });
 });
 
-test('a history that finds no room for its copy is no violation', async () => {
+test('no space for the temporary copy of a history is a machine error, not a violation', async () => {
   using disk = new SmallDisk(256);
   disk.fill(0);
   const event = { index: 0, time: 0, process: 0, f: 'write', key: 'k', value: 'x'.repeat(10_000), type: 'invoke' };

@@ -1,4 +1,4 @@
-/** Runs the compiled program in a new folder, as a user does. */
+/** Runs the compiled CLI in a temporary project folder. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 
 export const program: string = fileURLToPath(new URL('../../bin/harness', import.meta.url));
+const compiledMain = new URL('../../dist/program/main.js', import.meta.url).href;
 
 export interface Ended {
   readonly code: number;
@@ -17,11 +18,12 @@ export class Workplace implements Disposable {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'harness-cli-'));
   readonly #variables: { readonly [name: string]: string };
 
-  /** `variables`: those of the environment that differ from the tests' own. */
+  /** `variables` are added to the environment of each child process. */
   constructor(variables: { readonly [name: string]: string } = {}) {
     this.#variables = { NO_COLOR: '1', ...variables };
   }
 
+  /** Runs the CLI in a child process. */
   async harness(...words: readonly string[]): Promise<Ended> {
     const { exitCode, stdout, stderr } = await execa(process.execPath, [program, ...words], {
       cwd: this.folder,
@@ -32,15 +34,15 @@ export class Workplace implements Disposable {
     return { code: exitCode ?? -1, out: stdout, err: stderr };
   }
 
-  /** Interrupts it with SIGINT, as Ctrl-C does, once `word` appears in its output. */
-  async interrupted(word: string, ...words: readonly string[]): Promise<Ended> {
+  /** Runs the CLI in a child process, and sends SIGINT, as Ctrl-C does, once `marker` appears in its output. */
+  async interrupted(marker: string, ...words: readonly string[]): Promise<Ended> {
     const options = { cwd: this.folder, reject: false, timeout: 280_000, env: this.#variables } as const;
     const running = execa(process.execPath, [program, ...words], options);
-    let heard = '';
-    const listen = (piece: Buffer): void => {
-      const before = heard.includes(word);
-      heard += String(piece);
-      if (!before && heard.includes(word)) running.kill('SIGINT');
+    let output = '';
+    const listen = (chunk: Buffer): void => {
+      const wasSeen = output.includes(marker);
+      output += String(chunk);
+      if (!wasSeen && output.includes(marker)) running.kill('SIGINT');
     };
     running.stdout.on('data', listen);
     running.stderr.on('data', listen);
@@ -48,6 +50,30 @@ export class Workplace implements Disposable {
     return { code: exitCode ?? -1, out: stdout, err: stderr };
   }
 
+  /**
+   * Runs the CLI in this process, which avoids the startup and JIT warm-up of a child process. It changes the working
+   * directory, so calls must not overlap. It ignores the constructor's `variables`.
+   */
+  async inProcess(...words: readonly string[]): Promise<Ended> {
+    const { main } = (await import(compiledMain)) as typeof import('../../src/main.ts');
+    const result = { out: [] as string[], err: [] as string[] };
+    const terminal = {
+      print: (text: string): void => void result.out.push(text),
+      note: (text: string): void => void result.err.push(text),
+      colour: false,
+    };
+    const [cwd, argv] = [process.cwd(), process.argv];
+    process.chdir(this.folder);
+    // Printed commands take the program's name from argv.
+    process.argv = [process.execPath, program, ...words];
+    try {
+      const code = await main(words, terminal);
+      return { code, out: result.out.join('\n'), err: result.err.join('\n') };
+    } finally {
+      process.argv = argv;
+      process.chdir(cwd);
+    }
+  }
   path(...parts: readonly string[]): string {
     return join(this.folder, ...parts);
   }

@@ -1,4 +1,4 @@
-/** The compiled command line of the library, in its own process. */
+/** Tests the compiled knossos-ts CLI in a child process. */
 import { closeSync, openSync, readdirSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -35,7 +35,7 @@ const stale = [
   line(3, 2, 'ok', 'read', 5, null),
 ].join('');
 
-it('passes its exit codes on, and shows nobody a stack trace', async () => {
+it('propagates exit codes, and prints no stack trace', async () => {
   const bad = await run(['check', '-', '--model', 'register'], [], stale);
   expect(bad.stdout).toMatch(/^linearizable as register: false \(0 of 1 key passed; violated on key 5\)\n/);
   expect([bad.exitCode, bad.stderr]).toEqual([1, '']);
@@ -50,7 +50,7 @@ it('passes its exit codes on, and shows nobody a stack trace', async () => {
   expect((await run(['check', '-', '--model', 'register'])).exitCode).toBe(2);
 });
 
-it('does not mind when nobody reads its output to the end', async () => {
+it('tolerates a closed output pipe', async () => {
   writeFileSync(place.path('stale.jsonl'), stale);
   const pipe = `"${process.execPath}" "${program}" check stale.jsonl -m register | head -n 1; echo "\${PIPESTATUS[0]}"`;
   const { stdout, stderr } = await execa('bash', ['-c', pipe], { cwd: place.folder });
@@ -62,7 +62,7 @@ it.each([
   ['the library', `"${program}" check good.jsonl -m register`, 'knossos-ts'],
   ['the harness', `"${join(root, 'bin/harness')}" list`, 'harness'],
 ])(
-  '%s fails with 255, and not with the code of a violation, when its output cannot be written',
+  '%s exits with 255, not 1, if its output cannot be written',
   async (_, words, who) => {
     writeFileSync(place.path('good.jsonl'), stale.slice(0, stale.indexOf('{"index":2')));
     const command = `"${process.execPath}" ${words} > /dev/full`;
@@ -89,8 +89,8 @@ it.each([program, join(root, 'bin/harness')])('%s searches large histories in th
 });
 
 /**
- * Uses the keys in turn, each with a writer and a reader. The last read of key 7 is stale. The values are long, because numbers
- * would lie outside of the heap.
+ * Writes a history that cycles through the keys, each with one writer and one reader. The last read of key 7 is stale.
+ * The values are long strings, because numbers would be stored outside the heap.
  */
 function writeLarge(path: string, operations: number, keys: number): void {
   const file = openSync(path, 'w');
@@ -100,7 +100,7 @@ function writeLarge(path: string, operations: number, keys: number): void {
     const isLast = index + 4 * keys >= 2 * operations;
     for (let key = 0; key < keys; key++) {
       const [writer, reader] = [2 * key, 2 * key + 1];
-      const valueOf = (number: number): string => `${key} ${number} ${'x'.repeat(100)}`;
+      const valueOf = (number: number): string => `${key} ${number} ${'x'.repeat(400)}`;
       page +=
         line(index++, writer, 'invoke', 'write', key, valueOf(round)) +
         line(index++, reader, 'invoke', 'read', key, null);
@@ -112,9 +112,9 @@ function writeLarge(path: string, operations: number, keys: number): void {
   closeSync(file);
 }
 
-it('judges a file that is larger than the memory it may use, and leaves nothing behind', async () => {
+it('checks a file that is larger than its heap, and leaves no temporary files', async () => {
   const path = place.path('large.jsonl');
-  writeLarge(path, 300_000, 100);
+  writeLarge(path, 100_000, 100);
   expect(statSync(path).size).toBeGreaterThan(48 * 2 ** 20);
 
   const { exitCode, stdout, stderr } = await run(
@@ -124,20 +124,20 @@ it('judges a file that is larger than the memory it may use, and leaves nothing 
 
   expect(stderr).toBe('');
   expect(stdout).toMatch(/^linearizable as cas-register: false \(99 of 100 keys passed; violated on key 7\)\n/);
-  expect(stdout).toMatch(/300,000 operations \(jsonl\) read in .* and checked in \d+ parts in /);
+  expect(stdout).toMatch(/100,000 operations \(jsonl\) read in .* and checked in \d+ parts in /);
   expect(exitCode).toBe(1);
   expect(readdirSync(place.folder).filter((name) => name.startsWith('knossos-'))).toEqual([]);
 });
 
-it('ends with what it has when it is interrupted, and removes its temporary files', async () => {
+it('reports a partial result when interrupted, and removes its temporary files', async () => {
   const path = place.path('large.jsonl');
   const running = execa(
     process.execPath,
     ['--max-old-space-size=32', program, 'check', path, '--model', 'cas-register'],
     { cwd: place.folder, reject: false, timeout: 280_000, env: { TMPDIR: place.folder } },
   );
-  const begun = (): boolean => readdirSync(place.folder).some((name) => name.startsWith('knossos-'));
-  await expect.poll(begun, { interval: 10 }).toBe(true);
+  const hasTempFiles = (): boolean => readdirSync(place.folder).some((name) => name.startsWith('knossos-'));
+  await expect.poll(hasTempFiles, { interval: 10 }).toBe(true);
 
   running.kill('SIGINT');
 
@@ -145,5 +145,5 @@ it('ends with what it has when it is interrupted, and removes its temporary file
   expect(stderr).toBe('');
   expect(stdout).toMatch(/^linearizable as cas-register: unknown \(/);
   expect(exitCode).toBe(2);
-  expect(begun()).toBe(false);
+  expect(hasTempFiles()).toBe(false);
 });

@@ -1,4 +1,6 @@
-/** The README of the library: its example compiles and prints the documented output, and it covers all exports. */
+/**
+ * Checks the README of knossos-ts: its example compiles and prints the documented output, and it covers all exports.
+ */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -6,7 +8,7 @@ import { Readable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import { main } from '../../knossos-ts/src/cli/main.ts';
-import { openOver, root } from '../layers/program.ts';
+import { openOverlay, root } from '../layers/program.ts';
 
 const library = join(root, 'knossos-ts');
 const read = (path: string): string => readFileSync(join(library, path), 'utf8');
@@ -14,18 +16,18 @@ const readme = read('README.md');
 const example = /^```ts\n(.*?)^```$/ms.exec(readme)?.[1] ?? '';
 
 /** The expected output, from the comments below each print. */
-const promised = [...example.matchAll(/console\.log\(.*\n((?:\/\/ .*\n?)+)/g)].map((match) =>
+const documented = [...example.matchAll(/console\.log\(.*\n((?:\/\/ .*\n?)+)/g)].map((match) =>
   (match[1] ?? '').replaceAll(/^\/\/ /gm, '').trim(),
 );
 
 describe('the example', () => {
   it('has about twenty lines and compiles', () => {
     expect(example.trim().split('\n').length).toBeLessThanOrEqual(21);
-    using program = openOver([{ path: 'tests/readme-example.ts', text: example }]);
+    using program = openOverlay([{ path: 'tests/readme-example.ts', text: example }]);
     expect(program.errorsIn('tests/readme-example.ts')).toEqual([]);
   });
 
-  it('prints what its comments say', async () => {
+  it('prints the output in its comments', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'knossos-readme-'));
     const printed: unknown[] = [];
     const log = vi.spyOn(console, 'log').mockImplementation((text) => void printed.push(text));
@@ -37,12 +39,12 @@ describe('the example', () => {
       log.mockRestore();
       rmSync(folder, { recursive: true, force: true });
     }
-    expect(promised).toHaveLength(2);
-    expect(printed).toEqual(promised);
+    expect(documented).toHaveLength(2);
+    expect(printed).toEqual(documented);
   });
 });
 
-it('shows what the command line prints', async () => {
+it('the README shows the real output of the CLI', async () => {
   const history = [
     [1, 1, 'invoke', 'write', '41'],
     [2, 1, 'ok', 'write', '41'],
@@ -69,7 +71,7 @@ it('shows what the command line prints', async () => {
   expect(untimed(out)).toBe(untimed(shown));
 });
 
-it('names everything that the library exports', () => {
+it('the README mentions every export', () => {
   const names = [...read('src/index.ts').matchAll(/export (?:type )?\{([^}]*)\}/g)]
     .flatMap((match) => (match[1] ?? '').replaceAll(/\/\*\*.*?\*\//gs, '').split(','))
     .map((name) => name.replace(/^\s*(type )?(\w+ as )?/, '').trim())
@@ -78,7 +80,7 @@ it('names everything that the library exports', () => {
   expect(names.filter((name) => !new RegExp(`\\b${name}\\b`).test(readme))).toEqual([]);
 });
 
-it('and its pages link to what exists', () => {
+it('the README and the docs have no broken links', () => {
   const pages = ['README.md', ...readdirSync(join(library, 'docs')).map((name) => `docs/${name}`)];
   const broken = pages.flatMap((page) =>
     [...read(page).matchAll(/\]\((?!https?:)([^)#]+)[^)]*\)/g)]

@@ -1,4 +1,4 @@
-/** The whole program with local processes. The runs are short, because other tests check what runs find. */
+/** End-to-end tests on local processes. The runs are short, because other tests cover finding bugs. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -35,11 +35,11 @@ interface Results {
   }[];
 }
 
-const resultsIn = (store: string): Results =>
+const readResults = (store: string): Results =>
   JSON.parse(readFileSync(place.path(store, 'latest/results.json'), 'utf8')) as Results;
 
 describe('a run on local processes', () => {
-  it('of Raft with local reads is sequential and not linearizable, and its nodes agree in the end', async () => {
+  it('of Raft with local reads is sequential but not linearizable, and its nodes converge', async () => {
     const more = ['--set', 'reads=local', '--workload', 'converge', '--nemesis', 'partition', '--time-limit', '10'];
     const { code, out } = await place.harness(...words, ...more, '--store', 'stale');
     expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
@@ -48,7 +48,7 @@ describe('a run on local processes', () => {
     expect(code).toBe(0);
   });
 
-  it('of correct Raft under partitions is valid, with faults that were proven and healed', async () => {
+  it('of correct Raft under partitions passes, and all faults are confirmed and healed', async () => {
     const { code, out } = await place.harness(
       ...words,
       '--nemesis',
@@ -60,7 +60,7 @@ describe('a run on local processes', () => {
     );
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
     expect(code).toBe(0);
-    const { counts, faults } = resultsIn('cut');
+    const { counts, faults } = readResults('cut');
     expect(counts.ok).toBeGreaterThan(100);
     expect(counts.okDuringFaults).toBeGreaterThan(0);
     expect(faults.length).toBeGreaterThan(1);
@@ -78,25 +78,25 @@ describe('a run on local processes', () => {
         env: { NO_COLOR: '1' },
       },
     );
-    const broken = (): boolean => {
+    const hasFault = (): boolean => {
       try {
         return readFileSync(place.path('stop/latest/history.jsonl'), 'utf8').includes('"mark":"begun"');
       } catch {
         return false;
       }
     };
-    await expect.poll(broken).toBe(true);
+    await expect.poll(hasFault).toBe(true);
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toContain('Interrupted: healing the faults, stopping the nodes, then checking the history so far.');
     expect(stdout).toContain('The run was interrupted before its time limit. Run it again.');
     expect(exitCode).toBe(2);
-    const { faults } = resultsIn('stop');
+    const { faults } = readResults('stop');
     expect(faults.length).toBeGreaterThan(0);
     expect(faults.every(({ healed }) => healed.held)).toBe(true);
   });
 
-  it('leaves a history that can be analysed when it is killed', async () => {
+  it('leaves a history that can be analyzed when it is killed', async () => {
     const running = execa(process.execPath, [program, ...words, '--time-limit', '60', '--store', 'killed'], {
       cwd: place.folder,
       reject: false,

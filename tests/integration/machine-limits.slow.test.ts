@@ -1,4 +1,4 @@
-/** Limits of the machine are reported before a run begins, with exit code 254, the place and the fix. */
+/** Machine limits are reported before a run starts, with exit code 254, the cause and the fix. */
 import { mkdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ interface Limits {
   readonly temporary?: string;
 }
 
-async function refusal({ openFiles, temporary }: Limits, ...words: readonly string[]): Promise<string> {
+async function runWithLimits({ openFiles, temporary }: Limits, ...words: readonly string[]): Promise<string> {
   const limit = openFiles === undefined ? '' : `ulimit -n ${openFiles}; `;
   const { exitCode, stderr } = await execa(
     'sh',
@@ -34,20 +34,20 @@ async function refusal({ openFiles, temporary }: Limits, ...words: readonly stri
 const local = ['test', '--system', 'raft', '--env', 'local', '--time-limit', '1'];
 
 test('too few open files for the program itself', async () => {
-  expect(await refusal({ openFiles: 64 }, 'list')).toMatch(
+  expect(await runWithLimits({ openFiles: 64 }, 'list')).toMatch(
     /^harness needs at least 200 open files\. Raise the hard limit/,
   );
 });
 
 test('too few open files for the links between many nodes', async () => {
-  expect(await refusal({ openFiles: 256 }, ...local, '--node-count', '9')).toMatch(
+  expect(await runWithLimits({ openFiles: 256 }, ...local, '--node-count', '9')).toMatch(
     /^This process has reached its limit of open files\. Raise the hard limit/,
   );
 });
 
 test('a temporary folder that does not exist', async () => {
   const temporary = place.path('missing');
-  expect(await refusal({ temporary }, ...local)).toBe(
+  expect(await runWithLimits({ temporary }, ...local)).toBe(
     `The temporary folder ${temporary} does not exist. Create it, or set TMPDIR to another folder.`,
   );
 });
@@ -55,5 +55,5 @@ test('a temporary folder that does not exist', async () => {
 test('a temporary folder whose path is too long for sockets', async () => {
   const temporary = place.path('x'.repeat(100));
   mkdirSync(temporary);
-  expect(await refusal({ temporary }, ...local)).toMatch(/Set TMPDIR to a folder with a shorter path\.$/);
+  expect(await runWithLimits({ temporary }, ...local)).toMatch(/Set TMPDIR to a folder with a shorter path\.$/);
 });

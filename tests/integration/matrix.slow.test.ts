@@ -1,4 +1,4 @@
-/** `harness matrix` in the simulation, from its arguments to its exit code, its table and its record. */
+/** End-to-end tests of `harness matrix` in simulation: exit code, table and record. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -14,16 +14,16 @@ beforeAll(() => {
 afterAll(() => place[Symbol.dispose]());
 
 const words = (text: string): readonly string[] => ['matrix', '--env', 'sim', '--seed', '1', ...text.split(' ')];
-const matrix = (text: string) => place.harness(...words(text));
+const matrix = (text: string) => place.inProcess(...words(text));
 
-const recordIn = (store: string): CommandRecord => {
+const readRecord = (store: string): CommandRecord => {
   const [name = ''] = readdirSync(place.path(store, 'records'));
   return JSON.parse(readFileSync(place.path(store, 'records', name), 'utf8')) as CommandRecord;
 };
 const titles = ({ rows }: Pick<CommandRecord, 'rows'>): readonly string[] => rows.map(({ title }) => title);
 
 describe('a matrix', () => {
-  it('goes on after a planted bug, skips what is not possible, and exits 1', async () => {
+  it('continues after a planted bug, skips unsupported cells, and exits 1', async () => {
     const { code, out, err } = await matrix(
       '--system raft,quorum --nemesis partition,membership --seeds 3 --time-limit 10 --bug raft:stale-read --store red',
     );
@@ -34,14 +34,14 @@ describe('a matrix', () => {
     expect(out).toMatch(/Skipped\n {2}quorum × membership:\n {4}The nemesis membership needs membership changes/);
     expect(out.split('\n').at(-1)).toBe('4 cells: 2 passed, 1 failed, 0 undecided, 1 skipped.');
     expect(code).toBe(1);
-    const record = recordIn('red');
+    const record = readRecord('red');
     expect(record).toMatchObject({
       command: 'matrix',
       exitCode: 1,
       matrix: { rows: [0, 1, 2], skipped: [3], left: [] },
     });
     const [red] = record.rows;
-    // The log while it runs, the table and the record say the same, and the command repeats it.
+    // The progress log, the table and the record contain the same sentence, and the printed command reproduces it.
     expect(out.replaceAll(/\n +/g, ' ').split(red?.sentence ?? 'nothing')).toHaveLength(3);
     const again = await place.harness(...(red?.repeat ?? '').split(' ').slice(1), '--store', 'again');
     expect(again.out).toContain(red?.sentence);
@@ -50,7 +50,7 @@ describe('a matrix', () => {
 
   it('prints only its record with --json', async () => {
     const { code, out } = await matrix('--system raft --nemesis kill --seeds 2 --store json --json');
-    expect(JSON.parse(out)).toEqual(recordIn('json'));
+    expect(JSON.parse(out)).toEqual(readRecord('json'));
     expect(code).toBe(0);
   });
 
@@ -66,7 +66,7 @@ describe('a matrix', () => {
     ['--bug stale-read', '--bug must include the system, for example raft:stale-read; got "stale-read".'],
     ['--shard 0/5', '--shard counts from 1, so the first of 5 is 1/5; got "0/5".'],
     ['--resume', 'There is no interrupted matrix in store.'],
-  ])('refuses %s at once', async (text, message) => {
+  ])('rejects %s before running anything', async (text, message) => {
     const { code, out, err } = await matrix(text);
     expect(err).toContain(message);
     expect([code, out]).toEqual([254, '']);
@@ -78,7 +78,7 @@ describe('a matrix', () => {
     expect(code).toBe(2);
   });
 
-  it('runs what the configuration says, with the parts that it defines', async () => {
+  it('uses the matrix and the plugins from the configuration', async () => {
     using own = new Workplace();
     const file = own.path('harness.config.mjs');
     const nemesis = `{ name: 'nap', summary: 'Pauses n1.', needs: ['pause'], variants: [{ name: 'n1', summary: 'n1.',
@@ -100,26 +100,26 @@ describe('a matrix', () => {
 // Many short runs, so that a cell takes long enough to be interrupted.
 const three = '--system raft --nemesis kill,pause,partition --seeds 30 --time-limit 3 --nemesis-interval 1';
 
-describe('a matrix that is interrupted', () => {
-  it('prints its table, and goes on with the cells that are left', async () => {
+describe('an interrupted matrix', () => {
+  it('prints its table, and resumes with the remaining cells', async () => {
     const store = ['--store', 'night'];
     const first = await place.interrupted('✓', ...words(`${three} --reporter brief`), ...store);
     expect(first.code).toBe(2);
     expect(first.out).toMatch(/^3 cells: 1 passed, 0 failed, 0 undecided, 2 not run\.$/m);
     expect(first.out).toMatch(/^ {4}The matrix was interrupted\.\n {4}\S*harness matrix --resume --store night$/m);
-    // Nothing is left of the cell that was cut short.
+    // The interrupted cell leaves no run folder.
     expect(runFolders(place.path('night'))).toHaveLength(1);
     const other = await place.harness('matrix', '--resume', '--seeds', '2', ...store);
     expect([other.code, other.err]).toEqual([254, expect.stringContaining('has --seeds 30, not --seeds 2.')]);
     const second = await place.harness('matrix', '--resume', ...store);
     expect(second.out.split('\n').at(-1)).toBe('3 cells: 3 passed, 0 failed, 0 undecided.');
     expect(second.code).toBe(0);
-    expect(titles(recordIn('night'))).toEqual(['raft × kill', 'raft × pause', 'raft × partition']);
+    expect(titles(readRecord('night'))).toEqual(['raft × kill', 'raft × pause', 'raft × partition']);
     const third = await place.harness('matrix', '--resume', ...store);
     expect(third.code).toBe(254);
   });
 
-  it('loses one cell at most if it is killed', async () => {
+  it('loses at most one cell if it is killed', async () => {
     const running = execa(process.execPath, [program, ...words(`${three} --store dead`)], {
       cwd: place.folder,
       reject: false,
@@ -130,12 +130,12 @@ describe('a matrix that is interrupted', () => {
       .toContain('records');
     running.kill('SIGKILL');
     await running;
-    const before = recordIn('dead');
+    const before = readRecord('dead');
     expect(before.rows.length).toBeGreaterThan(0);
     const { code } = await place.harness('matrix', '--resume', '--store', 'dead');
     expect(code).toBe(0);
-    expect(recordIn('dead').rows.slice(0, before.rows.length)).toEqual(before.rows);
-    expect(titles(recordIn('dead'))).toHaveLength(3);
+    expect(readRecord('dead').rows.slice(0, before.rows.length)).toEqual(before.rows);
+    expect(titles(readRecord('dead'))).toHaveLength(3);
     expect(readdirSync(join(place.folder, 'dead', 'records'))).toHaveLength(1);
   });
 });

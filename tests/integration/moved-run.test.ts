@@ -1,4 +1,4 @@
-/** A run of a user's own parts, analyzed and replayed in another place than where it was made. */
+/** Tests analyzing and replaying a run that uses custom plugins after its folder was moved. */
 import { cpSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { Workplace } from './harness-program.ts';
@@ -6,31 +6,31 @@ import { Workplace } from './harness-program.ts';
 const config = `export default { nemeses: [{ name: 'own', summary: 'Kills n1.', needs: ['kill'], variants: [{
   name: 'first', summary: 'n1.', minimumNodes: 1,
   plan: () => ({ fault: { kind: 'kill', nodes: ['n1'] }, targets: 'n1', nodes: ['n1'] }) }] }] };`;
-const test = 'test --env sim --system raft --node-count 3 --nemesis own --time-limit 5 --seed 1 --config ci/own.mjs';
+const test = 'test --env sim --system raft --node-count 3 --nemesis own --time-limit 5 --rate 20 --seed 1 --config ci/own.mjs';
 
-it('a run finds its configuration beside it, in the current folder, or with --config', async () => {
+it('a run finds its configuration relative to itself, in the current folder, or through --config', async () => {
   using project = new Workplace();
   using elsewhere = new Workplace();
   mkdirSync(project.path('ci'));
   writeFileSync(project.path('ci/own.mjs'), config);
-  expect((await project.harness(...test.split(' '))).code).toBe(0);
+  expect((await project.inProcess(...test.split(' '))).code).toBe(0);
   const original = realpathSync(project.path('store/latest'));
   expect(readFileSync(`${original}/test.json`, 'utf8')).not.toContain(project.folder);
-  expect((await elsewhere.harness('analyze', original)).code).toBe(0);
+  expect((await elsewhere.inProcess('analyze', original)).code).toBe(0);
 
   cpSync(original, elsewhere.path('artifact'), { recursive: true });
-  const missing = await elsewhere.harness('analyze', 'artifact');
+  const missing = await elsewhere.inProcess('analyze', 'artifact');
   expect([missing.code, missing.err]).toEqual([
     254,
     `This run needs own.mjs, which was not found at ${realpathSync(elsewhere.folder)}/ci/own.mjs. Run the command in your project folder, or give the file with --config.`,
   ]);
 
   renameSync(project.path('ci'), elsewhere.path('ci'));
-  expect((await elsewhere.harness('analyze', 'artifact')).code).toBe(0);
+  expect((await elsewhere.inProcess('analyze', 'artifact')).code).toBe(0);
 
   renameSync(elsewhere.path('ci/own.mjs'), elsewhere.path('renamed.mjs'));
   for (const command of ['analyze', 'replay']) {
-    const { code, out } = await elsewhere.harness(command, 'artifact', '--config', 'renamed.mjs');
+    const { code, out } = await elsewhere.inProcess(command, 'artifact', '--config', 'renamed.mjs');
     expect([code, out]).toEqual([0, expect.stringContaining('test --config renamed.mjs')]);
   }
 });

@@ -1,4 +1,4 @@
-/** The campaign of the nightly workflow: its own commands, with few seeds, and folders instead of artifacts. */
+/** Runs the simulation commands of the nightly workflow with few seeds, using folders in place of artifacts. */
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -22,7 +22,7 @@ const { simulation, merge } = (
   }
 ).jobs;
 
-/** Runs what a job does after the installation. Returns its output. */
+/** Runs the job's command that follows `npm ci`, and returns its output. */
 async function runJob({ env, steps }: Job, folder: string, context: { readonly [name: string]: string }) {
   const filled = (text: string | number): string =>
     String(text).replaceAll(/\$\{\{ ([\w.]+) \}\}/g, (_, name: string) => context[name] ?? `no ${name}`);
@@ -40,7 +40,7 @@ test('every system is simulated', () => {
   expect(simulation.strategy?.matrix.system).toEqual(Object.keys(systems));
 });
 
-test('the shards of a night run each seed once, and are joined', async () => {
+test('the nightly shards run each seed once, and are merged', async () => {
   using place = new Workplace();
   symlinkSync(join(root, 'bin'), place.path('bin'));
   mkdirSync(place.path('shards'));

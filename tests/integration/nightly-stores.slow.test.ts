@@ -1,4 +1,4 @@
-/** `npm run bench:stores`, the nightly job for real stores, on a machine where it cannot run anything. */
+/** Tests `npm run bench:stores`, the nightly job for real stores, on a machine where no case can run. */
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -8,7 +8,7 @@ import { Workplace } from './harness-program.ts';
 
 const program = join(import.meta.dirname, '../../dist/bench/stores/main.js');
 
-/** Runs the job without an engine, and with nothing but Node on the PATH, so that power cannot be cut either. */
+/** Runs the job without an engine and with only Node on the PATH, so that power faults are unavailable too. */
 async function job(store: string) {
   using place = new Workplace();
   symlinkSync(process.execPath, place.path('node'));

@@ -1,4 +1,4 @@
-/** The nightly job, without the service that runs it. People run its script, too. */
+/** Tests the nightly workflow and its script without GitHub Actions. */
 import { accessSync, constants, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
@@ -32,7 +32,7 @@ const text = readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8');
 const workflow = parse(text) as Workflow;
 const { strategy, steps } = workflow.jobs.containers;
 
-test('every system has its own job, every night, and one that fails does not stop the others', () => {
+test('every system has its own nightly job, and a failing job does not cancel the others', () => {
   expect(strategy).toEqual({ 'fail-fast': false, matrix: { system: Object.keys(systems) } });
   expect(workflow.on.schedule.map(({ cron }) => cron.split(' '))).toEqual([['17', '2', '*', '*', '*']]);
 });
@@ -41,7 +41,7 @@ test('every existing store has its own job', () => {
   expect(workflow.jobs.stores.strategy.matrix.store).toEqual(Object.keys(stores));
 });
 
-test('a job does what the README says: install, and run the system under every nemesis', () => {
+test('a job runs the commands in the README', () => {
   const commands = steps.flatMap(({ run }) => run ?? []);
   expect(commands).toEqual(['npm ci', '.ci/nightly ${{ matrix.system }}']);
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
@@ -50,29 +50,29 @@ test('a job does what the README says: install, and run the system under every n
   accessSync(join(root, '.ci/nightly'), constants.X_OK);
 });
 
-test('the reports are kept once, also of a night that failed', () => {
+test('the reports are uploaded without duplicates, even after a failure', () => {
   const [upload] = steps.filter(({ uses = '' }) => uses.startsWith('actions/upload-artifact@'));
   const path = 'store\n!store/latest\n!store/*/latest\n';
   expect(upload).toMatchObject({ if: 'always()', with: { path, name: '${{ env.HARNESS_ARTIFACT }}' } });
 });
 
-test('the script fails where nothing was run, and shows its usage', () => {
-  const script = (...words: readonly string[]) => kept(join(root, 'store'), ...words);
-  const kept = (store: string, ...words: readonly string[]) =>
+test('the script prints its usage, and fails if nothing was run', () => {
+  const runScript = (...words: readonly string[]) => runWithStore(join(root, 'store'), ...words);
+  const runWithStore = (store: string, ...words: readonly string[]) =>
     execaSync(join(root, '.ci/nightly'), words, { reject: false, env: { STORE: store } });
-  const mute = script();
-  expect([mute.exitCode, mute.stderr]).toEqual([254, 'Usage: .ci/nightly SYSTEM [NEMESIS...]']);
-  const unknown = script('abacus', 'kill');
+  const noArguments = runScript();
+  expect([noArguments.exitCode, noArguments.stderr]).toEqual([254, 'Usage: .ci/nightly SYSTEM [NEMESIS...]']);
+  const unknown = runScript('abacus', 'kill');
   expect(unknown.exitCode).toBe(1);
   expect(unknown.stdout).toMatch(
     /FAIL {2}abacus: harness matrix ended without a result: exit 254\nabacus: 0 passed, 1 failed, 0 not supported here$/,
   );
-  // A disk that is full half-way through the night does not mean that the nemesis is not supported.
-  expect(kept('/dev/null/store', 'quorum', 'kill').stdout).toMatch(/quorum: 0 passed, 1 failed, 0 not supported here$/);
+  // An unwritable results folder counts as a failure, not as an unsupported nemesis.
+  expect(runWithStore('/dev/null/store', 'quorum', 'kill').stdout).toMatch(/quorum: 0 passed, 1 failed, 0 not supported here$/);
 });
 
 describe('the script', () => {
-  /** Runs it with a program that prints its arguments and writes these records instead of harness. */
+  /** Runs the script with a fake harness that prints its arguments and writes the given records. */
   function nightly(
     words: readonly string[],
     records: { readonly matrix: object; readonly explore?: object },
@@ -84,11 +84,11 @@ describe('the script', () => {
     for (const [command, record] of Object.entries(records))
       writeFileSync(place.path(`${command}.json`), JSON.stringify(record));
     const program =
-      '#!/bin/sh\necho "told: $*"\nfor word; do :; done\ncp "$1.json" "${word#json=}"\n' +
+      '#!/bin/sh\necho "calls: $*"\nfor word; do :; done\ncp "$1.json" "${word#json=}"\n' +
       '[ "$1" != matrix ] || exit "${MATRIX_EXIT:-0}"\n';
     writeFileSync(place.path('bin/harness'), program, { mode: 0o755 });
     const { exitCode, stdout } = execaSync(place.path('.ci/nightly'), words, { reject: false, env });
-    return { exitCode, told: stdout.match(/(?<=^told: ).*(?= --reporter)/gm), total: stdout.split('\n').at(-1) };
+    return { exitCode, calls: stdout.match(/(?<=^calls: ).*(?= --reporter)/gm), total: stdout.split('\n').at(-1) };
   }
 
   const cells = (codes: readonly number[], skipped: number, left: number) => ({
@@ -101,7 +101,7 @@ describe('the script', () => {
     const records = { matrix: cells([0, 0], 1, 0), explore: { rows: [{ exitCode: 0 }], skipped: [] } };
     expect(nightly(['raft'], records, { STORE: 'kept', HISTORY: 'nights' })).toEqual({
       exitCode: 0,
-      told: [
+      calls: [
         'matrix --system raft --env docker --time-limit 30 --store kept --past-results nights',
         'explore --system raft --nemesis all --seeds 400 --check-determinism 100 --keep-going --store kept --past-results nights',
       ],
@@ -109,10 +109,10 @@ describe('the script', () => {
     });
   });
 
-  test('tests only the nemeses that it is given, each once, and joins those with a comma', () => {
-    const { told } = nightly(['raft', 'kill', 'partition:ring,kill', 'kill'], { matrix: cells([0, 0], 0, 0) });
+  test('tests each given nemesis once, and combines comma-separated ones', () => {
+    const { calls } = nightly(['raft', 'kill', 'partition:ring,kill', 'kill'], { matrix: cells([0, 0], 0, 0) });
     const words = 'matrix --system raft --nemesis kill,partition:ring+kill --env docker --time-limit 30 --store store';
-    expect(told).toEqual([words]);
+    expect(calls).toEqual([words]);
   });
 
   test('fails if every cell in containers was skipped, although the simulation passed', () => {
@@ -124,9 +124,9 @@ describe('the script', () => {
   });
 
   test.each([
-    ['a promise was broken', cells([0, 1], 0, 0), 'raft: 1 passed, 1 failed, 0 not supported here'],
-    ['a run was undecided', cells([0, 2], 0, 0), 'raft: 1 passed, 1 failed, 0 not supported here'],
-    ['the time was over', cells([0], 0, 2), 'raft: 1 passed, 2 failed, 0 not supported here'],
+    ['a claim was violated', cells([0, 1], 0, 0), 'raft: 1 passed, 1 failed, 0 not supported here'],
+    ['a run was inconclusive', cells([0, 2], 0, 0), 'raft: 1 passed, 1 failed, 0 not supported here'],
+    ['the time limit was reached', cells([0], 0, 2), 'raft: 1 passed, 2 failed, 0 not supported here'],
     ['nothing could be run', cells([], 1, 0), 'raft: 0 passed, 0 failed, 1 not supported here'],
   ])('fails if %s', (_, matrix, total) => {
     expect(nightly(['raft', 'kill'], { matrix })).toMatchObject({ exitCode: 1, total });

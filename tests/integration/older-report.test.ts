@@ -1,4 +1,4 @@
-/** Reports that version 0.1.0 stored know no incidents. They still make a page that explains what went wrong. */
+/** Reports stored by version 0.1.0 have no incidents. Their page must still explain the failure. */
 import { readFileSync } from 'node:fs';
 import type { HistoryEvent } from 'knossos-ts';
 import { expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import type { RunReport } from '../../src/report/run-report.ts';
 const stored = (path: string): string =>
   readFileSync(new URL(`../../compat/run/broken/${path}`, import.meta.url), 'utf8');
 
-test('a report of version 0.1.0 makes a page with the violation, its node and its fault', () => {
+test('a report from version 0.1.0 renders with the violation, its node and its fault', () => {
   const lines = stored('history.jsonl').trim().split('\n');
   const text = page(
     JSON.parse(stored('results.json')) as RunReport,

@@ -1,4 +1,4 @@
-/** Whoever imports harness gets the code of the program that runs, or errors would not be recognized by their classes. */
+/** Imports of harness must resolve to the running program's code, or `instanceof` checks on errors would fail. */
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { root } from '../layers/program.ts';

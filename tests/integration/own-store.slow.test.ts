@@ -1,11 +1,11 @@
-/** A store that is described in the user's own folder, from `harness init` to the verdict. */
+/** End-to-end tests of a user-defined store, from `harness init` to the verdict. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import type { CommandRecord, RunSummary } from '../../src/report/run-summary.ts';
 import { Workplace } from './harness-program.ts';
 
-/** Replaces parts of the example, which must be there. */
+/** Replaces text in a file of the example. Fails if the text is missing. */
 function edit(place: Workplace, file: string, ...changes: readonly (readonly [from: string, to: string])[]): void {
   let text = readFileSync(place.path(file), 'utf8');
   for (const [from, to] of changes) {
@@ -17,7 +17,7 @@ function edit(place: Workplace, file: string, ...changes: readonly (readonly [fr
 
 const run = ['test', '--env', 'local', '--time-limit', '3', '--seed', '1'];
 
-it('harness init writes a store that keeps its promise, and never overwrites one', async () => {
+it('harness init creates a store that passes, and never overwrites it', async () => {
   using place = new Workplace();
   const written = await place.harness('init');
   expect([written.code, written.out]).toEqual([0, expect.stringContaining('harness.config.mjs')]);
@@ -29,7 +29,7 @@ it('harness init writes a store that keeps its promise, and never overwrites one
   expect([again.code, again.err]).toEqual([254, expect.stringMatching(/^harness\.config\.mjs already exists/)]);
 });
 
-it('finds a store that answers from its own copy, although its client throws outside of calls and leaves a timer', async () => {
+it('finds stale local reads, even if the client throws outside of a call and leaks a timer', async () => {
   using place = new Workplace();
   await place.harness('init');
   edit(place, 'store.mjs', ['if (me !== first)', 'if (me !== first && request.method === "PUT")']);
@@ -41,7 +41,7 @@ it('finds a store that answers from its own copy, although its client throws out
   expect([code, out]).toEqual([1, expect.stringContaining('✗ Mystore violated linearizability.')]);
 });
 
-it('a matrix gives the command of harness test, without options that nobody has set', async () => {
+it('a matrix reports the same command as harness test, without default options', async () => {
   using place = new Workplace({ CI: 'true' });
   await place.harness('init');
   const { code } = await place.harness('matrix', ...run.slice(1), '--nemesis', 'none', '--reporter', 'json');
@@ -53,7 +53,7 @@ it('a matrix gives the command of harness test, without options that nobody has 
   expect(plan).toBe('--system mystore --node-count 3 --time-limit 3 --env local');
 });
 
-it('harness init leaves a store of the same name alone', async () => {
+it('harness init keeps an existing store.mjs', async () => {
   using place = new Workplace();
   writeFileSync(place.path('store.mjs'), '// mine');
   const { code, out } = await place.harness('init');
@@ -63,8 +63,8 @@ it('harness init leaves a store of the same name alone', async () => {
 });
 
 const mistakes: readonly (readonly [what: string, from: string, to: string, message: RegExp])[] = [
-  ['a misspelt field', 'promise:', 'promis:', /^Unknown field of the store mystore "promis"\. Did you mean promise\?/],
-  ['a misspelt default', "'time-limit'", "'time-limt'", /^Unknown flag in the defaults .* Did you mean time-limit\?/],
+  ['a misspelled field', 'promise:', 'promis:', /^Unknown field of the store mystore "promis"\. Did you mean promise\?/],
+  ['a misspelled default', "'time-limit'", "'time-limt'", /^Unknown flag in the defaults .* Did you mean time-limit\?/],
   [
     'a default that is too long',
     "'node-count': 3",
@@ -78,7 +78,7 @@ const mistakes: readonly (readonly [what: string, from: string, to: string, mess
     /^The store's setup function failed: no table\.$/,
   ],
   [
-    'an order with a node that there is not',
+    'an unknown node in the start order',
     'promise:',
     "order: ['n9'], promise:",
     /^Unknown node in startFirst "n9"\./,
@@ -87,9 +87,9 @@ const mistakes: readonly (readonly [what: string, from: string, to: string, mess
   ['a program that listens elsewhere', 'me.client, all', "'127.0.0.1:1', all", /did not start[^]*take clients at 127/],
 ];
 
-it.each(mistakes)('%s gives a sentence that says so', async (_what, from, to, message) => {
+it.each(mistakes)('%s is reported without a stack trace', async (_what, from, to, message) => {
   using place = new Workplace();
-  await place.harness('init');
+  await place.inProcess('init');
   edit(place, 'harness.config.mjs', [from, to], ["name: 'mystore',", "name: 'mystore', startWithin: 2,"]);
   const { code, err } = await place.harness(...run);
   expect(err).toMatch(message);
@@ -97,7 +97,7 @@ it.each(mistakes)('%s gives a sentence that says so', async (_what, from, to, me
   expect(err).not.toMatch(/\n {4}at /);
 });
 
-it('harness list says what is wrong with the configuration, and shows everything else', async () => {
+it('harness list reports an invalid configuration, and still lists the built-in parts', async () => {
   using place = new Workplace();
   writeFileSync(place.path('harness.config.mjs'), 'export default { sytems: [] };');
   const { code, out, err } = await place.harness('list', 'raft');
@@ -106,7 +106,7 @@ it('harness list says what is wrong with the configuration, and shows everything
 });
 
 it.each(['no environment', 'local', 'docker'])(
-  'a protocol runs only in the simulation, and %s says so',
+  'a user-defined protocol runs only in simulation, and is rejected with %s',
   async (name) => {
     using place = new Workplace();
     const system = `{ kind: 'protocol', name: 'lonely', claims: () => [], options: [], bugs: [], operations: ['read'] }`;

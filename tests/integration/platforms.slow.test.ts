@@ -1,4 +1,6 @@
-/** harness on other systems, which are imitated by tests/fixtures/other-system.js and by scripts in the PATH. */
+/**
+ * Tests harness on other platforms, which are imitated by tests/fixtures/other-system.js and by scripts on the PATH.
+ */
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { execa } from 'execa';
@@ -21,7 +23,7 @@ describe('a second harness', () => {
   const program = (name: string, script: string): void =>
     writeFileSync(place.path('bin', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
-  /** Evaluates the expression in a new process on the imitated system. */
+  /** Evaluates the expression in a new process on the imitated platform. */
   async function on<T>(system: string, expression: string, variables: object = {}): Promise<T> {
     const script = `
       import { fateOf, ownOwner } from '${compiled('docker/labels.js')}';
@@ -32,16 +34,16 @@ describe('a second harness', () => {
     return JSON.parse((await execa(process.execPath, ['--input-type=module', '-e', script], { env })).stdout) as T;
   }
 
-  /** The process of this test, as its labels would name it on macOS. */
+  /** Returns this test's process as its container labels would identify it on macOS. */
   const ownerOnMac = (): Promise<Owner> => on('darwin', `{ ...ownOwner(), process: identify(${process.pid}) }`);
 
   const fateOn = (system: string, owner: Owner, variables: object = {}): Promise<string> =>
     on(system, `fateOf(${JSON.stringify(owner)}, { scope: pidScope(), remote: false })`, variables);
 
-  /** Like that of macOS, it prints the start in the caller's time zone. */
+  /** Installs a `ps` that prints the start time in the caller's time zone, as on macOS. */
   const workingPs = (): void => program('ps', 'kill -0 "$4" && echo "S+   $(date -d @1000000000 "+%a %b %e %T %Y")"');
 
-  test('on macOS knows a live run after the clock was corrected or the time zone changed, and a dead one', async () => {
+  test('on macOS tells live runs from dead ones, even after a change of the clock or time zone', async () => {
     workingPs();
     const owner = await ownerOnMac();
     const gone = { ...owner, process: { ...owner.process, pid: 2 ** 30 } };
@@ -59,7 +61,7 @@ describe('a second harness', () => {
     expect(await fateOn('darwin', { ...(await ownerOnMac()), scope })).toBe('unknown');
   });
 
-  test.each(['ps', 'sysctl'])('takes no run for dead if %s fails, for itself or for the first one', async (name) => {
+  test.each(['does not consider a run dead if %s fails in either harness', 'sysctl'])('takes no run for dead if %s fails, for itself or for the first one', async (name) => {
     workingPs();
     const known = await ownerOnMac();
     program(name, '[ -n "$WORKS" ] || exit 1; echo "S Sun Sep  9 01:46:40 2001"');
@@ -70,7 +72,7 @@ describe('a second harness', () => {
     ]);
   });
 
-  test('takes no run for dead that /proc hides from it', async () => {
+  test('does not consider a run dead if /proc hides it', async () => {
     expect(await fateOn('hidepid', currentOwner())).toBe('unknown');
   });
 });

@@ -1,4 +1,4 @@
-/** Faults that target the primary, for systems with a leader, without one, and with one that is not reported. */
+/** Tests faults that target the primary, on systems with a leader, without one, and with an unreported one. */
 import { describe, expect, it } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -9,20 +9,20 @@ import { defineStore } from '../../src/stores/define-store.ts';
 describe('a store without status', () => {
   const kv = defineStore({ name: 'kv', client: () => ({}), promise: 'linearizable' });
   const local = { name: 'local', reason: '', faults: new Set(['kill', 'pause', 'partition'] as const) } as const;
-  const variantsOf = (nemesis: string) =>
+  const listVariants = (nemesis: string) =>
     expand({ system: 'kv', nemesis, seed: 1 }, local, { ...catalogue, systems: { kv } }).selections.flatMap(
       ({ variants }) => variants.map(({ name }) => name),
     );
 
   it.each(['kill:primary', 'pause:primary', 'partition:one,partition:primary'])('refuses %s', (nemesis) => {
-    expect(() => variantsOf(nemesis)).toThrow(
+    expect(() => listVariants(nemesis)).toThrow(
       'The store kv does not define status, so harness cannot tell which node is the primary. Add status to its definition, or choose a target other than primary.',
     );
   });
 
   it.each(['kill', 'partition', 'pause', 'all'])('runs %s with the other targets', (nemesis) => {
-    expect(variantsOf(nemesis)).toContain('one');
-    expect(variantsOf(nemesis)).not.toContain('primary');
+    expect(listVariants(nemesis)).toContain('one');
+    expect(listVariants(nemesis)).not.toContain('primary');
   });
 });
 
@@ -47,7 +47,7 @@ it('kill:primary waits for an election to end', async () => {
   expect(faults.filter(({ targets }) => !targets.includes('(primary)'))).toEqual([]);
 });
 
-it('kill:primary kills a random node of a leaderless system, and says so', async () => {
+it('kill:primary kills a random node of a leaderless system, and reports that', async () => {
   const { outcome } = await simulated('quorum', 1);
   expect([outcome.kind, outcome.reasons[0]]).toMatchInlineSnapshot(`
     [

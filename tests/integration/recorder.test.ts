@@ -1,4 +1,4 @@
-/** What `harness check` says of histories that were recorded in a test. */
+/** Tests `harness check` on histories written by the recorder. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,8 +21,8 @@ async function check(...words: readonly string[]): Promise<{ readonly code: numb
   return { code, out: out.join('\n') };
 }
 
-/** Four clients write and read two keys. Readers of a store that lags behind see the value before the last one. */
-async function use(lags: boolean): Promise<void> {
+/** Four clients write and read two keys. If `lags` is set, the later reads return stale values. */
+async function runClients(lags: boolean): Promise<void> {
   const values = new Map<string, readonly number[]>();
   let next = 1;
   const client = async (record: Recorder): Promise<void> => {
@@ -42,23 +42,23 @@ async function use(lags: boolean): Promise<void> {
   await Promise.all([1, 2, 3, 4].map(() => client(recorder(path))));
 }
 
-it('finds nothing wrong with a correct store', async () => {
-  await use(false);
+it('passes a correct store', async () => {
+  await runClients(false);
   expect(await check('--models', 'all')).toMatchObject({
     code: 0,
     out: expect.stringContaining('Strongest models that hold: linearizable. Weakest broken models: none.'),
   });
 });
 
-it('finds the stale reads of a broken one', async () => {
-  await use(true);
+it('finds the stale reads of a lagging store', async () => {
+  await runClients(true);
   expect(await check()).toMatchObject({
     code: 1,
     out: expect.stringContaining('linearizable as cas-register: false'),
   });
 });
 
-it('does not judge sessions where the calls of one recorder overlapped', async () => {
+it('does not check session guarantees if the calls of one recorder overlapped', async () => {
   const record = recorder(path);
   await Promise.all([record('write', 'x', 1, () => sleep(1)), record('write', 'x', 2, () => sleep(1))]);
   await record('write', 'x', 3, () => null);
@@ -71,7 +71,7 @@ it('does not judge sessions where the calls of one recorder overlapped', async (
   expect(code).toBe(1);
 });
 
-it('proves all models of such a history if it is linearizable', async () => {
+it('infers the session guarantees despite overlapping calls if the history is linearizable', async () => {
   const record = recorder(path);
   await Promise.all([record('write', 'x', 1, () => sleep(1)), record('write', 'y', 2, () => sleep(1))]);
   await recorder(path)('read', 'x', () => 1);

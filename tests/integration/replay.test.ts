@@ -1,72 +1,72 @@
-/** Runs that are repeated step by step, and with the faults of a file. */
+/** Tests `harness replay`, and reusing the faults of a run with `--schedule`. */
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { RunReport } from '../../src/report/run-report.ts';
 import { Workplace } from './harness-program.ts';
 
-const short = '--env sim --system raft --node-count 3 --time-limit 4';
+const short = '--env sim --system raft --node-count 3 --time-limit 4 --rate 20';
 
-it('a stored run with strikes is repeated step by step, and its faults also on their own', async () => {
+it('a run with fault bursts replays exactly, and its schedule works with another seed', async () => {
   using place = new Workplace();
-  const first = await place.harness(
+  const first = await place.inProcess(
     'test',
     ...`${short} --nemesis kill,partition --fault-bursts 0.5 --seed 3`.split(' '),
   );
   const events = /trace {7}([\d,]+) events/.exec(first.out)?.[1];
-  const again = await place.harness('replay');
+  const again = await place.inProcess('replay');
   expect(again.out).toContain(`steps       the same ${events} events as before`);
   expect(again.code).toBe(first.code);
 
   const folder = join(place.folder, 'store/raft-register-kill+partition');
   const [run = ''] = readdirSync(folder);
   const schedule = join(folder, run, 'schedule.json');
-  const faultsIn = (file: string): readonly unknown[] =>
+  const readFaults = (file: string): readonly unknown[] =>
     (JSON.parse(readFileSync(file, 'utf8')) as { faults: { fault: unknown; begunAt: number }[] }).faults.map(
       ({ fault, begunAt }) => [fault, begunAt],
     );
-  const other = await place.harness('test', ...`${short} --seed 4 --schedule ${schedule}`.split(' '));
+  const other = await place.inProcess('test', ...`${short} --seed 4 --schedule ${schedule}`.split(' '));
   expect(other.out).toContain(`--schedule ${schedule}`);
-  const made = /report {6}(\S+)\/index\.html/.exec(other.out)?.[1] ?? '';
-  expect(faultsIn(join(place.folder, made, 'schedule.json'))).toEqual(faultsIn(schedule));
+  const otherRun = /report {6}(\S+)\/index\.html/.exec(other.out)?.[1] ?? '';
+  expect(readFaults(join(place.folder, otherRun, 'schedule.json'))).toEqual(readFaults(schedule));
 });
 
-it('a schedule that cannot be used is refused in one sentence', async () => {
+it('an invalid schedule is rejected', async () => {
   using place = new Workplace();
   const file = join(place.folder, 'faults.json');
-  const given = async (content: string): Promise<string> => {
+  const reject = async (content: string): Promise<string> => {
     writeFileSync(file, content);
-    const { code, err } = await place.harness('test', ...`${short} --schedule faults.json`.split(' '));
+    const { code, err } = await place.inProcess('test', ...`${short} --schedule faults.json`.split(' '));
     expect(code).toBe(254);
     return err;
   };
-  expect(await given('{')).toMatch(/^Cannot read the schedule faults\.json: .* Example: /);
-  expect(await given('{"faults": []}')).toMatch(/^faults\.json is not a schedule: faults: expected at least one fault/);
+  expect(await reject('{')).toMatch(/^Cannot read the schedule faults\.json: .* Example: /);
+  expect(await reject('{"faults": []}')).toMatch(/^faults\.json is not a schedule: faults: expected at least one fault/);
   const kill = (node: string): string =>
     `{"faults": [{"fault": {"kind": "kill", "nodes": ["${node}"]}, "begunAt": 1000000000}]}`;
-  expect(await given(kill('n9'))).toMatchInlineSnapshot(
+  expect(await reject(kill('n9'))).toMatchInlineSnapshot(
     `"faults.json targets node n9, but the node count is 3. Set --node-count."`,
   );
 });
 
-it('a run with shifts and echoes ends after its moves, and is repeated step by step', async () => {
+it('a run with quorum churn and replayed messages ends after its last move, and replays exactly', async () => {
   using place = new Workplace();
   const words = '--time-limit 1000 --fault-bursts 1 --quorum-churn 8 --network replay=0.9,replay-max-age=9000';
   const system = '--env sim --system raft --node-count 3 --nemesis kill,partition,packets,membership --seed 3';
-  const first = await place.harness('test', ...`${system} ${words}`.split(' '));
+  const first = await place.inProcess('test', ...`${system} ${words}`.split(' '));
   const { command, durations, trace } = JSON.parse(
     readFileSync(join(place.folder, 'store/latest/results.json'), 'utf8'),
   ) as RunReport;
   expect(first.code).toBe(0);
   expect(command).toContain(words);
   expect(durations.run).toBeLessThan(100);
-  const again = await place.harness('replay');
+  const again = await place.inProcess('replay');
   expect(again.out).toContain(`steps       the same ${trace?.events.toLocaleString('en')} events as before`);
 });
 
-it('shifts without a pace are refused', async () => {
+it('--quorum-churn without --fault-bursts is rejected', async () => {
   using place = new Workplace();
-  const { code, err } = await place.harness('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
+  const { code, err } = await place.inProcess('test', ...`${short} --nemesis kill --quorum-churn 8`.split(' '));
   expect([code, err]).toMatchInlineSnapshot(`
     [
       254,
@@ -75,37 +75,37 @@ it('shifts without a pace are refused', async () => {
   `);
 });
 
-it('a run is repeated without the variants that its system lacks', async () => {
+it('a replay omits the nemesis variants that the system does not support', async () => {
   using place = new Workplace();
   const words =
     '--env sim --system craq --node-count 3 --nemesis membership --time-limit 8 --nemesis-interval 0.5 --rate 20';
-  await place.harness('test', ...`${words} --seed 4`.split(' '));
-  expect((await place.harness('replay')).out).toMatch(/steps {7}the same [\d,]+ events as before/);
+  await place.inProcess('test', ...`${words} --seed 4`.split(' '));
+  expect((await place.inProcess('replay')).out).toMatch(/steps {7}the same [\d,]+ events as before/);
 });
 
-it('a run says if its time limit cut the shifts short', async () => {
+it('a run reports if its time limit cut quorum churn short', async () => {
   using place = new Workplace();
-  const { out } = await place.harness(
+  const { out } = await place.inProcess(
     'test',
     ...`${short} --nemesis partition --fault-bursts 1 --quorum-churn 900 --seed 1`.split(' '),
   );
   expect(out).toContain('The time limit ended quorum churn before all 900 moves were made. Raise --time-limit.');
 });
 
-it('shifts during which nothing was written prove too little, although clients were served before and after', async () => {
+it('a run is inconclusive if no write succeeded during quorum churn', async () => {
   using place = new Workplace();
   const words =
     '--env sim --system two-phase-commit --nemesis partition --node-count 3 --fault-bursts 1 --quorum-churn 1 --seed 1';
-  const { code, out } = await place.harness('test', ...words.split(' '));
+  const { code, out } = await place.inProcess('test', ...words.split(' '));
   expect(code).toBe(2);
   expect(out).toContain('No write succeeded during the shifts. Raise --quorum-churn, or check the node logs.');
 });
 
-it('the latest run is compared with its own steps, and not with those of its replay', async () => {
+it('a replay of the latest run is compared with that run, not with itself', async () => {
   using place = new Workplace();
-  await place.harness('test', ...`${short} --rate 10 --seed 1`.split(' '));
+  await place.inProcess('test', ...`${short} --rate 10 --seed 1`.split(' '));
   const results = place.path('store/latest/results.json');
   const report = JSON.parse(readFileSync(results, 'utf8')) as RunReport;
   writeFileSync(results, JSON.stringify({ ...report, trace: { events: 1, hash: 'other' } }));
-  expect((await place.harness('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
+  expect((await place.inProcess('replay')).out).toContain('DIFFERENT from the original run (1 events, hash other)');
 });

@@ -1,4 +1,4 @@
-/** Work that several machines share gives the same result as on one. */
+/** Merging shards gives the same result as running on one machine. */
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Ended, Workplace } from './harness-program.ts';
@@ -10,14 +10,14 @@ beforeAll(() => {
 afterAll(() => place[Symbol.dispose]());
 
 const times = /"(?:seconds|id|startedAt|folder)": .*/g;
-/** Without what differs from run to run: times, speed, and the folders that are named after times. */
-const timeless = (text: string): string =>
+/** Removes the output that varies between runs: times, speed, and timestamps in folder names. */
+const maskTimes = (text: string): string =>
   text
     .replaceAll(times, '')
     .replaceAll(/ {2}speed .*/g, '')
     .replaceAll(/\d{8}T\d{6}\.\d{3}Z/g, 'TIME');
 
-/** Runs a command whole and in shards, and joins these. */
+/** Runs a command both unsharded and in shards, and merges the shards. */
 async function both(name: string, command: string, count: number, ...more: readonly string[]) {
   const words = [...command.split(' '), '--seed', '1'];
   const whole = await place.harness(...words, '--store', `${name}-whole`, ...more);
@@ -25,7 +25,7 @@ async function both(name: string, command: string, count: number, ...more: reado
   const shards: Ended[] = [];
   for (const [index, store] of stores.entries())
     shards.push(await place.harness(...words, '--shard', `${index + 1}/${count}`, '--store', store));
-  const joined = await place.harness('merge', ...stores.toReversed(), '--store', `${name}-all`, ...more);
+  const joined = await place.inProcess('merge', ...stores.toReversed(), '--store', `${name}-all`, ...more);
   return { whole, shards, joined };
 }
 
@@ -37,24 +37,24 @@ it.each([
   ['passes', 'explore --system quorum --nemesis kill --seeds 12 --check-determinism 5', 0],
 ])('an exploration that %s', async (name, command, code) => {
   const { whole, joined } = await both(name.replaceAll(' ', '-'), command, 3, '--json');
-  expect(timeless(joined.out)).toBe(timeless(whole.out));
+  expect(maskTimes(joined.out)).toBe(maskTimes(whole.out));
   expect([whole.code, joined.code]).toEqual([code, code]);
 });
 
 it('a matrix with a planted bug in one cell', async () => {
   const command = 'matrix --env sim --system raft,quorum --nemesis partition,membership,pause --seeds 2';
   const { whole, shards, joined } = await both('matrix', `${command} --bug raft:stale-read`, 2, '--json');
-  expect(timeless(joined.out)).toBe(timeless(whole.out));
+  expect(maskTimes(joined.out)).toBe(maskTimes(whole.out));
   expect([whole.code, joined.code]).toEqual([1, 1]);
   // Only the shard with the bug fails.
   expect(shards.map((shard) => shard.code)).toEqual([1, 0]);
-  const half = await place.harness('merge', 'matrix-2', '--store', 'night');
+  const half = await place.inProcess('merge', 'matrix-2', '--store', 'night');
   expect(half.err).toContain('Missing: shard 1 of 2 (matrix).');
   expect(half.out).toMatch(/^6 cells: 2 passed, 0 failed, 0 undecided, 4 not run\.$/m);
   expect(half.code).toBe(2);
-  const text = await place.harness('merge', 'matrix-1', 'matrix-2', '--store', 'night');
+  const text = await place.inProcess('merge', 'matrix-1', 'matrix-2', '--store', 'night');
   expect(text.out.split('\n').at(-1)).toBe('6 cells: 4 passed, 1 failed, 0 undecided, 1 skipped.');
-  // The whole matrix replaces the half.
+  // The complete record replaces the partial one.
   expect(readdirSync(place.path('night/records'))).toHaveLength(1);
 });
 
@@ -71,14 +71,14 @@ it.each([
     'Cannot split 3 seeds into 4 shards. Use at most 3 shards.',
   ],
 ])('refuses %j', async (words, message) => {
-  const { code, out, err } = await place.harness(...words);
+  const { code, out, err } = await place.inProcess(...words);
   expect(err).toContain(message);
   expect([code, out]).toEqual([254, '']);
 });
 
 it('--fail-on-skip fails a matrix with a skipped cell, whether the shards or merge get the flag', async () => {
   const command = 'matrix --env sim --system quorum --nemesis kill,membership --seeds 1 --seed 1 --shard 1/1';
-  const run = (text: string) => place.harness(...text.split(' '));
+  const run = (text: string) => place.inProcess(...text.split(' '));
   const ended = [
     await run(`${command} --store lenient`),
     await run(`${command} --store strict --fail-on-skip`),

@@ -1,4 +1,4 @@
-/** A run with local processes that receives signals from outside. */
+/** Support for tests that send signals to a run on local processes. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { execa } from 'execa';
@@ -11,16 +11,16 @@ export interface Processes {
   readonly supervisors: readonly number[];
 }
 
-/** The processes that the harness has started, from `ps`, which every system has. */
-function processesOf(harness: number): Processes {
+/** Lists the children of the harness process. Uses `ps` for portability. */
+function listProcesses(harness: number): Processes {
   const children = execFileSync('ps', ['-A', '-o', 'ppid=,pid=,args='], { encoding: 'utf8' })
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
     .filter(([parent]) => Number(parent) === harness)
     .map(([, pid, ...words]) => ({ pid: Number(pid), isNode: words.join(' ').includes('node-bundle') }));
-  const pidsOf = (isNode: boolean): readonly number[] =>
+  const selectPids = (isNode: boolean): readonly number[] =>
     children.filter((child) => child.isNode === isNode).map(({ pid }) => pid);
-  return { harness, nodes: pidsOf(true), supervisors: pidsOf(false) };
+  return { harness, nodes: selectPids(true), supervisors: selectPids(false) };
 }
 
 export const isAlive = (pid: number): boolean => {
@@ -31,8 +31,8 @@ export const isAlive = (pid: number): boolean => {
   }
 };
 
-/** The history of the latest run so far. */
-export function historyIn(place: Workplace): string {
+/** Returns the history that the latest run has written so far. */
+export function readHistory(place: Workplace): string {
   try {
     return readFileSync(place.path('store/latest/history.jsonl'), 'utf8');
   } catch {
@@ -40,23 +40,23 @@ export function historyIn(place: Workplace): string {
   }
 }
 
-export const hasServed = (place: Workplace): boolean => (historyIn(place).match(/"type":"ok"/g)?.length ?? 0) > 20;
+export const hasServed = (place: Workplace): boolean => (readHistory(place).match(/"type":"ok"/g)?.length ?? 0) > 20;
 
-interface Signalled extends Ended {
-  /** Processes and files of the run that are still there. */
+interface SignaledResult extends Ended {
+  /** The processes and temporary files that the run left behind. */
   readonly left: readonly (number | string)[];
 }
 
 /** Runs Raft on three local processes until `when` returns true, and then calls `act`. */
-export async function signalled(
+export async function runAndSignal(
   place: Workplace,
   when: (processes: Processes) => boolean,
   act: (processes: Processes) => unknown,
   seconds = 100,
-): Promise<Signalled> {
+): Promise<SignaledResult> {
   const words = `test --system raft --env local --node-count 3 --time-limit ${seconds} --seed 1`.split(' ');
   const env = { NO_COLOR: '1', TMPDIR: place.folder };
-  // In its own process group, as shells do.
+  // Give it its own process group, as a shell does.
   const running = execa(process.execPath, [program, ...words], {
     cwd: place.folder,
     reject: false,
@@ -64,8 +64,8 @@ export async function signalled(
     detached: true,
     cleanup: true,
   });
-  let processes = processesOf(running.pid as number);
-  await expect.poll(() => when((processes = processesOf(processes.harness)))).toBe(true);
+  let processes = listProcesses(running.pid as number);
+  await expect.poll(() => when((processes = listProcesses(processes.harness)))).toBe(true);
   await act(processes);
   const { exitCode, stdout, stderr } = await running;
   const left = [

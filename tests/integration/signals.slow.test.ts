@@ -1,8 +1,8 @@
-/** Runs that receive signals because a service stops, a job is cancelled or a terminal closes. */
+/** Tests runs that receive signals from a terminal or another process. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Workplace } from './harness-program.ts';
-import { hasServed, historyIn, isAlive, signalled } from './signalled.ts';
+import { hasServed, readHistory, isAlive, runAndSignal } from './signalled.ts';
 
 let place: Workplace;
 beforeEach(() => {
@@ -10,8 +10,8 @@ beforeEach(() => {
 });
 afterEach(() => place[Symbol.dispose]());
 
-test('a closed terminal, which sends SIGHUP twice, ends a run with what was recorded', async () => {
-  const { code, out, left } = await signalled(
+test('a closed terminal, which sends SIGHUP twice, stops the run, and the partial history is checked', async () => {
+  const { code, out, left } = await runAndSignal(
     place,
     () => hasServed(place),
     ({ harness }) => {
@@ -24,8 +24,8 @@ test('a closed terminal, which sends SIGHUP twice, ends a run with what was reco
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 
-test('Ctrl-C, which reaches a whole process group, disturbs neither the nodes nor a supervisor that was asked before', async () => {
-  const { code, out, left } = await signalled(
+test('Ctrl-C to the process group does not kill the nodes, even if the supervisor got SIGTERM first', async () => {
+  const { code, out, left } = await runAndSignal(
     place,
     () => hasServed(place),
     ({ harness, supervisors }) => {
@@ -39,8 +39,8 @@ test('Ctrl-C, which reaches a whole process group, disturbs neither the nodes no
   expect({ code, left }).toEqual({ code: 2, left: [] });
 });
 
-test('a node that somebody kills while the cluster is set up leaves the run without a verdict, and is named', async () => {
-  const { code, out, left } = await signalled(
+test('a node that is killed externally during setup is reported, and the run is inconclusive', async () => {
+  const { code, out, left } = await runAndSignal(
     place,
     ({ nodes }) => nodes.length > 0,
     ({ nodes }) => process.kill(nodes[0] as number, 'SIGKILL'),
@@ -52,10 +52,10 @@ test('a node that somebody kills while the cluster is set up leaves the run with
 });
 
 test('a signal while the history is checked does not change the verdict', async () => {
-  const isOver = (): boolean => historyIn(place).includes('"phase":"end"');
-  const { code, out, left } = await signalled(
+  const hasEnded = (): boolean => readHistory(place).includes('"phase":"end"');
+  const { code, out, left } = await runAndSignal(
     place,
-    isOver,
+    hasEnded,
     ({ harness }) => isAlive(harness) && process.kill(harness, 'SIGTERM'),
     2,
   );

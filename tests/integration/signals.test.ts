@@ -1,7 +1,7 @@
-/** Runs that receive signals because a service stops, a job is cancelled or a terminal closes. */
+/** Tests a run that is terminated by a service manager. signals.slow.test.ts covers other signals. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Workplace } from './harness-program.ts';
-import { hasServed, signalled } from './signalled.ts';
+import { hasServed, runAndSignal } from './signalled.ts';
 
 let place: Workplace;
 beforeEach(() => {
@@ -9,8 +9,8 @@ beforeEach(() => {
 });
 afterEach(() => place[Symbol.dispose]());
 
-test('SIGTERM to all processes of a run at once ends it with what was recorded, and blames nobody', async () => {
-  const { code, out, err, left } = await signalled(
+test('SIGTERM to all processes of a run is inconclusive, and the partial history is checked', async () => {
+  const { code, out, err, left } = await runAndSignal(
     place,
     () => hasServed(place),
     ({ harness, nodes, supervisors }) => {

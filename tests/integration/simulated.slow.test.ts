@@ -9,12 +9,12 @@ beforeAll(() => {
 });
 afterAll(() => place[Symbol.dispose]());
 
-const simulated = (...more: readonly string[]) => place.harness('test', '--system', 'raft', '--env', 'sim', ...more);
+const simulated = (...more: readonly string[]) => place.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
 const history = (store: string): string => readFileSync(place.path(store, 'latest/history.jsonl'), 'utf8');
-const traceIn = (out: string): string => /trace\s+.*hash (\w{16})/.exec(out)?.[1] ?? out;
+const parseTraceHash = (out: string): string => /trace\s+.*hash (\w{16})/.exec(out)?.[1] ?? out;
 
-describe('the weather of the simulated network', () => {
-  it('is what the plan says: where every frame is lost, nobody is elected', async () => {
+describe('the simulated network', () => {
+  it('follows --network: if every message is lost, no operation succeeds', async () => {
     const { code, out } = await simulated(
       '--network',
       'loss=1',
@@ -32,7 +32,7 @@ describe('the weather of the simulated network', () => {
 });
 
 describe('a simulated run', () => {
-  it('of Raft with local reads keeps the sequential consistency that it claims, and is not linearizable', async () => {
+  it('of Raft with local reads is sequentially consistent as claimed, but not linearizable', async () => {
     const { code, out } = await simulated('--set', 'reads=local', '--nemesis', 'partition', '--seed', '5');
     expect(out).toContain('✓ Raft passed: the history satisfies sequential consistency.');
     expect(out).toMatch(/✗ linearizable {2}does not hold \(not claimed\): \d+ of \d+ keys are not linearizable/);
@@ -40,7 +40,7 @@ describe('a simulated run', () => {
     expect(code).toBe(0);
   });
 
-  it('with the session token dropped breaks that promise, and says that it is read-your-writes that broke', async () => {
+  it('that drops the session token violates sequential consistency, and reports read-your-writes as the cause', async () => {
     const { code, out } = await simulated('--bug', 'drop-session-token', '--nemesis', 'partition', '--seed', '1');
     expect(out).toContain('Raft with the bug drop-session-token violated sequential consistency.');
     expect(out).toMatch(/✗ sequential +violated \(claimed\): it requires read-your-writes, which does not hold/);
@@ -51,20 +51,20 @@ describe('a simulated run', () => {
     expect(code).toBe(1);
   });
 
-  it('of the workload converge says when the nodes agreed, and analyze says the same', async () => {
+  it('of the converge workload reports when the nodes converged, and analyze agrees', async () => {
     const words = ['--workload', 'converge', '--nemesis', 'partition,kill', '--seed', '2', '--store', 'agreed'];
     const { code, out } = await simulated(...words);
     const agreed = /✓ eventual .*5 nodes converged on 10 keys within [\d,]+ ms of healing; 0 acknowledged/;
     expect(out).toMatch(agreed);
     expect(code).toBe(0);
-    const again = await place.harness('analyze', place.path('agreed', 'latest'));
+    const again = await place.inProcess('analyze', place.path('agreed', 'latest'));
     expect(again.out).toMatch(agreed);
     expect(again.out.match(agreed)?.[0]).toBe(out.match(agreed)?.[0]);
   });
 
-  it('is the same to the byte for the same seed, and another for another seed', async () => {
+  it('is byte-identical for the same seed, and differs for another seed', async () => {
     const run = async (store: string, seed: string) =>
-      traceIn(
+      parseTraceHash(
         (await simulated('--nemesis', 'partition,kill', '--seed', seed, '--time-limit', '8', '--store', store)).out,
       );
     const [one, same, other] = [await run('a', '5'), await run('b', '5'), await run('c', '6')];
@@ -75,7 +75,7 @@ describe('a simulated run', () => {
     expect(history('c')).not.toBe(history('a'));
   });
 
-  it('finds stale-read within some seeds, stops there, and says how to repeat exactly that seed', async () => {
+  it('stops at the first seed that finds stale-read, and prints the command to repeat it', async () => {
     const words = ['--bug', 'stale-read', '--nemesis', 'partition', '--time-limit', '10', '--store', 'stale'];
     const batch = await simulated(...words, '--seeds', '30', '--seed', '1');
     expect(batch.code).toBe(1);
@@ -83,11 +83,11 @@ describe('a simulated run', () => {
     expect(seed).toBeDefined();
     const again = await simulated(...words.slice(0, -1), 'again', '--seed', seed ?? '');
     expect(again.code).toBe(1);
-    expect(traceIn(again.out)).toBe(traceIn(batch.out));
+    expect(parseTraceHash(again.out)).toBe(parseTraceHash(batch.out));
     expect(history('again')).toBe(history('stale'));
   });
 
-  it('in a batch prints the sums, and keeps the first seed', async () => {
+  it('in a batch prints totals, and saves the first seed', async () => {
     const { code, out } = await simulated(
       '--nemesis',
       'kill',

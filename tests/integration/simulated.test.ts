@@ -1,4 +1,4 @@
-/** The whole program in simulation, from its arguments to its exit code. simulated.slow.test.ts has more. */
+/** End-to-end tests in simulation, from arguments to exit code. simulated.slow.test.ts has more. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Workplace } from './harness-program.ts';
@@ -9,15 +9,15 @@ beforeAll(() => {
 });
 afterAll(() => place[Symbol.dispose]());
 
-const simulated = (...more: readonly string[]) => place.harness('test', '--system', 'raft', '--env', 'sim', ...more);
+const simulated = (...more: readonly string[]) => place.inProcess('test', '--system', 'raft', '--env', 'sim', ...more);
 
 describe('a simulated run', () => {
-  it('of correct Raft under every nemesis exits 0, says the environment first and how to repeat it', async () => {
-    const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--seed', '1');
+  it('of correct Raft exits 0, and prints the environment and the command to repeat it', async () => {
+    const { code, out } = await simulated('--nemesis', 'partition,kill,pause', '--rate', '20', '--seed', '1');
     const lines = out.split('\n');
     expect(lines[0]).toMatchInlineSnapshot(`"Environment: sim, because --env sim was given. Seed: 1."`);
     expect(out).toContain('✓ Raft passed: the history is linearizable.');
-    expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --env sim --seed 1');
+    expect(out).toContain('harness test --system raft --nemesis partition,kill,pause --rate 20 --env sim --seed 1');
     expect(code).toBe(0);
     expect(readdirSync(place.path('store/latest/')).toSorted()).toEqual([
       'harness.log',
@@ -40,16 +40,17 @@ describe('a simulated run', () => {
     expect(code).toBe(2);
   });
 
-  it('does without plots where the library that draws them cannot be loaded', async () => {
+  it('skips the plots if the drawing library cannot be loaded', async () => {
     vi.stubEnv('NAPI_RS_NATIVE_LIBRARY_PATH', place.path('nothing.node'));
-    const { code, out } = await simulated('--time-limit', '3', '--store', 'undrawn', '--seed', '1');
+    const words = 'test --system raft --env sim --time-limit 3 --rate 20 --store undrawn --seed 1';
+    const { code, out } = await place.harness(...words.split(' '));
     vi.unstubAllEnvs();
     expect(out).toContain('\nSkipped the PNG plots, because the drawing library failed to load: ');
     expect(code).toBe(0);
     expect(readdirSync(place.path('undrawn/latest/')).filter((name) => name.endsWith('.png'))).toEqual([]);
   });
 
-  it('prints nothing but its results with --json', async () => {
+  it('prints only its results with --json', async () => {
     const { code, out } = await simulated('--json', '--time-limit', '3', '--store', 'json', '--seed', '1');
     const report = JSON.parse(out) as {
       readonly outcome: { readonly exitCode: number };

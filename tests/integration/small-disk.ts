@@ -16,7 +16,7 @@ export class SmallDisk implements Disposable {
     }
   }
 
-  /** Fills the disk up to the given rest (a multiple of the page size). */
+  /** Fills the disk until `kibibytesLeft` remain, which must be a multiple of the page size. */
   fill(kibibytesLeft: number): void {
     const { bavail, bsize } = statfsSync(this.path);
     writeFileSync(join(this.path, 'fill'), Buffer.alloc(bavail * bsize - kibibytesLeft * 1024));
@@ -32,7 +32,7 @@ export class SmallDisk implements Disposable {
   }
 }
 
-/** Why the tests that need a small disk are skipped; null if one can be mounted. */
+/** Returns why a small disk cannot be mounted, or null if it can. */
 export function whyNoSmallDisk(): string | null {
   try {
     new SmallDisk(64)[Symbol.dispose]();

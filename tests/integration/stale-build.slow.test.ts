@@ -1,4 +1,4 @@
-/** Runs always test the current sources: a small checkout with the real command lines and the real build. */
+/** Checks that commands always run the current sources, using a small checkout with the real entry points and build. */
 import {
   chmodSync,
   cpSync,
@@ -21,8 +21,8 @@ const building = 'The sources have changed. Building...';
 
 /** Built once, and copied for each test. */
 let original: string;
-let place: string;
-const at = (path: string): string => join(place, path);
+let checkout: string;
+const at = (path: string): string => join(checkout, path);
 const write = (path: string, text: string): void => {
   mkdirSync(dirname(at(path)), { recursive: true });
   writeFileSync(at(path), text);
@@ -35,7 +35,7 @@ export const main = (): number => (console.log(word), 0);
 
 beforeAll(async () => {
   original = realpathSync(mkdtempSync(join(tmpdir(), 'harness-build-')));
-  place = original;
+  checkout = original;
   for (const path of [
     'bin',
     'scripts',
@@ -60,10 +60,10 @@ beforeAll(async () => {
 afterAll(() => rmSync(original, { recursive: true }));
 
 beforeEach(() => {
-  place = realpathSync(mkdtempSync(join(tmpdir(), 'harness-build-')));
-  cpSync(original, place, { recursive: true, verbatimSymlinks: true });
+  checkout = realpathSync(mkdtempSync(join(tmpdir(), 'harness-build-')));
+  cpSync(original, checkout, { recursive: true, verbatimSymlinks: true });
 });
-afterEach(() => rmSync(place, { recursive: true }));
+afterEach(() => rmSync(checkout, { recursive: true }));
 
 async function run(
   program: string = 'bin/harness',
@@ -73,9 +73,9 @@ async function run(
   return [exitCode, stdout, stderr];
 }
 
-/** Changes the time of every file, as npm, git and caches do. */
+/** Changes the modification time of every file, as npm, git and caches do. */
 const touchAll = (seconds: number): void => {
-  for (const path of readdirSync(place, { recursive: true, encoding: 'utf8' }))
+  for (const path of readdirSync(checkout, { recursive: true, encoding: 'utf8' }))
     if (!path.startsWith('node_modules')) utimesSync(at(path), seconds, seconds);
 };
 
@@ -84,7 +84,7 @@ it('runs the code of the sources, regardless of file times', async () => {
   touchAll(1_000);
   expect(await run()).toEqual([0, 'first', '']);
 
-  // As long as before, and as old.
+  // Keep the same size and modification time.
   const { atime, mtime } = statSync(at('src/word.ts'));
   write('src/word.ts', word('other'));
   utimesSync(at('src/word.ts'), atime, mtime);
@@ -93,7 +93,7 @@ it('runs the code of the sources, regardless of file times', async () => {
   expect(await run('dist/src/cli/node-bundle.js')).toEqual([0, 'other', '']);
 });
 
-it('builds once when several commands start at the same time, and serves knossos-ts too', async () => {
+it('builds only once when several commands start together, including knossos-ts', async () => {
   write('src/word.ts', word('other'));
   const runs = await Promise.all([run(), run(), run('knossos-ts/bin/knossos-ts')]);
   expect(runs.map(([code, out]) => [code, out])).toEqual([
@@ -104,7 +104,7 @@ it('builds once when several commands start at the same time, and serves knossos
   expect(runs.map(([, , error]) => error).filter((error) => error !== '')).toEqual([building]);
 });
 
-it('stops with the message of the compiler', async () => {
+it('stops with the compiler\'s error message', async () => {
   write('src/word.ts', 'export const word: string = 1;\n');
   const message = "src/word.ts(1,14): error TS2322: Type 'number' is not assignable to type 'string'.";
   const refusal = [254, '', `${building}\nThe sources do not compile.\n${message}`];
@@ -112,7 +112,7 @@ it('stops with the message of the compiler', async () => {
   expect(await run('knossos-ts/bin/knossos-ts')).toEqual(refusal);
 });
 
-it('removes the code of deleted sources, and restores compiled files that somebody has removed', async () => {
+it('removes the output of deleted sources, and restores deleted output', async () => {
   write('src/main.ts', main.replace('./word.ts', './new.ts'));
   write('src/cli/node.ts', '');
   write('src/new.ts', word('new'));
@@ -121,7 +121,7 @@ it('removes the code of deleted sources, and restores compiled files that somebo
   expect(existsSync(at('dist/src/word.js'))).toBe(false);
 });
 
-it('needs a compiler only for what has changed, and none where there are no sources', async () => {
+it('needs the compiler only after a change, and never in a package without sources', async () => {
   rmSync(at('node_modules'));
   expect(await run()).toEqual([0, 'first', '']);
   write('src/word.ts', word('other'));
@@ -135,7 +135,7 @@ it('needs a compiler only for what has changed, and none where there are no sour
   expect(await run()).toEqual([0, 'first', '']);
 });
 
-it('names the packages that a checkout lacks', async () => {
+it('lists the packages that are missing from a checkout', async () => {
   const description = JSON.parse(readFileSync(at('package.json'), 'utf8')) as { dependencies: object };
   const dependencies = { ...description.dependencies, 'a-new-package': '1.0.0' };
   write('package.json', JSON.stringify({ ...description, dependencies }));
@@ -143,9 +143,9 @@ it('names the packages that a checkout lacks', async () => {
   expect(await run()).toEqual([254, '', `${building}\n${refusal}`]);
 });
 
-it('runs where nothing can be written, and says who can build when the sources have changed', async () => {
+it('runs in a read-only checkout, and explains how to rebuild if the sources have changed', async () => {
   const nobody = process.getuid?.() === 0 ? { uid: 65_534 } : {};
-  chmodSync(place, 0o755);
+  chmodSync(checkout, 0o755);
   chmodSync(at('dist'), 0o555);
   expect(await run('bin/harness', nobody)).toEqual([0, 'first', '']);
   write('src/word.ts', word('other'));

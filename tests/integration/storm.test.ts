@@ -1,4 +1,4 @@
-/** A run that the simulation ends because its nodes send messages endlessly is reported like any other. */
+/** Tests the report of a run that the simulation aborts because of a message storm. */
 import { expect, test } from 'vitest';
 import { catalogue } from '../../src/cli/catalogue.ts';
 import { simulation } from '../../src/environments/simulation/simulation.ts';
@@ -6,7 +6,7 @@ import { expand } from '../../src/harness/plan/expand.ts';
 import { defaultCheckLimits } from '../../src/harness/judge/model-reports.ts';
 import { run } from '../../src/harness/run.ts';
 
-test('a run that was ended as a storm is a finding, and its operations are reported', async () => {
+test('a message storm is a finding, and the run\'s operations are still reported', async () => {
   const environment = simulation({ stormLimit: 5000 });
   const choice = { name: 'sim', reason: '', faults: environment.faults } as const;
   const planned = expand({ system: 'raft', nemesis: 'none', rate: 1000, seed: 1 }, choice, catalogue);

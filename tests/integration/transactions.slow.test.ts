@@ -1,4 +1,4 @@
-/** Transactions from the command line: correct runs, violations, analysis, and systems that do not support them. */
+/** End-to-end tests of transactions: passing runs, violations, analysis, and unsupported systems. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Workplace } from './harness-program.ts';
 
@@ -8,15 +8,15 @@ afterAll(() => place[Symbol.dispose]());
 
 const bank = ['--env', 'sim', '--system', 'two-phase-commit', '--workload', 'txn-bank', '--seed', '1'];
 
-it('two-phase-commit keeps its promise of transactions, and the total is reported', async () => {
-  const { code, out } = await place.harness('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
+it('two-phase-commit is strict serializable, and the total balance is reported', async () => {
+  const { code, out } = await place.inProcess('test', ...bank, '--nemesis', 'partition,kill', '--time-limit', '10');
 
   expect(out).toContain('✓ Two-phase-commit passed: the history is strict serializable.');
   expect(out).toMatch(/The total balance was 500 in all [\d,]+ reads of all accounts\./u);
   expect(code).toBe(0);
 });
 
-it('half of a transaction is found, and analyze says the same of the recorded run', async () => {
+it('a partially applied transaction is found, and analyze reports the same incident', async () => {
   const words = [
     '--nemesis',
     'kill',
@@ -30,16 +30,16 @@ it('half of a transaction is found, and analyze says the same of the recorded ru
     'bad',
   ];
   const run = await place.harness('test', ...bank, ...words);
-  const again = await place.harness('analyze', '--store', 'bad');
-  const because = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
+  const again = await place.inProcess('analyze', '--store', 'bad');
+  const parseIncident = (out: string): string => /^ +incident +(.*)/mu.exec(out)?.[1] ?? 'nothing';
 
   expect(run.out).toContain('✗ Two-phase-commit with the bug vote-not-logged violated strict serializability.');
-  expect(because(run.out)).toContain('transaction #');
-  expect(because(again.out)).toBe(because(run.out));
+  expect(parseIncident(run.out)).toContain('transaction #');
+  expect(parseIncident(again.out)).toBe(parseIncident(run.out));
   expect([run.code, again.code]).toEqual([1, 1]);
 });
 
-it('systems without transactions or inserts are refused for workloads that use them', async () => {
+it('a workload is rejected if the system does not support its operations', async () => {
   const refusals = await Promise.all(
     [
       ['quorum', 'txn-bank'],
@@ -63,8 +63,8 @@ it('systems without transactions or inserts are refused for workloads that use t
   `);
 });
 
-it('the workloads are listed with what they decide', async () => {
-  const details = async (name: string): Promise<string> => (await place.harness('list', name)).out;
+it('harness list shows the models that each workload can check', async () => {
+  const details = async (name: string): Promise<string> => (await place.inProcess('list', name)).out;
 
   expect(await details('insert')).toContain('Can check: linearizable\n');
   expect(await details('txn-bank')).toContain('Can check: strict-serializable, session-serializable, serializable\n');

@@ -1,4 +1,4 @@
-/** What a linter cannot know about the workflows of this repository, and about the examples for others. */
+/** Checks the properties of this repository's workflows, and of the example workflows, that a linter cannot. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -22,7 +22,7 @@ const paths = [...readdirSync(join(root, folder)).map((name) => join(folder, nam
 const workflows = new Map(paths.map((path) => [path, parse(readFileSync(join(root, path), 'utf8')) as Workflow]));
 const jobs = [...workflows.values()].flatMap((workflow) => Object.values(workflow.jobs));
 
-test('no workflow may write to the repository, and every job ends', () => {
+test('no workflow may write to the repository, and every job has a timeout', () => {
   expect([...workflows.values()].map(({ permissions }) => permissions)).toEqual(
     paths.map(() => ({ contents: 'read' })),
   );

@@ -1,4 +1,4 @@
-/** The examples of docs/ci.md: what Kubernetes and GitHub would run. */
+/** Tests the Kubernetes and GitHub examples of docs/ci.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
@@ -6,23 +6,23 @@ import { Job } from 'kubernetes-models/batch/v1/Job';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
 import { expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { openOver, root } from './program.ts';
+import { openOverlay, root } from './program.ts';
 
 const read = (name: string): string => readFileSync(join(root, 'examples/campaign', name), 'utf8');
 const [claim, job] = parseAllDocuments(read('kubernetes.yaml')).map((document) => document.toJSON());
-const last = parse(read('kubernetes-merge.yaml'));
+const mergeJob = parse(read('kubernetes-merge.yaml'));
 
 it('Kubernetes accepts the manifests', () => {
   new PersistentVolumeClaim(claim).validate();
-  for (const one of [job, last]) new Job(one).validate();
-  // The published schema allows unknown fields, so that a misspelt one would be ignored. The types do not.
+  for (const one of [job, mergeJob]) new Job(one).validate();
+  // The published schema allows unknown fields, so it would miss a misspelled one. The types catch it.
   const path = 'tests/layers/manifest.ts';
   const text = `
     import type { IJob } from 'kubernetes-models/batch/v1/Job';
     import type { IPersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
     export const claim: IPersistentVolumeClaim = ${JSON.stringify(claim)};
-    export const jobs: readonly IJob[] = [${JSON.stringify(job)}, ${JSON.stringify(last)}];`;
-  using program = openOver([{ path, text }]);
+    export const jobs: readonly IJob[] = [${JSON.stringify(job)}, ${JSON.stringify(mergeJob)}];`;
+  using program = openOverlay([{ path, text }]);
   expect(program.errorsIn(path)).toEqual([]);
 });
 
@@ -43,20 +43,20 @@ it('the pods run every shard once', () => {
   ]);
 });
 
-it('a pod whose machine is taken away begins again, although harness then exits with 2', () => {
+it('an evicted pod is restarted, even though harness exits with 2 on eviction', () => {
   const actions = job.spec.podFailurePolicy.rules.map(({ action }: { readonly action: string }) => action);
   expect(actions).toEqual(['Ignore', 'FailIndex']);
 });
 
-it('the last job reads what the pods have written', () => {
+it('the merge job mounts the volume that the pods write to', () => {
   const written = job.spec.template.spec;
-  const reading = last.spec.template.spec;
+  const reading = mergeJob.spec.template.spec;
   expect(reading.volumes).toEqual(written.volumes);
   expect(reading.containers[0].volumeMounts).toEqual(written.containers[0].volumeMounts);
   expect(written.volumes[0].persistentVolumeClaim.claimName).toBe(claim.metadata.name);
 });
 
-it('the jobs of GitHub run every shard once, and the last one joins them', () => {
+it('the GitHub jobs run every shard once, and the last job merges them', () => {
   const { explore, merge } = parse(read('github.yml')).jobs;
   const { shard } = explore.strategy.matrix;
   expect(shard).toEqual(Array.from(shard, (_, index) => index + 1));

@@ -1,15 +1,15 @@
-/** The guides show whole files. They must compile against the sources, and keep the rules that they teach. */
+/** Checks the docs: the files in the guides must compile and follow the layer rules, and references must resolve. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openOver, root, type Canary } from './program.ts';
-import { impuritiesIn } from './purity.ts';
-import { referencesOf } from './references.ts';
-import { refusal } from './rules.ts';
+import { openOverlay, root, type Canary } from './program.ts';
+import { findImpurities } from './purity.ts';
+import { findReferences } from './references.ts';
+import { checkReference } from './rules.ts';
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** All files of the project. compat/ belongs to version 0.1.0 and never changes. */
+/** All files of the project, except compat/, which is frozen at version 0.1.0. */
 const tree = readdirSync(root, { withFileTypes: true })
   .filter(({ name }) => !['node_modules', 'dist', 'store', 'compat'].includes(name) && !name.startsWith('.'))
   .flatMap((entry) =>
@@ -23,30 +23,30 @@ const tree = readdirSync(root, { withFileTypes: true })
 const pages = tree.filter((path) => path.endsWith('.md'));
 const guides = pages.filter((page) => page.startsWith('docs/adding-a-'));
 
-/** The blocks of code that open with a line such as `// nemeses/followers.ts`: whole files. */
-const filesIn = (markdown: string): readonly Canary[] =>
+/** Returns the code blocks that are whole files. They start with a line such as `// nemeses/followers.ts`. */
+const extractFiles = (markdown: string): readonly Canary[] =>
   [...markdown.matchAll(/^```ts\n\/\/ (\S+\.ts)\n(.*?)^```$/gms)].map(([, path = '', text = '']) => ({ path, text }));
 
 describe('the guides', () => {
-  it.each(guides)('%s shows files that compile and keep the rules', (page) => {
-    const files = filesIn(read(page));
+  it.each(guides)('%s contains files that compile and follow the layer rules', (page) => {
+    const files = extractFiles(read(page));
     expect(files.length).toBeGreaterThan(1);
-    using program = openOver(files);
+    using program = openOverlay(files);
     const errors = files.flatMap(({ path }) => program.errorsIn(path));
-    const refused = program.sources.flatMap(referencesOf).flatMap((reference) => refusal(reference) ?? []);
-    expect({ errors, refused, impure: impuritiesIn(program) }).toEqual({ errors: [], refused: [], impure: [] });
+    const refused = program.sources.flatMap(findReferences).flatMap((reference) => checkReference(reference) ?? []);
+    expect({ errors, refused, impure: findImpurities(program) }).toEqual({ errors: [], refused: [], impure: [] });
   });
 
-  it('would be refused with a file that does not compile', () => {
+  it('fail this check if a file does not compile', () => {
     const page =
       '```ts\n// nemeses/wrong.ts\nimport { a } from "../src/core/ids.ts";\nexport const b: number = a;\n```\n';
-    using program = openOver(filesIn(page));
+    using program = openOverlay(extractFiles(page));
     expect(program.errorsIn('nemeses/wrong.ts')).toHaveLength(1);
   });
 });
 
 describe('every page', () => {
-  it('is found, in all folders', () => {
+  it('is discovered, in any folder', () => {
     expect(pages).toEqual(
       expect.arrayContaining([
         'README.md',
@@ -65,7 +65,7 @@ describe('every page', () => {
     ]);
   });
 
-  it('names files that exist', () => {
+  it('mentions only files that exist', () => {
     expect(pages.flatMap((page) => missingFiles(page, read(page)))).toEqual([]);
     expect(missingFiles('systems/raft/README.md', '`node.ts` `no.ts` `src/core/` `src/gone/`')).toEqual([
       'systems/raft/README.md: no.ts',
@@ -73,7 +73,7 @@ describe('every page', () => {
     ]);
   });
 
-  it('names scripts of npm that exist', () => {
+  it('mentions only npm scripts that exist', () => {
     const { scripts } = JSON.parse(read('package.json')) as { readonly scripts: { readonly [name: string]: string } };
     const named = pages.flatMap((page) => [...read(page).matchAll(/npm run ([\w:]+)/g)].map((match) => match[1] ?? ''));
     expect(named.filter((name) => !Object.hasOwn(scripts, name))).toEqual([]);
@@ -87,13 +87,13 @@ function brokenLinks(page: string, text: string): readonly string[] {
       const [path = '', heading] = link.split('#');
       const target = path === '' ? page : normalize(join(dirname(page), path));
       if (!existsSync(join(root, target))) return true;
-      return heading !== undefined && !anchorsOf(path === '' ? text : read(target)).includes(heading);
+      return heading !== undefined && !listAnchors(path === '' ? text : read(target)).includes(heading);
     })
     .map((link) => `${page}: ${link}`);
 }
 
-/** As GitHub makes them of headings. */
-const anchorsOf = (text: string): readonly string[] =>
+/** Returns the anchors that GitHub generates for the headings. */
+const listAnchors = (text: string): readonly string[] =>
   [...text.matchAll(/^#+ (.+)$/gm)].map((match) =>
     (match[1] ?? '')
       .toLowerCase()
@@ -101,15 +101,15 @@ const anchorsOf = (text: string): readonly string[] =>
       .replaceAll(' ', '-'),
   );
 
-/** What a run writes, and names that stand for any file. */
+/** Paths that need not exist: the output of a run, and placeholders. */
 const examples = /^(store\/|nodes\/|x\.)/;
 
 /**
- * A path counts from the root. A page about a system or the library may also name a file inside it by the end of its path,
- * and the pages about everything any file.
+ * Returns the mentioned paths that do not exist. A path is either relative to the root or a suffix of an existing path.
+ * On a page about a system or the library, a suffix must match a file in that folder.
  */
 function missingFiles(page: string, text: string): readonly string[] {
-  const shown = filesIn(text).flatMap(({ path }) => [path, `${dirname(path)}/`]);
+  const shown = extractFiles(text).flatMap(({ path }) => [path, `${dirname(path)}/`]);
   const home = /^(systems\/[^/]+|knossos-ts)\//.exec(page)?.[0] ?? '';
   const near = tree.filter((path) => path.startsWith(home)).map((path) => `/${path}`);
   return [...text.matchAll(/`([\w-]+(?:\/[\w.-]+)*(?:\.\w+)*(?:\.ts|\/))`/g)]

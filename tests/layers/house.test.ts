@@ -1,9 +1,8 @@
-import { constants } from 'node:fs';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isExportAssignment, isExportSpecifier, ModifierFlags, SyntaxKind, type Node } from 'typescript/unstable/ast';
-import { describe, expect, it } from 'vitest';
-import { openCanaries, openSources, root, type Source } from './program.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { listFiles, openCanaries, openSources, root, type Source } from './program.ts';
 
 interface LockEntry {
   readonly resolved?: string;
@@ -15,28 +14,28 @@ const readLock = (): { readonly [path: string]: LockEntry } =>
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-describe('the house', () => {
-  it('has every room that ARCHITECTURE.md names', () => {
-    const rooms = [...read('ARCHITECTURE.md').matchAll(/^\| `([^`]+\/)` +\|/gm)].map((match) => match[1] ?? '');
-    expect(rooms).toContain('src/protocol/');
-    expect(rooms.filter((room) => !isFolder(room))).toEqual([]);
+describe('the repository', () => {
+  it('has exactly the layers that ARCHITECTURE.md lists', () => {
+    const layers = [...read('ARCHITECTURE.md').matchAll(/^\| `([^`]+\/)` +\|/gm)].map((match) => match[1] ?? '');
+    expect(layers).toContain('src/protocol/');
+    expect(layers.filter((layer) => !isFolder(layer))).toEqual([]);
     expect(
-      readdirSync(join(root, 'src')).filter((name) => isFolder(`src/${name}`) && !rooms.includes(`src/${name}/`)),
+      readdirSync(join(root, 'src')).filter((name) => isFolder(`src/${name}`) && !layers.includes(`src/${name}/`)),
     ).toEqual([]);
   });
 
-  it('can be started: bin/harness is an executable file that needs no build of its own', () => {
+  it('has executable entry points', () => {
     expect(statSync(join(root, 'bin/harness')).mode & constants.S_IXUSR).not.toBe(0);
     expect(statSync(join(root, '.ci/run')).mode & constants.S_IXUSR).not.toBe(0);
     expect(read('bin/harness').startsWith('#!/usr/bin/env node\n')).toBe(true);
   });
 
-  it('names no registry in its lock file: only the workspaces are resolved', () => {
+  it('has no registry URLs in its lock file', () => {
     const resolved = Object.values(readLock()).flatMap((entry) => entry.resolved ?? []);
     expect(resolved.toSorted()).toEqual(['canvas', 'knossos-ts']);
   });
 
-  it('locks the optional dependencies of every platform, without which npm ci refuses the lock file', () => {
+  it('locks the optional dependencies of every platform, as npm ci requires', () => {
     const lock = readLock();
     const missing = Object.entries(lock).flatMap(([path, entry]) =>
       Object.keys(entry.optionalDependencies ?? {}).filter(
@@ -46,15 +45,13 @@ describe('the house', () => {
     expect(missing).toEqual([]);
   });
 
-  it('runs every random test with many cases too: who asks for a sample size ends in .random.test.ts', () => {
-    const tests = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
-      (path) => path.endsWith('.test.ts') && !/(^|\/)(node_modules|dist)\/|^compat\//.test(path),
-    );
+  it('names a test *.random.test.ts if and only if it uses sampleSize', () => {
+    const tests = listFiles().filter((path) => path.endsWith('.test.ts') && !path.startsWith('compat/'));
     const random = tests.filter((path) => /import .*\/sample-size\.ts'/.test(read(path)));
     expect(random).toEqual(tests.filter((path) => path.endsWith('.random.test.ts')));
   });
 
-  it('looks at the pages of the planted bugs of every system', () => {
+  it('has a browser test for the planted bugs of every system', () => {
     const tested = readdirSync(join(root, 'tests/browser/planted')).filter((name) => name.endsWith('.slow.test.ts'));
     const systems = readdirSync(join(root, 'systems')).filter((name) =>
       existsSync(join(root, 'systems', name, 'settings.ts')),
@@ -70,20 +67,22 @@ describe('the house', () => {
 });
 
 describe('the files', () => {
-  using program = openSources();
+  const program = openSources();
+  afterAll(() => program[Symbol.dispose]());
   const { sources } = program;
   const paths = sources.map(({ path }) => path);
 
-  it('are named after what they hold, in kebab-case', () => {
-    expect(paths.filter((path) => !isNamedWell(path))).toEqual([]);
+  it('have descriptive kebab-case names', () => {
+    expect(paths.filter((path) => !hasValidName(path))).toEqual([]);
     expect(
-      ['src/utils.ts', 'src/x/helpers.ts', 'common.test.ts', 'types.ts', 'src/camelCase.ts'].filter(isNamedWell),
+      ['src/utils.ts', 'src/x/helpers.ts', 'common.test.ts', 'types.ts', 'src/camelCase.ts'].filter(hasValidName),
     ).toEqual([]);
-    expect(isNamedWell('src/runtimes/real/peer-link.test.ts')).toBe(true);
+    expect(hasValidName('src/runtimes/real/peer-link.test.ts')).toBe(true);
   });
 
-  it('export names only; a default export is for configuration', () => {
-    expect(sources.filter(hasDefaultExport).map(({ path }) => path)).toEqual(['vitest.config.ts']);
+  it('use named exports, except for configuration files', () => {
+    const candidates = sources.filter(({ path }) => /\bdefault\b|\bexport\s*=/.test(read(path)));
+    expect(candidates.filter(hasDefaultExport).map(({ path }) => path)).toEqual(['vitest.config.ts']);
     const forms = ['export default 1;', 'export default function f() {}', 'const a = 1;\nexport { a as default };'];
     using canaries = openCanaries(forms.map((text, index) => ({ path: `x${index}.ts`, text })));
     expect(canaries.sources.map(hasDefaultExport)).toEqual([true, true, true]);
@@ -93,7 +92,7 @@ describe('the files', () => {
 const isFolder = (path: string): boolean =>
   statSync(join(root, path), { throwIfNoEntry: false })?.isDirectory() === true;
 
-function isNamedWell(path: string): boolean {
+function hasValidName(path: string): boolean {
   const name = basename(path).replace(/((\.slow|\.random)?\.test|\.config|\.d)?\.[jt]s$/, '');
   return (
     /^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) &&

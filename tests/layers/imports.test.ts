@@ -1,38 +1,37 @@
-import { readdirSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
-import { isTest, openCanaries, openSources, root, type Source } from './program.ts';
-import { referencesOf } from './references.ts';
-import { refusal, roomOf, rooms } from './rules.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { isTest, listFiles, openCanaries, openSources, type Source } from './program.ts';
+import { findReferences } from './references.ts';
+import { checkReference, findLayer, layers } from './rules.ts';
 
-const refusalsIn = (sources: readonly Source[]): string[] =>
-  sources.flatMap(referencesOf).flatMap((reference) => {
-    const why = refusal(reference);
+const findViolations = (sources: readonly Source[]): string[] =>
+  sources.flatMap(findReferences).flatMap((reference) => {
+    const why = checkReference(reference);
     return why === null ? [] : [`${reference.from}:${reference.line} ${why}`];
   });
 
 describe('the sources', () => {
-  it('import only what their room may import', () => {
-    using program = openSources();
-    expect(refusalsIn(program.sources)).toEqual([]);
+  const program = openSources();
+  afterAll(() => program[Symbol.dispose]());
+
+  it('import only what their layer allows', () => {
+    expect(findViolations(program.sources)).toEqual([]);
   });
 
-  it('all belong to a room, but for tests, benchmarks, scripts and configuration', () => {
-    using program = openSources();
+  it('all belong to a layer, except tests, benchmarks, scripts and configuration', () => {
     const paths = program.sources.map(({ path }) => path).filter((path) => !path.startsWith('scripts/'));
-    expect(paths.filter((path) => !isTest(path) && roomOf(path) === null)).toEqual(['vitest.config.ts']);
+    expect(paths.filter((path) => !isTest(path) && findLayer(path) === null)).toEqual(['vitest.config.ts']);
   });
 
-  it('are all seen by this test: no TypeScript file lies outside of what is compiled, but for those of compat', () => {
-    using program = openSources();
+  it('include every TypeScript file outside compat/', () => {
     const seen = new Set(program.sources.map(({ path }) => path));
-    const lying = readdirSync(root, { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('.ts') && !/(^|\/)(node_modules|dist|store|coverage)\/|^compat\//.test(path))
+    const uncompiled = listFiles()
+      .filter((path) => path.endsWith('.ts') && !/(^|\/)(store|coverage)\/|^compat\//.test(path))
       .filter((path) => !seen.has(path));
-    expect(lying).toEqual([]);
+    expect(uncompiled).toEqual([]);
   });
 });
 
-/** One line of code in one file, and what the checker must say about it; null where it must be silent. */
+/** Test cases for the rules: a file with one line of code, and the expected violation or null. */
 const canaries: readonly (readonly [path: string, code: string, expected: string | null])[] = [
   ['canvas/x.ts', "import { a } from '../src/core/a.ts';", 'canvas may not import src/core/a.ts'],
   ['scripts/x.ts', "import { a } from '../src/core/a.ts';", 'scripts may not import src/core/a.ts'],
@@ -115,7 +114,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     "import { a } from '../../nemeses/partition.ts';",
     'src/harness may not import nemeses/partition.ts',
   ],
-  ['src/harness/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue knows systems/index.ts'],
+  ['src/harness/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue may import systems/index.ts'],
   ['src/harness/x.ts', "import type { a } from '../environments/environment.ts';", null],
   ['src/explore/x.ts', "import { a } from '../protocol/a.ts';", 'src/explore may not import src/protocol/a.ts'],
   [
@@ -128,7 +127,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
     "import type { a } from '../../src/environments/faults.ts';",
     'systems may not import src/environments/faults.ts',
   ],
-  ['systems/x/a.ts', "import { a } from '../index.ts';", 'only the catalogue knows systems/index.ts'],
+  ['systems/x/a.ts', "import { a } from '../index.ts';", 'only the catalogue may import systems/index.ts'],
   ['systems/x/a.ts', "import type { a } from 'node:net';", 'systems may not import modules of Node: node:net'],
   ['systems/x/a.ts', "import { a } from '../raft/protocol.ts';", null],
   ['stores/x/x.ts', "import { a } from '../../src/harness/a.ts';", 'stores may not import src/harness/a.ts'],
@@ -140,7 +139,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['workloads/x.ts', "import { a } from '../src/nemesis/a.ts';", 'workloads may not import src/nemesis/a.ts'],
   ['nemeses/x.ts', "import { a } from '../src/harness/a.ts';", 'nemeses may not import src/harness/a.ts'],
   ['reports/x.ts', "import { a } from '../src/harness/a.ts';", 'reports may not import src/harness/a.ts'],
-  ['src/cli/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue knows systems/index.ts'],
+  ['src/cli/x.ts', "import { a } from '../../systems/index.ts';", 'only the catalogue may import systems/index.ts'],
   [
     'src/cli/x.ts',
     "import { a } from '../../systems/raft/system.ts';",
@@ -150,7 +149,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   [
     'src/cli/catalogue.ts',
     "import { a } from '../../reports/index.ts';",
-    'only the command line knows reports/index.ts',
+    'only the command line may import reports/index.ts',
   ],
   ['src/cli/x.ts', "import { a } from '../../reports/index.ts';", null],
   ['src/cli/x.ts', "import { a } from '../../reports/rows/a.ts';", 'src/cli may not import reports/rows/a.ts'],
@@ -167,15 +166,15 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   ['knossos-ts/src/x.ts', "import { a } from 'node:worker_threads';", null],
   ['reports/x.ts', "import { a } from '../knossos-ts/src/index.ts';", 'knossos-ts is imported by its name'],
   ['src/elsewhere/x.ts', "import { a } from '../core/a.ts';", null],
-  ['src/core/x.ts', "import { a } from '../elsewhere/a.ts';", 'src/elsewhere/a.ts belongs to no room'],
+  ['src/core/x.ts', "import { a } from '../elsewhere/a.ts';", 'src/elsewhere/a.ts belongs to no layer'],
 
-  // The ways of importing.
+  // Import forms.
   ['src/core/x.ts', "export const a = import('../harness/a.ts');", 'src/core may not import src/harness/a.ts'],
-  ['src/cli/x.ts', 'export const a = (name: string) => import(name);', 'dynamic of something that is not a literal'],
+  ['src/cli/x.ts', 'export const a = (name: string) => import(name);', 'the specifier must be a literal (dynamic)'],
   [
     'src/cli/x.ts',
     'export const a = (name: string) => import(`./${name}.ts`);',
-    'dynamic of something that is not a literal',
+    'the specifier must be a literal (dynamic)',
   ],
   ['src/core/x.ts', 'export const a = import(`../harness/a.ts`);', 'src/core may not import src/harness/a.ts'],
   ['src/core/x.ts', "export type A = import('../harness/a.ts').A;", 'src/core may not import src/harness/a.ts'],
@@ -197,7 +196,7 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   [
     'src/harness/x.ts',
     'export const a = (name: string) => new URL(name, import.meta.url);',
-    'url of something that is not a literal',
+    'the specifier must be a literal (url)',
   ],
   ['src/harness/x.ts', "export const a = new URL('../../package.json', import.meta.url);", null],
   [
@@ -211,16 +210,16 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
   [
     'src/core/index.ts',
     "export { a } from './a.ts';",
-    'passes on what another file exports: import it from its source',
+    're-exports are not allowed here; import from the declaring file',
   ],
   [
     'src/core/index.ts',
     "export type * from './a.ts';",
-    'passes on what another file exports: import it from its source',
+    're-exports are not allowed here; import from the declaring file',
   ],
   ['knossos-ts/src/index.ts', "export { a } from './a.ts';", null],
 
-  // Tests may more, and nobody may import them.
+  // Tests may import more, but production code may not import them.
   ['src/core/x.ts', "import { a } from 'vitest';", 'vitest is for tests'],
   ['src/harness/x.ts', "import { a } from 'fast-check';", 'fast-check is for tests'],
   ['src/core/x.test.ts', "import { a } from 'vitest';", null],
@@ -246,19 +245,19 @@ const canaries: readonly (readonly [path: string, code: string, expected: string
 
 describe('the checker', () => {
   using program = openCanaries(canaries.map(([path, text]) => ({ path, text })));
-  const judged = program.sources.map((source) => refusalsIn([source]));
+  const violations = program.sources.map((source) => findViolations([source]));
 
-  it.each(canaries.map((canary, index) => [...canary, judged[index]] as const))(
-    'judges %s: %s',
+  it.each(canaries.map((canary, index) => [...canary, violations[index]] as const))(
+    'checks %s: %s',
     (path, _code, expected, refusals) => {
       const line = (why: string) => [`${path}:1 ${why}`];
       expect(refusals).toEqual(expected === null ? [] : line(expected));
     },
   );
 
-  it('refuses something in every room', () => {
-    const refused = new Set(canaries.filter(([, , expected]) => expected !== null).map(([path]) => roomOf(path)?.path));
-    const unproven = rooms.map(({ path }) => path).filter((path) => !refused.has(path));
-    expect(unproven).toEqual([]);
+  it('has a failing case for every layer', () => {
+    const refused = new Set(canaries.filter(([, , expected]) => expected !== null).map(([path]) => findLayer(path)?.path));
+    const untested = layers.map(({ path }) => path).filter((path) => !refused.has(path));
+    expect(untested).toEqual([]);
   });
 });

@@ -9,7 +9,10 @@ interface Diagnostics {
   readonly diagnostics: readonly { readonly code: string; readonly filename: string }[];
 }
 
-/** Runs the linter, as `npm run lint` does, over these files in a tree with our configuration; what it reports, by file. */
+/**
+ * Lints the files in a temporary folder with the project's configuration, as `npm run lint` does. Returns the reported
+ * rules by file.
+ */
 async function lint(files: { readonly [path: string]: string }): Promise<{ [path: string]: string[] }> {
   const tree = await mkdtemp(join(tmpdir(), 'harness-lint-'));
   try {
@@ -41,7 +44,7 @@ async function lint(files: { readonly [path: string]: string }): Promise<{ [path
 
 const globalsRule = 'eslint(no-restricted-globals)';
 
-/** What the linter must report in production code of a pure room. */
+/** Code that the linter must report in a pure layer, outside of tests. */
 const impure: readonly (readonly [code: string, rule: string])[] = [
   ['export const a = (): number => Date.now();', globalsRule],
   ['export const a = (): number => Math.random();', 'eslint(no-restricted-properties)'],
@@ -63,10 +66,13 @@ const impure: readonly (readonly [code: string, rule: string])[] = [
   ["export const a = async (): Promise<unknown> => import('node:os');", 'import(no-nodejs-modules)'],
 ];
 
-const rooms = ['systems', 'workloads', 'nemeses', 'src/core', 'src/protocol', 'src/generators', 'src/nemesis'];
+const pureLayers = ['systems', 'workloads', 'nemeses', 'src/core', 'src/protocol', 'src/generators', 'src/nemesis'];
 
-/** What it must report anywhere. Most of these need types, so they also prove that type-aware linting is on. */
-const careless: readonly (readonly [code: string, rule: string])[] = [
+/**
+ * Code that the linter must report anywhere. Most of these rules need types, so they also show that type-aware linting
+ * is on.
+ */
+const unsafe: readonly (readonly [code: string, rule: string])[] = [
   [
     'const later = async (): Promise<void> => {};\nexport const a = (): void => { later(); };',
     'typescript(no-floating-promises)',
@@ -83,15 +89,15 @@ const careless: readonly (readonly [code: string, rule: string])[] = [
 ];
 
 describe('npm run lint', () => {
-  it('reports clocks, chance, timers, the process and node modules in the pure rooms, and not in their tests', async () => {
+  it('reports clocks, randomness, timers, process and Node modules in pure layers, but not in their tests', async () => {
     const production = impure.map(([code, rule], index) => ({
       path: `systems/x/file-${index}.ts`,
       code,
       rules: [rule],
     }));
     const tests = impure.map(([code], index) => ({ path: `systems/x/file-${index}.test.ts`, code, rules: [] }));
-    const everyRoom = rooms.map((room) => ({ path: `${room}/x.ts`, code: impure[0]?.[0] ?? '', rules: [globalsRule] }));
-    const all = [...production, ...everyRoom];
+    const everyLayer = pureLayers.map((layer) => ({ path: `${layer}/x.ts`, code: impure[0]?.[0] ?? '', rules: [globalsRule] }));
+    const all = [...production, ...everyLayer];
     const reported = await lint(Object.fromEntries([...all, ...tests].map(({ path, code }) => [path, code])));
     const wanted = Object.fromEntries(all.map(({ path, rules }) => [path, rules]));
     expect(pick(reported, Object.keys(wanted))).toEqual(wanted);
@@ -100,8 +106,8 @@ describe('npm run lint', () => {
     expect(inTests).toEqual([]);
   });
 
-  it('knows types: a floating promise is an error', async () => {
-    const cases = careless.map(([code, rule], index) => ({ path: `src/harness/file-${index}.ts`, code, rule }));
+  it('applies the general and type-aware rules', async () => {
+    const cases = unsafe.map(([code, rule], index) => ({ path: `src/harness/file-${index}.ts`, code, rule }));
     const reported = await lint(Object.fromEntries(cases.map(({ path, code }) => [path, code])));
     const missed = cases.filter(({ path, rule }) => reported[path]?.includes(rule) !== true);
     expect(missed).toEqual([]);

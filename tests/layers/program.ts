@@ -1,15 +1,21 @@
 /**
- * The sources as the compiler sees them: syntax trees and symbols, so that the layer tests judge imports and names and
- * not text that looks like them. Canaries are files that exist in the compiler's eyes only, laid over the real tree.
+ * Loads the sources with the TypeScript compiler, so that the layer tests check real imports and symbols rather than
+ * matching text. A canary is a virtual file that is overlaid on the real tree and that only the compiler sees.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { API, type Checker } from 'typescript/unstable/sync';
 import type { SourceFile } from 'typescript/unstable/ast';
 
 export const root: string = fileURLToPath(new URL('../../', import.meta.url));
 
-/** A source file of the repository, by its path from the root. */
+/** Lists the files below a folder of the repository, relative to the root. Skips dependencies and build output. */
+export const listFiles = (folder: string = ''): readonly string[] =>
+  readdirSync(root + folder, { withFileTypes: true })
+    .filter(({ name }) => !['.git', 'node_modules', 'dist'].includes(name))
+    .flatMap((entry) => (entry.isDirectory() ? listFiles(`${folder}${entry.name}/`) : folder + entry.name));
+
+/** A source file. Its path is relative to the repository root. */
 export interface Source {
   readonly path: string;
   readonly tree: SourceFile;
@@ -22,7 +28,7 @@ export interface Program extends Disposable {
   errorsIn(path: string): readonly string[];
 }
 
-/** Every file that `npm run typecheck` compiles. */
+/** Opens every file that `npm run typecheck` compiles. */
 export const openSources = (): Program => open('tsconfig.json', {});
 
 export interface Canary {
@@ -31,19 +37,22 @@ export interface Canary {
 }
 
 /**
- * Only these texts, compiled with the settings of the repository; they come back in the same order. Each lies in a
- * folder of its own, so that several may claim the same path and one compiler is enough for all.
+ * Compiles the canaries with the repository's settings, and lists them in the given order. Each gets its own virtual
+ * folder, so that several can have the same path in one program.
  */
 export const openCanaries = (canaries: readonly Canary[]): Program => {
-  const laid = canaries.map(({ path, text }, index) => ({ path, text, at: `canary-${index}/${path}` }));
-  const program = openOver(laid.map(({ at, text }) => ({ path: at, text })));
-  const byPlace = new Map(program.sources.map((source) => [source.path, source]));
-  const sources = laid.map(({ path, at }) => ({ path, tree: treeOf(byPlace.get(at)?.tree, at) }));
+  const located = canaries.map(({ path, text }, index) => ({ path, text, at: `canary-${index}/${path}` }));
+  const program = openOverlay(located.map(({ at, text }) => ({ path: at, text })));
+  const byPath = new Map(program.sources.map((source) => [source.path, source]));
+  const sources = located.map(({ path, at }) => ({ path, tree: requireTree(byPath.get(at)?.tree, at) }));
   return { ...program, sources };
 };
 
-/** These texts at their very paths, over the real tree: what they import is there. Only they are listed. */
-export const openOver = (texts: readonly Canary[]): Program => {
+/**
+ * Overlays the files on the real tree at their own paths, so that their imports resolve. `sources` lists only these
+ * files.
+ */
+export const openOverlay = (texts: readonly Canary[]): Program => {
   const paths = texts.map(({ path }) => path);
   const config = JSON.stringify({ extends: './tsconfig.json', include: [], files: paths });
   const overlay = Object.fromEntries(texts.map(({ path, text }) => [path, text]));
@@ -53,7 +62,7 @@ export const openOver = (texts: readonly Canary[]): Program => {
 
 function open(config: string, overlay: { readonly [path: string]: string }): Program {
   const texts = new Map(Object.entries(overlay).map(([path, text]) => [root + path, text]));
-  const folders = new Set([...texts.keys()].flatMap(foldersOf));
+  const folders = new Set([...texts.keys()].flatMap(missingParents));
   const api = new API({
     cwd: root,
     fs: {
@@ -68,7 +77,13 @@ function open(config: string, overlay: { readonly [path: string]: string }): Pro
   const sources = program
     .getSourceFileNames()
     .filter((name) => name.startsWith(root) && !/\/(node_modules|dist)\//.test(name))
-    .map((name) => ({ path: name.slice(root.length), tree: treeOf(program.getSourceFile(name), name) }))
+    .map((name) => ({
+      path: name.slice(root.length),
+      // Fetched on demand, because transferring a tree from the compiler is expensive.
+      get tree() {
+        return requireTree(program.getSourceFile(name), name);
+      },
+    }))
     .toSorted((one, other) => (one.path < other.path ? -1 : 1));
   const errorsIn = (path: string): readonly string[] =>
     [...program.getSyntacticDiagnostics(root + path), ...program.getSemanticDiagnostics(root + path)].map(
@@ -77,21 +92,21 @@ function open(config: string, overlay: { readonly [path: string]: string }): Pro
   return { sources, checker, errorsIn, [Symbol.dispose]: () => api.close() };
 }
 
-function treeOf(tree: SourceFile | undefined, name: string): SourceFile {
-  if (tree === undefined) throw new Error(`The compiler listed ${name} and did not hand it out`);
+function requireTree(tree: SourceFile | undefined, name: string): SourceFile {
+  if (tree === undefined) throw new Error(`The compiler listed ${name} but did not return its syntax tree`);
   return tree;
 }
 
-const foldersOf = (path: string): string[] => {
+const missingParents = (path: string): string[] => {
   const parts = path.split('/').slice(0, -1);
   return parts.map((_, index) => parts.slice(0, index + 1).join('/')).filter((folder) => !existsSync(folder));
 };
 
-/** The line of a position, counted from 1. */
-export const lineOf = (tree: SourceFile, position: number): number =>
+/** Returns the 1-based line number of a position. */
+export const lineNumberAt = (tree: SourceFile, position: number): number =>
   tree.getLineAndCharacterOfPosition(position).line + 1;
 
-/** May do what production code may not: a test, its testing folder, and what is never shipped. */
+/** Whether the file is exempt from production rules: tests, testing/ folders, benchmarks and fuzzers. */
 export const isTest = (path: string): boolean =>
   path.endsWith('.test.ts') ||
   path.includes('/testing/') ||

@@ -1,17 +1,18 @@
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { openCanaries, openSources } from './program.ts';
-import { impuritiesIn, isPure, pureRooms } from './purity.ts';
+import { findImpurities, isPure, pureLayers } from './purity.ts';
 
-describe('the pure rooms', () => {
-  it('name no clock, no chance, no timer and nothing of the machine', () => {
-    using program = openSources();
-    expect(impuritiesIn(program)).toEqual([]);
+describe('the pure layers', () => {
+  const program = openSources();
+  afterAll(() => program[Symbol.dispose]());
+
+  it('use no clock, randomness, timers or host APIs', () => {
+    expect(findImpurities(program)).toEqual([]);
   });
 
-  it('are there: each holds at least one file that this test has read', () => {
-    using program = openSources();
+  it('each contain at least one checked file', () => {
     const pure = program.sources.map(({ path }) => path).filter(isPure);
-    expect(pureRooms.filter((room) => !pure.some((path) => path.startsWith(room)))).toEqual([]);
+    expect(pureLayers.filter((layer) => !pure.some((path) => path.startsWith(layer)))).toEqual([]);
   });
 });
 
@@ -40,6 +41,8 @@ const canaries: readonly (readonly [code: string, ...names: string[]])[] = [
   ['export const a = console.log;', 'console', 'log'],
   ['export const a = structuredClone(1);', 'structuredClone'],
   ["export const a = require('node:fs');", 'require'],
+  ['export const a = __dirname;', '__dirname'],
+  ['Error.captureStackTrace({});', 'captureStackTrace'],
   ['export const a = new WeakRef({});', 'WeakRef'],
   ["export const a = 'a'.localeCompare('b');", 'localeCompare'],
 
@@ -50,11 +53,11 @@ const canaries: readonly (readonly [code: string, ...names: string[]])[] = [
   ['export const a = new Map([[1, JSON.stringify({})]]).size;'],
 ];
 
-describe('the checker of names', () => {
+describe('the purity check', () => {
   const path = 'systems/x.ts';
   using program = openCanaries(canaries.map(([text]) => ({ path, text })));
   const { checker } = program;
-  const reported = program.sources.map((source) => impuritiesIn({ sources: [source], checker }));
+  const reported = program.sources.map((source) => findImpurities({ sources: [source], checker }));
 
   it.each(canaries.map(([code, ...names], index) => ({ code, names, found: reported[index] })))(
     'reports $names in $code',
@@ -63,15 +66,15 @@ describe('the checker of names', () => {
     },
   );
 
-  it('reports in every pure room, in production code only', () => {
+  it('covers production code in every pure layer, and nothing else', () => {
     const text = 'export const a = Date.now();';
-    const places = [
-      ...pureRooms.map((room) => `${room}x.ts`),
+    const paths = [
+      ...pureLayers.map((layer) => `${layer}x.ts`),
       'systems/x.test.ts',
       'src/core/testing/x.ts',
       'src/cli/x.ts',
     ];
-    using rooms = openCanaries(places.map((place) => ({ path: place, text })));
-    expect(impuritiesIn(rooms)).toEqual(pureRooms.map((room) => `${room}x.ts:1 Date`));
+    using files = openCanaries(paths.map((file) => ({ path: file, text })));
+    expect(findImpurities(files)).toEqual(pureLayers.map((layer) => `${layer}x.ts:1 Date`));
   });
 });

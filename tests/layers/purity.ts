@@ -1,13 +1,13 @@
 /**
- * What a pure room may not name: anything through which time, chance, scheduling or the machine could come in. Names
- * are resolved by the compiler, so a parameter called `process` is fine and `globalThis['Date']` is not. All that Node
- * adds to the language is refused, and of the language itself what is listed here.
+ * Checks that pure layers use nothing that depends on time, randomness, scheduling or the host. The compiler resolves
+ * the names, so a parameter called `process` is allowed and `globalThis['Date']` is not. All of Node's globals are
+ * forbidden, as are the language built-ins listed below.
  */
-import { isIdentifier, isPropertyAccessExpression } from 'typescript/unstable/ast';
+import { isIdentifier, isPropertyAccessExpression, SyntaxKind } from 'typescript/unstable/ast';
 import type { Identifier, Node } from 'typescript/unstable/ast';
-import { isTest, lineOf, type Program, type Source } from './program.ts';
+import { isTest, lineNumberAt, type Program, type Source } from './program.ts';
 
-export const pureRooms: readonly string[] = [
+export const pureLayers: readonly string[] = [
   'systems/',
   'workloads/',
   'nemeses/',
@@ -17,8 +17,8 @@ export const pureRooms: readonly string[] = [
   'src/nemesis/',
 ];
 
-/** Of the language: clocks, chance, ways around names, shared memory, what the garbage collector decides, locales. */
-const refused: ReadonlySet<string> = new Set([
+/** Forbidden built-ins: clocks, dynamic code, shared memory, observable garbage collection, and locales. */
+const forbidden: ReadonlySet<string> = new Set([
   'Atomics',
   'Date',
   'FinalizationRegistry',
@@ -32,27 +32,53 @@ const refused: ReadonlySet<string> = new Set([
   'toLocaleString',
 ]);
 
-export const isPure = (path: string): boolean => pureRooms.some((room) => path.startsWith(room)) && !isTest(path);
+export const isPure = (path: string): boolean => pureLayers.some((layer) => path.startsWith(layer)) && !isTest(path);
 
-/** `file:line name` for each name in a pure room that reaches outside. */
-export function impuritiesIn({ sources, checker }: Pick<Program, 'sources' | 'checker'>): string[] {
-  return sources.filter(({ path }) => isPure(path)).flatMap((source) => impuritiesOf(source, checker));
+/** Returns `file:line name` for each forbidden name in a pure layer. */
+export function findImpurities({ sources, checker }: Pick<Program, 'sources' | 'checker'>): string[] {
+  return sources.filter(({ path }) => isPure(path)).flatMap((source) => checkSource(source, checker));
 }
 
-function impuritiesOf({ path, tree }: Source, checker: Program['checker']): string[] {
+function checkSource({ path, tree }: Source, checker: Program['checker']): string[] {
   const names: Identifier[] = [];
   const visit = (node: Node): void => {
     if (isIdentifier(node)) names.push(node);
     node.forEachChild(visit);
   };
   tree.forEachChild(visit);
-  const symbols = checker.getSymbolAtLocation(names);
-  return names
+  const declared = new Set(names.filter(isDeclaration).map(({ text }) => text));
+  const suspects = names.filter((name) => mayBeGlobal(name, declared));
+  const symbols = checker.getSymbolAtLocation(suspects);
+  return suspects
     .filter((name, index) => isImpure(name, symbols[index]?.declarations.map((declaration) => declaration.path) ?? []))
-    .map((name) => `${path}:${lineOf(tree, name.getStart(tree))} ${name.text}`);
+    .map((name) => `${path}:${lineNumberAt(tree, name.getStart(tree))} ${name.text}`);
 }
 
-/** `declaredIn`: the files that declare what the name stands for; none for `globalThis` and for keywords of types. */
+const declarationKinds: ReadonlySet<SyntaxKind> = new Set([
+  SyntaxKind.VariableDeclaration,
+  SyntaxKind.Parameter,
+  SyntaxKind.BindingElement,
+  SyntaxKind.ImportSpecifier,
+  SyntaxKind.FunctionDeclaration,
+]);
+
+/** Whether the identifier is the `name` of its parent, as in `const name`, `a.name` and `{ name: 1 }`. */
+const isNameOfParent = (name: Identifier): boolean => 'name' in name.parent && name.parent.name === name;
+
+const isDeclaration = (name: Identifier): boolean => declarationKinds.has(name.parent.kind) && isNameOfParent(name);
+
+/**
+ * Whether the name may refer to a global, a member of a global, or a forbidden method. Only these names are resolved,
+ * because resolving the others would type-check every expression. `declared` holds the names that the file declares.
+ */
+function mayBeGlobal(name: Identifier, declared: ReadonlySet<string>): boolean {
+  const { text, parent } = name;
+  if (forbidden.has(text)) return true;
+  if (!isNameOfParent(name)) return text in globalThis || !declared.has(text);
+  return isPropertyAccessExpression(parent) && isIdentifier(parent.expression) && mayBeGlobal(parent.expression, declared);
+}
+
+/** `declaredIn` lists the files that declare the name. It is empty for `globalThis` and for type keywords. */
 function isImpure(name: Identifier, declaredIn: readonly string[]): boolean {
   if (declaredIn.length === 0) return name.text === 'globalThis';
   const ours = declaredIn.some((file) => !file.includes('/node_modules/'));
@@ -60,9 +86,9 @@ function isImpure(name: Identifier, declaredIn: readonly string[]): boolean {
   const language = declaredIn.some((file) => /\/lib\.[^/]*\.d\.ts$/.test(file));
   if (!language) return declaredIn.every((file) => file.includes('/@types/node/'));
   if (name.text === 'Math') return !isHarmlessMath(name);
-  return refused.has(name.text);
+  return forbidden.has(name.text);
 }
 
-/** `Math.max` is; `Math.random`, `Math['random']`, `const { random } = Math` and `const m = Math` are not. */
+/** True for `Math.max`; false for `Math.random`, `Math['random']`, `const { random } = Math` and `const m = Math`. */
 const isHarmlessMath = ({ parent }: Identifier): boolean =>
   isPropertyAccessExpression(parent) && isIdentifier(parent.name) && parent.name.text !== 'random';

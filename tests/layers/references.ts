@@ -1,4 +1,6 @@
-/** Every way in which one file can reach another: imports of values and types, re-exports, `import()`, `require`, URLs. */
+/**
+ * Finds every reference from one file to another: value and type imports, re-exports, `import()`, `require` and URLs.
+ */
 import {
   isCallExpression,
   isConditionalExpression,
@@ -11,29 +13,29 @@ import {
   isNamedImports,
   isNewExpression,
   isNoSubstitutionTemplateLiteral,
+  isPropertyAccessExpression,
   isStringLiteral,
   isLiteralTypeNode,
   SyntaxKind,
 } from 'typescript/unstable/ast';
 import type { Expression, ImportDeclaration, Node } from 'typescript/unstable/ast';
-import { lineOf, type Source } from './program.ts';
+import { lineNumberAt, type Source } from './program.ts';
 
 export interface Reference {
   readonly from: string;
   readonly line: number;
   readonly kind: 'import' | 'type' | 're-export' | 'dynamic' | 'require' | 'url' | 'meta';
-  /** As written; null where it is not a literal. Of a choice between two literals each is a reference. */
+  /** The specifier as written, or null if it is not a literal. A conditional yields one reference per branch. */
   readonly specifier: string | null;
 }
 
-export function referencesOf({ path, tree }: Source): readonly Reference[] {
+export function findReferences({ path, tree }: Source): readonly Reference[] {
   const found: Reference[] = [];
   const visit = (node: Node): void => {
-    const reference = referenceOf(node);
-    const line = lineOf(tree, node.getStart(tree));
+    const reference = parseReference(node);
     if (reference !== null)
-      for (const specifier of reference.specifiers) found.push({ from: path, line, kind: reference.kind, specifier });
-    // The URL is the one sanctioned use of import.meta; any other would be a file name that nobody can follow.
+      for (const specifier of reference.specifiers) found.push({ from: path, line: lineNumberAt(tree, node.getStart(tree)), kind: reference.kind, specifier });
+    // Skip the import.meta inside a URL. That is its only allowed use, because other uses cannot be traced to a file.
     if (reference?.kind !== 'url') node.forEachChild(visit);
   };
   tree.forEachChild(visit);
@@ -45,7 +47,7 @@ interface Found {
   readonly specifiers: readonly (string | null)[];
 }
 
-function referenceOf(node: Node): Found | null {
+function parseReference(node: Node): Found | null {
   if (isImportDeclaration(node))
     return { kind: onlyTypes(node) ? 'type' : 'import', specifiers: literals(node.moduleSpecifier) };
   if (isExportDeclaration(node))
@@ -55,21 +57,22 @@ function referenceOf(node: Node): Found | null {
   if (isImportTypeNode(node))
     return { kind: 'type', specifiers: isLiteralTypeNode(node.argument) ? literals(node.argument.literal) : [null] };
   if (isImportEqualsDeclaration(node)) return { kind: 'require', specifiers: requiredBy(node.moduleReference) };
-  if (isCallExpression(node)) return called(node.expression, node.arguments[0]);
-  if (isNewExpression(node) && isUrlBesideThisFile(node.expression, node.arguments?.[1]))
+  if (isCallExpression(node)) return parseCall(node.expression, node.arguments[0]);
+  if (isNewExpression(node) && isModuleRelativeUrl(node.expression, node.arguments?.[1]))
     return { kind: 'url', specifiers: literals(node.arguments?.[0]) };
   if (isMetaProperty(node) && node.keywordToken === SyntaxKind.ImportKeyword)
     return { kind: 'meta', specifiers: [null] };
   return null;
 }
 
-function called(callee: Expression, argument: Expression | undefined): Found | null {
+function parseCall(callee: Expression, argument: Expression | undefined): Found | null {
   if (callee.kind === SyntaxKind.ImportKeyword) return { kind: 'dynamic', specifiers: literals(argument) };
-  const name = callee.getText();
+  if (!isIdentifier(callee) && !(isPropertyAccessExpression(callee) && callee.name.text === 'resolve')) return null;
+  const name = isIdentifier(callee) ? callee.text : callee.getText();
   return /^require(\.resolve)?$/.test(name) ? { kind: 'require', specifiers: literals(argument) } : null;
 }
 
-const isUrlBesideThisFile = (callee: Expression, base: Expression | undefined): boolean =>
+const isModuleRelativeUrl = (callee: Expression, base: Expression | undefined): boolean =>
   isIdentifier(callee) && callee.text === 'URL' && base?.getText() === 'import.meta.url';
 
 const requiredBy = (reference: Node): readonly (string | null)[] =>

@@ -1,81 +1,84 @@
 /**
- * Who may import whom. One row per room, most general first; a file belongs to the last row whose path it is below.
- * ARCHITECTURE.md says why the rows are as they are.
+ * The import rules, one entry per layer, most general first. A file belongs to the last layer whose path contains it.
+ * ARCHITECTURE.md gives the reasons for the rules.
  */
 import { isBuiltin } from 'node:module';
 import { posix } from 'node:path';
 import { isTest } from './program.ts';
 import type { Reference } from './references.ts';
 
-interface Room {
+interface Layer {
   readonly path: string;
-  /** Rooms, folders and files besides its own; `knossos-ts` is the package. A room does not open the rooms inside it. */
-  readonly may: readonly string[];
-  /** Those of which only types may be imported. */
+  /**
+   * The other layers, folders and files that it may import. `knossos-ts` is the package. Listing a layer does not
+   * include the layers nested in it.
+   */
+  readonly allowed: readonly string[];
+  /** The layers from which it may import only types. */
   readonly types?: readonly string[];
   /** Whether it may use `node:*` and packages. */
-  readonly outside: boolean;
-  /** Packages that an inward room may import all the same, because they are nothing but pure functions. */
+  readonly external: boolean;
+  /** Packages that it may import even if `external` is false, because they contain only pure functions. */
   readonly packages?: readonly string[];
 }
 
 const cliFile = (name: string): string => `src/cli/${name}.ts`;
 const interfaces = ['environment', 'faults'].map((name) => `src/environments/${name}.ts`);
 const implementations = ['simulation', 'local', 'docker', 'attached'].map((name) => `src/environments/${name}`);
-/** What environments of real nodes share. */
+/** The code shared by the environments with real nodes. */
 const real = 'src/environments/real';
 const engine = ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'knossos-ts'];
 const testLibraries = ['vitest', 'fast-check', 'playwright-core'];
 
-/** Typed maps from names to parts, and the only things that the outside of such rooms imports. */
+/** The registries, which map names to plugins. Other layers may import only these files from a plugin folder. */
 const runnable = ['systems', 'workloads', 'nemeses'].map((name) => `${name}/index.ts`);
 const reported = 'reports/index.ts';
-/** The same for stores, whose clients are loaded only when they are used. */
+/** The registry of existing stores, whose clients are loaded on demand. */
 const existingStores = 'stores/index.ts';
-/** Runs in one row, which commands show in several ways. */
+/** The one-line run summaries, which commands render in several formats. */
 const rows = 'reports/rows';
 const registries = [...runnable, reported, existingStores];
 
-/** The files that pass on what they did not make: the public APIs, and the entry points of the program and the reports. */
-const surfaces = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts', 'src/main.ts', reported];
+/** The files that may re-export: the public APIs, and the entry points of the program and the reports. */
+const entryPoints = ['knossos-ts/src/index.ts', 'src/index.ts', 'src/knossos.ts', 'src/main.ts', reported];
 
-export const rooms: readonly Room[] = [
-  { path: 'knossos-ts', may: [], outside: true },
-  { path: 'src/core', may: [], outside: false, packages: ['fastest-levenshtein'] },
-  { path: 'src/protocol', may: ['src/core', 'knossos-ts'], outside: false },
-  { path: 'src/generators', may: ['src/core', 'knossos-ts'], types: ['src/protocol'], outside: false },
-  { path: 'src/runtimes', may: ['src/core', 'src/protocol'], outside: true },
-  { path: 'src/environments', may: ['src/core', 'src/protocol'], outside: true },
-  { path: real, may: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments'], outside: true },
+export const layers: readonly Layer[] = [
+  { path: 'knossos-ts', allowed: [], external: true },
+  { path: 'src/core', allowed: [], external: false, packages: ['fastest-levenshtein'] },
+  { path: 'src/protocol', allowed: ['src/core', 'knossos-ts'], external: false },
+  { path: 'src/generators', allowed: ['src/core', 'knossos-ts'], types: ['src/protocol'], external: false },
+  { path: 'src/runtimes', allowed: ['src/core', 'src/protocol'], external: true },
+  { path: 'src/environments', allowed: ['src/core', 'src/protocol'], external: true },
+  { path: real, allowed: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments'], external: true },
   ...implementations.map((path) => ({
     path,
     may: ['src/core', 'src/protocol', 'src/runtimes', 'src/environments', real],
     outside: true,
   })),
-  { path: 'src/nemesis', may: ['src/core', 'src/environments/faults.ts'], outside: false },
-  { path: 'src/report', may: ['src/core', 'knossos-ts'], outside: true },
-  { path: 'src/harness', may: [...engine, ...interfaces], outside: true },
-  { path: 'src/explore', may: ['src/core', 'src/harness'], types: ['src/report'], outside: true },
+  { path: 'src/nemesis', allowed: ['src/core', 'src/environments/faults.ts'], external: false },
+  { path: 'src/report', allowed: ['src/core', 'knossos-ts'], external: true },
+  { path: 'src/harness', allowed: [...engine, ...interfaces], external: true },
+  { path: 'src/explore', allowed: ['src/core', 'src/harness'], types: ['src/report'], external: true },
   {
     path: 'src/matrix',
-    may: ['src/core', 'src/harness', 'src/report', ...interfaces, rows, 'reports/wording.ts', 'knossos-ts'],
-    outside: true,
+    allowed: ['src/core', 'src/harness', 'src/report', ...interfaces, rows, 'reports/wording.ts', 'knossos-ts'],
+    external: true,
   },
-  { path: 'systems', may: ['src/core', 'src/protocol', 'knossos-ts'], outside: false },
-  { path: 'stores', may: ['src/core', 'src/protocol', 'src/stores'], outside: true },
-  { path: 'workloads', may: ['src/core', 'src/generators', 'knossos-ts'], types: ['src/protocol'], outside: false },
-  { path: 'nemeses', may: ['src/core', 'src/nemesis'], outside: false },
-  { path: 'reports', may: ['src/core', 'src/report', 'knossos-ts'], outside: true },
+  { path: 'systems', allowed: ['src/core', 'src/protocol', 'knossos-ts'], external: false },
+  { path: 'stores', allowed: ['src/core', 'src/protocol', 'src/stores'], external: true },
+  { path: 'workloads', allowed: ['src/core', 'src/generators', 'knossos-ts'], types: ['src/protocol'], external: false },
+  { path: 'nemeses', allowed: ['src/core', 'src/nemesis'], external: false },
+  { path: 'reports', allowed: ['src/core', 'src/report', 'knossos-ts'], external: true },
   {
     path: 'src/cli',
-    may: [
+    allowed: [
       ...engine,
       'src/harness',
       'src/explore',
       'src/matrix',
       'src/environments',
       ...implementations,
-      // Whether the process of a test still runs.
+      // To check whether the process of a run is still alive.
       `${real}/process-table.ts`,
       'src/runtimes',
       'src/stores',
@@ -85,69 +88,69 @@ export const rooms: readonly Room[] = [
       'src/knossos.ts',
       ...['catalogue', 'node'].map(cliFile),
     ],
-    outside: true,
+    external: true,
   },
-  // The files of the CLI that know particular parts: the catalogue, and the program of a node process.
+  // The only CLI files that may import specific plugins: the catalogue and the node program.
   {
     path: cliFile('catalogue'),
-    may: [...engine, 'src/harness', 'src/environments', ...implementations, 'src/cli', ...runnable],
-    outside: true,
+    allowed: [...engine, 'src/harness', 'src/environments', ...implementations, 'src/cli', ...runnable],
+    external: true,
   },
-  { path: cliFile('node'), may: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'], outside: true },
+  { path: cliFile('node'), allowed: ['src/core', 'src/protocol', 'src/runtimes/real', 'systems/index.ts'], external: true },
   {
     path: 'src/stores',
-    may: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/runtimes', 'knossos-ts'],
-    outside: true,
+    allowed: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/runtimes', 'knossos-ts'],
+    external: true,
   },
-  { path: 'src/main.ts', may: ['src/core', 'src/cli'], outside: true },
+  { path: 'src/main.ts', allowed: ['src/core', 'src/cli'], external: true },
   {
     path: 'src/index.ts',
-    may: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/stores'],
-    outside: false,
+    allowed: ['src/core', 'src/protocol', 'src/generators', 'src/nemesis', 'src/report', 'src/stores'],
+    external: false,
   },
-  { path: 'src/knossos.ts', may: ['knossos-ts'], outside: false },
-  { path: 'scripts', may: [], outside: true },
-  { path: 'canvas', may: [], outside: true },
+  { path: 'src/knossos.ts', allowed: ['knossos-ts'], external: false },
+  { path: 'scripts', allowed: [], external: true },
+  { path: 'canvas', allowed: [], external: true },
 ];
 
-/** The room of a file: the last row that it is below; null for tests/, bench/ and configuration, which may all. */
-export const roomOf = (file: string): Room | null => rooms.findLast(({ path }) => isWithin(path, file)) ?? null;
+/** Returns the layer of a file, or null for tests/, bench/ and configuration, which may import anything. */
+export const findLayer = (file: string): Layer | null => layers.findLast(({ path }) => isWithin(path, file)) ?? null;
 
-/** Why this reference must not be, or null. */
-export function refusal(reference: Reference): string | null {
+/** Returns why the reference violates the rules, or null if it is allowed. */
+export function checkReference(reference: Reference): string | null {
   const { from, kind, specifier } = reference;
-  const room = roomOf(from);
-  if (kind === 're-export' && !surfaces.includes(from))
-    return 'passes on what another file exports: import it from its source';
-  if (room === null) return null;
+  const layer = findLayer(from);
+  if (kind === 're-export' && !entryPoints.includes(from))
+    return 're-exports are not allowed here; import from the declaring file';
+  if (layer === null) return null;
   if (kind === 'meta') return isTest(from) ? null : "import.meta is for new URL('./file.js', import.meta.url) only";
-  if (specifier === null) return `${kind} of something that is not a literal`;
-  if (specifier.startsWith('.')) return refusedFile(room, reference, targetOf(from, specifier));
-  if (specifier === 'knossos-ts') return room.may.includes(specifier) ? null : `${room.path} may not import knossos-ts`;
+  if (specifier === null) return `the specifier must be a literal (${kind})`;
+  if (specifier.startsWith('.')) return checkFileReference(layer, reference, resolveTarget(from, specifier));
+  if (specifier === 'knossos-ts') return layer.allowed.includes(specifier) ? null : `${layer.path} may not import knossos-ts`;
   if (isTest(from)) return null;
   if (testLibraries.includes(specifier)) return `${specifier} is for tests`;
-  if (room.packages?.includes(specifier) === true) return null;
-  if (room.outside && (room.path !== 'knossos-ts' || isBuiltin(specifier))) return null;
-  return `${room.path} may not import ${isBuiltin(specifier) ? 'modules of Node' : 'packages'}: ${specifier}`;
+  if (layer.packages?.includes(specifier) === true) return null;
+  if (layer.external && (layer.path !== 'knossos-ts' || isBuiltin(specifier))) return null;
+  return `${layer.path} may not import ${isBuiltin(specifier) ? 'modules of Node' : 'packages'}: ${specifier}`;
 }
 
-function refusedFile(room: Room, { from, kind }: Reference, target: string): string | null {
+function checkFileReference(layer: Layer, { from, kind }: Reference, target: string): string | null {
   if (isTest(target)) return isTest(from) ? null : `production code may not import a test: ${target}`;
-  const home = roomOf(target);
-  // A URL may point to what is no module: an image, package.json.
-  if (home === null) return kind === 'url' ? null : `${target} belongs to no room`;
-  if (room.may.includes(target)) return null;
-  if (isTest(from) && (kind === 'type' || home.path === room.path)) return null;
+  const targetLayer = findLayer(target);
+  // A URL may point to a file that is not a module, such as an image or package.json.
+  if (targetLayer === null) return kind === 'url' ? null : `${target} belongs to no layer`;
+  if (layer.allowed.includes(target)) return null;
+  if (isTest(from) && (kind === 'type' || targetLayer.path === layer.path)) return null;
   if (registries.includes(target))
-    return `only the ${target === reported ? 'command line' : 'catalogue'} knows ${target}`;
-  if (home.path === room.path) return null;
-  if (home.path === 'knossos-ts') return 'knossos-ts is imported by its name';
-  if (room.may.some((path) => isWithin(path, target) && path.length >= home.path.length)) return null;
-  if (room.types?.includes(home.path) !== true) return `${room.path} may not import ${target}`;
-  return kind === 'type' ? null : `${room.path} may import only types of ${home.path}: ${target}`;
+    return `only the ${target === reported ? 'command line' : 'catalogue'} may import ${target}`;
+  if (targetLayer.path === layer.path) return null;
+  if (targetLayer.path === 'knossos-ts') return 'knossos-ts is imported by its name';
+  if (layer.allowed.some((path) => isWithin(path, target) && path.length >= targetLayer.path.length)) return null;
+  if (layer.types?.includes(targetLayer.path) !== true) return `${layer.path} may not import ${target}`;
+  return kind === 'type' ? null : `${layer.path} may import only types of ${targetLayer.path}: ${target}`;
 }
 
-const targetOf = (from: string, specifier: string): string =>
+const resolveTarget = (from: string, specifier: string): string =>
   posix.join(posix.dirname(from), specifier).replace(/\.js$/, '.ts');
 
 function isWithin(path: string, file: string): boolean {

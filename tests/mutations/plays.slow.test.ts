@@ -1,4 +1,4 @@
-/** Each mutation must be a mistake that a client can observe. */
+/** Checks that each mutation causes a bug that a client can observe. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,10 +36,10 @@ describe.each(
   test.each(names)('%s', async (name) => {
     const { mutation } = (await load(join(folder, `${name}.ts`))) as { mutation: Mutation<unknown> };
     const { edits, options, script, right, wrong } = mutation;
-    const play = async (own: readonly Edit[]): Promise<unknown> =>
+    const runScript = async (own: readonly Edit[]): Promise<unknown> =>
       script(new (await buildCluster(system, own.length === 0 ? 'correct' : name, own))(options));
     expect(wrong).not.toEqual(right);
-    expect(await play([])).toEqual(right);
-    expect(await play(edits)).toEqual(wrong);
+    expect(await runScript([])).toEqual(right);
+    expect(await runScript(edits)).toEqual(wrong);
   });
 });
